@@ -216,6 +216,7 @@ export class RotatingFileReaders {
   async #displaced(files: Files): Promise<FileReader[]> {
     const byId = new Map(Array.from(files.values(), (file) => [file.id, file]));
     const displaced: FileReader[] = [];
+    const stayingIds = new Set<string | undefined>();
     for (const reading of this.#readings.values()) {
       if (reading.isUnused) continue;
       const file = files.get(reading.filename);
@@ -238,7 +239,11 @@ export class RotatingFileReaders {
       const isElsewhere = !reading.isMissing || isUnclaimed || (reading.isOpen && returned !== undefined);
       // While the original name had no file, there may have been further rotations.
       const isOriginBack = files.has(reading.origin) && this.#readings.get(reading.origin)?.isUnused === true;
+      const hadId = reading.id !== undefined;
       if (file === undefined ? isElsewhere : isOriginBack || !(await reading.staysIn(file))) displaced.push(reading);
+      // Offsets without ids can belong to a link and to its target.
+      else if (!hadId && stayingIds.has(file?.id)) this.#add(reading.filename, undefined);
+      else if (file?.id !== undefined) stayingIds.add(file.id);
     }
     return displaced;
   }

@@ -202,3 +202,21 @@ test("the file source reports only the skipped target with its link's number if 
   }
   assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/web1-20260102.log"]);
 });
+
+for (const names of [
+  ["app-1.log", "current.log"],
+  ["current.log", "app-1.log"],
+])
+  test(`the file source reads new lines once if ${names.join(" and ")} are one file with two offsets without ids`, async () => {
+    await using folder = new Folder("*.log");
+    beginFile(folder, "current.log", "app-1.log");
+    for (const name of names) folder.offsets.set(name, { position: folder.read(name).length });
+    for (const line of ["a\n", "b\n"]) {
+      await folder.stop();
+      folder.write("app-1.log", line);
+      await folder.pause();
+    }
+    beginFile(folder, "current.log", "app-2.log");
+    await folder.pause();
+    assert.deepEqual([folder.values, folder.problem], [["a", "b", "app-2.log"], ""]);
+  });
