@@ -19,6 +19,8 @@ export interface CsvLayout {
 
 const delimiters = [",", ";", "\t", "|"] as const;
 const rowsSeen = 10;
+/** So many rows of a single column are searched for a table. */
+const titleRowsMax = 200;
 
 /** Each row as a list of cells. Rows without any text are left out. Throws if text follows quotes within a cell. */
 export function parseCsvRows(text: string, delimiter: string): string[][] {
@@ -66,20 +68,51 @@ export function detectCsvLayout(
     ({ cells, filled }) => filled > (widest > 1 ? 1 : 0) || (widest === 2 && cells.length === 2 && cells[0] === ""),
   );
   if (header === undefined) return undefined;
-  const sampleLength = ends.length < rowsSeen ? offset + (ends.at(-1) ?? 0) : undefined;
+  // A logger can write its comments long before its header.
+  const hasOnlyComments = rows.every(
+    ({ cells, filled }) => filled === 0 || (filled === 1 && cells[0]?.startsWith("#")),
+  );
+  const sampleLength = ends.length < rowsSeen && !hasOnlyComments ? offset + (ends.at(-1) ?? 0) : undefined;
   const common = { delimiter, hasUnclearTitle: false, sampleLength };
   if (!hasHeader) return { ...common, columns: columnNames(header.cells.map(() => "")), start: offset };
   const title = rows.find(({ end, filled }) => filled > 0 && end < header.end);
   const below = rows.filter(({ end, filled }) => filled > 0 && end > header.end);
+  // Single cells below a table are its footer.
+  const isTable = below[0]?.cells.length === header.cells.length;
   const isSingleColumn =
-    title?.cells.length === 1 && below.filter(({ cells }) => cells.length === 1).length > below.length / 2;
+    !isTable && title?.cells.length === 1 && below.filter(({ cells }) => cells.length === 1).length > below.length / 2;
   if (isSingleColumn) {
     const own = given ?? declared?.[1] ?? ",";
     return { ...common, delimiter: own, columns: title.cells, start: offset + title.end };
   }
-  // A spreadsheet gives a title as many cells as the header has.
-  const hasUnclearTitle = title !== undefined && title.cells.length <= 2;
+  // A spreadsheet gives a title as many cells as the header has. pandas leaves the first names empty.
+  const hasUnclearTitle = title !== undefined && (title.cells.length <= 2 || title.cells[0] === "");
   return { ...common, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
+}
+
+/** For a detected delimiter: returns a warning if the rows are split at commas, although another delimiter fits. */
+export function unclearDelimiterWarning(path: string, head: string, layout: CsvLayout): string | undefined {
+  if (layout.delimiter !== "," || /^\uFEFF?sep=/i.test(head)) return undefined;
+  const isSingleColumn = layout.columns.length === 1;
+  const rows: string[] = [];
+  let start = 0;
+  for (const end of csvRowEndPositions(head, ",", false)) {
+    const unquoted = head.slice(start, end).replace(/"[^"]*"/g, "");
+    start = end;
+    if (end < layout.start || unquoted.trim() === "") continue;
+    if (rows.push(unquoted) === (isSingleColumn ? titleRowsMax : rowsSeen)) break;
+  }
+  for (const other of delimiters.slice(1)) {
+    const counts = rows.map((row) => row.split(other).length);
+    const fits = counts.slice(1).map((count, index) => count > 1 && count === counts[index]);
+    if (!fits.includes(true)) continue;
+    const setting = other === "\t" ? "tab" : `'${other}'`;
+    if (isSingleColumn)
+      return `${path} is read as a single column, but some rows look like a table with the delimiter ${setting}. If they are one, remove the rows above its header. Otherwise set delimiter=','.`;
+    if (!fits.includes(false))
+      return `The rows of ${path} are split at commas, but another delimiter fits as well. Set delimiter=${setting} or delimiter=','.`;
+  }
+  return undefined;
 }
 
 /** The one that most rows have equally often. */

@@ -6,14 +6,14 @@ import {
   type SourceOffset,
   type SourceRecord,
 } from "../../connector/index.ts";
-import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
+import { type CsvLayout, detectCsvLayout, unclearDelimiterWarning } from "./csv-layout.ts";
 import { type FileFormat, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
 import { FileChanged, type FilePosition, fileStartPosition, TailedFile, type TextChunk } from "./followed-file.ts";
 import { isLineLikelyComplete } from "./last-line.ts";
 import { type RecordParser, recordParsersByFormat } from "./read-records.ts";
 import { csvRowEndPositions, lineEndPositions } from "./record-ends.ts";
-import { invalidEncodingErrorText } from "./text-encoding.ts";
+import { byteOrderMarkWarning, invalidEncodingErrorText } from "./text-encoding.ts";
 
 /** After so long without a change, the writer of a file has ended or paused. */
 export const fileIdleMsMin = 5000;
@@ -312,8 +312,11 @@ export class FileReader {
     // Nothing more is expected in a file that was rotated or deleted.
     const isEnded = this.isRotated || this.isMissing;
     const mayEnd = isStill && (isEnded || lastLine !== "wait");
-    if (this.#options.isOneOfSeveral && (await file.read(0, 2)).toString("hex") === "1f8b")
+    const start = await file.read(0, 4);
+    if (this.#options.isOneOfSeveral && start.toString("hex", 0, 2) === "1f8b")
       throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that excludes it.`);
+    const warning = byteOrderMarkWarning(path, start, this.#options.encoding);
+    if (warning !== undefined) this.#context.addDifference(warning);
     const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;
     for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {
@@ -380,6 +383,8 @@ export class FileReader {
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingErrorText(path, 0, head));
+    const warning = delimiter === "auto" ? unclearDelimiterWarning(path, head.text, layout) : undefined;
+    if (warning !== undefined) this.#context.addDifference(warning);
     const start = head.after(layout.start);
     if (start.position <= this.position) return layout;
     if (layout.hasUnclearTitle)

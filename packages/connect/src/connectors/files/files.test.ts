@@ -131,6 +131,12 @@ test("a file in a legacy encoding is rejected with the line number, unless the e
   assert.deepEqual((await read({ file: "old.csv", encoding: "Windows-1252" })).values, [{ id: "1", city: "Köln" }]);
 });
 
+test("the file source reports a file whose byte-order mark contradicts the configured encoding", async () => {
+  save("marked.csv", "\uFEFFid,name\n1,Zoë\n");
+  assert.match((await read({ file: "marked.csv", encoding: "windows-1252" })).problems.join(), /mark of utf-8/);
+  assert.deepEqual((await read({ file: "marked.csv", encoding: "UTF-8" })).problems, []);
+});
+
 test("the file source refuses a file in UTF-32, whose byte-order mark begins like that of UTF-16", async () => {
   save("utf-32.txt", utf16("\0a\0\n\0"));
   await assert.rejects(read({ file: "utf-32.txt" }), /not in utf-8/);

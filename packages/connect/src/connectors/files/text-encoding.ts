@@ -56,6 +56,15 @@ function utf16LabelOfFirstLine(start: Buffer): string | undefined {
   return isLittleEndian ? "utf-16le" : "utf-16be";
 }
 
+/** Returns a warning if a file's first bytes contradict the setting `encoding`. */
+export function byteOrderMarkWarning(path: string, start: Buffer, setting: string): string | undefined {
+  const configured = findTextEncoding(setting);
+  const marked = detectTextEncoding(start);
+  if (configured === undefined || configured === marked || !/^(?:efbbbf|fffe|feff)/.test(start.toString("hex")))
+    return undefined;
+  return `${path} has the byte-order mark of ${marked.label}, but is read as ${configured.label}, which changes its characters. Read it with encoding=auto.`;
+}
+
 export function withoutByteOrderMark(text: string): string {
   return text.startsWith("\uFEFF") ? text.slice(1) : text;
 }
