@@ -48,3 +48,16 @@ test("the file source finds a header that is written some time after the comment
   const { values } = await read("# Device\n# Started\n", "id;name\n1;Ada\n");
   assert.deepEqual(values.at(-1), { id: "1", name: "Ada" });
 });
+
+test("the file source reports a skipped first row that only names its first column", async () => {
+  assert.match((await read("name,,\na,x,1\na,y,2\n")).problem, /as a title/);
+});
+
+test("the file source reports a CSV file that it splits at semicolons if tabs fit as well", async () => {
+  assert.match((await read("id\tlat;lon\n1\t5;7\n")).problem, /delimiter=tab or delimiter=';'/);
+});
+
+test("the file source reports quotes that may have joined the rows of a tab-separated file", async () => {
+  assert.match((await read('id\tsize\n1\t"\n2\t12"\n3\tx\n')).problem, /several rows/);
+  assert.equal((await read('id\tnote\n1\t"a\nb"\n2\t"a\tb"\n')).problem, "");
+});

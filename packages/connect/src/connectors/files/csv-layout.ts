@@ -86,33 +86,46 @@ export function detectCsvLayout(
     return { ...common, delimiter: own, columns: title.cells, start: offset + title.end };
   }
   // A spreadsheet gives a title as many cells as the header has. pandas leaves the first names empty.
-  const hasUnclearTitle = title !== undefined && (title.cells.length <= 2 || title.cells[0] === "");
+  const mayBeData = header.cells.some((cell) => /^\P{L}*\d/u.test(cell));
+  const hasUnclearTitle = title !== undefined && (title.cells.length <= 2 || title.cells[0] === "" || mayBeData);
   return { ...common, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
 }
 
-/** For a detected delimiter: returns a warning if the rows are split at commas, although another delimiter fits. */
+/** For a detected delimiter: returns a warning if another one fits too. Commas do not count, because numbers have them. */
 export function unclearDelimiterWarning(path: string, head: string, layout: CsvLayout): string | undefined {
-  if (layout.delimiter !== "," || /^\uFEFF?sep=/i.test(head)) return undefined;
+  if (/^\uFEFF?sep=/i.test(head)) return undefined;
   const isSingleColumn = layout.columns.length === 1;
   const rows: string[] = [];
   let start = 0;
-  for (const end of csvRowEndPositions(head, ",", false)) {
+  for (const end of csvRowEndPositions(head, layout.delimiter, false)) {
     const unquoted = head.slice(start, end).replace(/"[^"]*"/g, "");
     start = end;
     if (end < layout.start || unquoted.trim() === "") continue;
     if (rows.push(unquoted) === (isSingleColumn ? titleRowsMax : rowsSeen)) break;
   }
-  for (const other of delimiters.slice(1)) {
+  const settingOf = (delimiter: string): string => (delimiter === "\t" ? "tab" : `'${delimiter}'`);
+  for (const other of delimiters.slice(1).filter((each) => each !== layout.delimiter)) {
     const counts = rows.map((row) => row.split(other).length);
     const fits = counts.slice(1).map((count, index) => count > 1 && count === counts[index]);
     if (!fits.includes(true)) continue;
-    const setting = other === "\t" ? "tab" : `'${other}'`;
+    const [setting, own] = [settingOf(other), settingOf(layout.delimiter)];
     if (isSingleColumn)
       return `${path} is read as a single column, but some rows look like a table with the delimiter ${setting}. If they are one, remove the rows above its header. Otherwise set delimiter=','.`;
     if (!fits.includes(false))
-      return `The rows of ${path} are split at commas, but another delimiter fits as well. Set delimiter=${setting} or delimiter=','.`;
+      return `The rows of ${path} are split at ${own}, but another delimiter fits as well. Set delimiter=${setting} or delimiter=${own}.`;
   }
   return undefined;
+}
+
+/** Many programs write tab-separated cells without quoting, so a cell can begin with a quote that belongs to its text. */
+export function joinedRowsWarning(path: string, text: string, { delimiter }: CsvLayout): string | undefined {
+  if (delimiter !== "\t" || !text.includes('"')) return undefined;
+  const ends = [...csvRowEndPositions(text, delimiter, true)];
+  const isJoined = (row: string): boolean =>
+    /[\r\n]./.test(row) && cellsIn(row, delimiter).some((cell) => cell.includes("\t") && /[\r\n]/.test(cell));
+  return ends.some((end, index) => isJoined(text.slice(ends[index - 1] ?? 0, end)))
+    ? `A cell of ${path} has tabs and line breaks between quotes, so several rows may have become one. If the file has no quoting, read it with format=lines.`
+    : undefined;
 }
 
 /** The one that most rows have equally often. */

@@ -6,7 +6,7 @@ import {
   type SourceOffset,
   type SourceRecord,
 } from "../../connector/index.ts";
-import { type CsvLayout, detectCsvLayout, unclearDelimiterWarning } from "./csv-layout.ts";
+import { type CsvLayout, detectCsvLayout, joinedRowsWarning, unclearDelimiterWarning } from "./csv-layout.ts";
 import { type FileFormat, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
 import { FileChanged, type FilePosition, fileStartPosition, TailedFile, type TextChunk } from "./followed-file.ts";
@@ -405,6 +405,8 @@ export class FileReader {
     // The line break of a line that was read without it makes no empty record.
     const start = read.lineBreakLength;
     const taken = read.text.slice(start, ends.at(-1));
+    const warning = layout && joinedRowsWarning(path, taken, layout);
+    if (warning !== undefined) this.#context.addDifference(warning);
     if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
     return ends.flatMap((end, index) => {
       const from = ends[index - 1] ?? start;

@@ -284,7 +284,12 @@ export class RotatingFileReaders {
     const found = new Set(moves.map(({ reading }) => reading));
     const lost = displaced.filter((reading) => !found.has(reading));
     const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
-    for (const reading of lost) await this.#lose(reading, files, foreign);
+    for (const { file } of moves) taken.add(file.filename);
+    const unread = [
+      ...foreign,
+      ...files.values().filter(({ filename }) => this.#isOwn(filename) && !taken.has(filename)),
+    ];
+    for (const reading of lost) await this.#lose(reading, files, reading.id === undefined ? unread : foreign);
     for (const filename of oldNames) this.#readings.delete(filename);
     const moved: FileReader[] = [];
     for (const { reading, file, at, isOutdated } of moves) {
@@ -352,15 +357,15 @@ export class RotatingFileReaders {
   }
 
   /** The reading's file is not among this task's files any more, or was overwritten. */
-  async #lose(reading: FileReader, files: Files, foreign: readonly ListedFile[]): Promise<void> {
+  async #lose(reading: FileReader, files: Files, others: readonly ListedFile[]): Promise<void> {
     const { filename, id, position } = reading;
     // With an offset without an id, a log that returns shows that it was rotated. A drop folder reuses its names.
     const mayReturn =
       id === undefined && !reading.wasSeen && resolveFileFormat(this.#options.format, filename) !== "csv";
     const isKnown = reading.isGone || (reading.isMissing && !mayReturn);
     await reading.setMissing();
-    const renamed = await findRenamedFile(reading, foreign);
-    // The other task reads all of it.
+    const renamed = await findRenamedFile(reading, others);
+    // Another reading gets all of it.
     if (renamed !== undefined) await reading.close();
     const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
     let difference: string | undefined;

@@ -11,7 +11,6 @@ import { type FilePosition, TailedFile } from "../followed-file.ts";
 import {
   guessOriginalName,
   isRotatedFileName,
-  possibleOriginalNames,
   renameCopyNameOf,
   rotatedNameMatcher,
   stripRotationSuffix,
@@ -105,15 +104,15 @@ export async function findRotatedFiles(
   return inSafeOrder([...moves.values()]);
 }
 
-/** With an offset without an id, the file is recognized by a rotated name and by its content. */
+/** With an offset without an id, the file is recognized by its content. Only those with its name or size are compared. */
 export async function findRenamedFile(
   reading: FileReader,
   files: readonly ListedFile[],
 ): Promise<ListedFile | undefined> {
   if (reading.id !== undefined) return files.find(({ id }) => id === reading.id);
-  const isRelated = rotatedNameMatcher([reading.filename]);
+  const stem = reading.filename.replace(/^.*[/\\]|\.[^./\\]*$/g, "");
   for (const file of reading.hasContent ? files : []) {
-    if (!isRelated(file.filename) || !possibleOriginalNames(file.filename).includes(reading.filename)) continue;
+    if (file.size < reading.position || (file.size > reading.position && !file.filename.includes(stem))) continue;
     if ((await reading.positionIn(file).catch(() => undefined)) !== undefined) return file;
   }
   return undefined;

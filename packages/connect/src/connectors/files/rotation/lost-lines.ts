@@ -77,8 +77,10 @@ export const unreadRestWarning = ({ filename, position }: FileReader, event: str
 export const duplicateCopyWarning = ({ filename, position }: FileReader, copy: string): string =>
   `${filename} was copied to ${copy}, which was found before the truncation, so its first ${position} bytes are read twice. Rotate by renaming. If the pattern matches the copies, leave them out.`;
 
-export const duplicateLinesWarning = ({ filename, position }: FileReader, renamed: string): string =>
-  `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
+export const duplicateLinesWarning = ({ filename, position, id }: FileReader, renamed: string): string =>
+  id === undefined
+    ? `If ${filename} was renamed to ${renamed}, its first ${position} bytes are read twice, because its offset has no file id. Otherwise its lines after them are not read.`
+    : `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
 
 export const halfWrittenFileWarning = ({ filename, position }: FileReader): string =>
   `${filename} was created again and found half written, so its first ${position} bytes are read twice. Write to another name, and then rename the file.`;

@@ -212,3 +212,22 @@ test("the file source reports winston's unread app1.log if logrotate has rotated
   await idle(folder);
   assert.deepEqual(folder.problem.match(/app\d\.log/g)?.sort(), ["app1.log", "app2.log"]);
 });
+
+for (const [renamed, added] of [
+  ["done-orders.txt", "b\n"],
+  ["other.txt", ""],
+] as const)
+  test(`the file source reports lines that it reads again in ${renamed} if their offset has no file id`, async () => {
+    await using folder = new Folder("*.txt");
+    folder.write("orders.txt", "a\n");
+    await folder.poll();
+    await folder.stop();
+    const { position, tail } = folder.offsets.get("orders.txt") ?? {};
+    folder.offsets.set("orders.txt", { position, tail });
+    folder.write("orders.txt", added);
+    folder.write("new.txt", "c\n");
+    folder.rename("orders.txt", renamed);
+    await folder.pause();
+    assert.match(folder.problem, new RegExp(`${renamed}.* read twice`));
+    assert.doesNotMatch(folder.problem, /new\.txt/);
+  });
