@@ -13,10 +13,11 @@ const topic = "orders";
 async function openCluster(simulation: Simulation) {
   const { clock } = simulation.world("director");
   const nodes = { 1: ["controller"], 2: ["broker"], 3: ["broker"], 4: ["broker"] } as const;
-  const cluster = new SimulatedCluster(simulation, { nodes, settings: { "offsets.topic.num.partitions": "1" } });
+  const settings = { "offsets.topic.num.partitions": "1" };
+  const cluster = new SimulatedCluster(simulation, { nodes, settings });
   await cluster.start();
-  const connect = (host: string) =>
-    new Kafka({ brokers: cluster.bootstrapServers.slice(2), world: simulation.world(host), logger: silentLogger });
+  const connect = (host: string, brokers = cluster.bootstrapServers.slice(2)) =>
+    new Kafka({ brokers, world: simulation.world(host), logger: silentLogger });
   const reader = connect("reader");
   await reader.admin().topics.create([{ name: topic, assignments: [[2, 3, 4]] }]);
   const write = (value: string) => connect("writer").producer().send(topic, { value });
@@ -27,7 +28,7 @@ async function openCluster(simulation: Simulation) {
   };
   const consume = (from: "earliest" | "latest", options: { group?: string } = {}) =>
     follow(reader.consumer({ topics: topic, from, value: text, ...options }) as unknown as TextConsumer).read;
-  return { cluster, network: simulation.network, clock, reader, write, until, consume };
+  return { cluster, network: simulation.network, clock, connect, reader, write, until, consume };
 }
 
 function onCluster(work: (opened: Awaited<ReturnType<typeof openCluster>>) => Promise<void>): Promise<void> {
@@ -87,4 +88,21 @@ test("a consumer resets a committed offset within seconds if no replica knows it
     await sleep(clock, 8000);
     await write("new");
     await until("the new record is read", () => read.includes("new"));
+  }));
+
+test('a consumer with `until: "end"` reads to the end if a former leader has reported an earlier one', () =>
+  onCluster(async ({ cluster, network, clock, connect, reader, write, until }) => {
+    const { topics, groups } = reader.admin();
+    await topics.create([{ name: "__consumer_offsets", assignments: [[4]] }]);
+    await groups.alterOffsets("g", [{ topic, partition: 0, offset: 2, leaderEpoch: 1 }]);
+    for (const host of ["node-1", "node-3", "node-4", "writer"]) network.partition("node-2", host);
+    await until("node 3 leads", () => cluster.inspect(4)?.image.topics.topic(topic)?.partitions.get(0)?.leader === 3);
+    for (const value of ["committed", "a", "b", "c"]) await write(value);
+    const read: unknown[] = [];
+    const options = { topics: topic, group: "g", from: "earliest", until: "end", value: text } as const;
+    for await (const { value } of connect("late", cluster.bootstrapServers.slice(0, 1)).consumer(options)) {
+      read.push(value);
+      await sleep(clock, 100);
+    }
+    assert.deepEqual(read, ["a", "b", "c"]);
   }));

@@ -3,7 +3,7 @@ import { sleep } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../../offsets/list-offsets.ts";
-import { formatTopicPartition } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { ConsumedPartitionState } from "./partition-state.ts";
 
@@ -24,7 +24,9 @@ const checkIntervalMs = 20;
 export class EndOffsetWatcher {
   readonly #options: EndOffsetWatcherOptions;
   /** By partition name. They stay when a rebalance assigns the partition again. */
-  readonly #ends = new Map<string, number>();
+  readonly #ends = new Map<string, LogPosition>();
+  /** Each end is requested again only once, so that elections cannot keep the consumer running. */
+  readonly #renewed = new Set<string>();
   #isWatching = false;
 
   constructor(options: EndOffsetWatcherOptions) {
@@ -49,16 +51,26 @@ export class EndOffsetWatcher {
       if (unknown.length > 0) {
         const listing = { isReadCommitted: settings.isReadCommitted, deadline: new Deadline(clock, timeoutMs, signal) };
         for (const end of await listOffsetsForTimestamp(cluster, unknown, listOffsetsTimestamps.latest, listing))
-          this.#ends.set(formatTopicPartition(end), end.offset);
+          this.#ends.set(formatTopicPartition(end), end);
       }
+      for (const state of partitions()) this.#dropOutdatedEnd(state);
       if (partitions().length > 0 && partitions().every((state) => this.#isAtEnd(state))) return reached();
       await sleep(clock, checkIntervalMs, { background: true });
     }
   }
 
+  /** An end before records of a later epoch may come from a former leader that did not know of the election. */
+  #dropOutdatedEnd({ name, fetchEpoch, highWatermark }: ConsumedPartitionState): void {
+    const end = this.#ends.get(name);
+    if (end === undefined || end.leaderEpoch < 0 || end.leaderEpoch >= fetchEpoch) return;
+    if (highWatermark <= end.offset || this.#renewed.has(name)) return;
+    this.#renewed.add(name);
+    this.#ends.delete(name);
+  }
+
   /** A position beyond the log may still be reset, so the leader must have accepted it. */
   #isAtEnd({ name, fetchOffset, isComing, isLeaving, progress, highWatermark }: ConsumedPartitionState): boolean {
-    const end = this.#ends.get(name);
+    const end = this.#ends.get(name)?.offset;
     if (end === undefined || fetchOffset === undefined || isComing || isLeaving) return false;
     return progress.doneOffset === end || (progress.doneOffset > end && highWatermark >= progress.doneOffset);
   }
