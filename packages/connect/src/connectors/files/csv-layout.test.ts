@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Folder } from "../../testing/source-folder.ts";
+import { detectCsvLayout, unclearDelimiterWarning } from "./csv-layout.ts";
 
 /** Polls after each part. */
 async function read(...parts: string[]): Promise<Pick<Folder, "values" | "problem">> {
@@ -60,4 +61,25 @@ test("the file source reports a CSV file that it splits at semicolons if tabs fi
 test("the file source reports quotes that may have joined the rows of a tab-separated file", async () => {
   assert.match((await read('id\tsize\n1\t"\n2\t12"\n3\tx\n')).problem, /several rows/);
   assert.equal((await read('id\tnote\n1\t"a\nb"\n2\t"a\tb"\n')).problem, "");
+});
+
+test("the file source reports a CSV file that it splits at semicolons if commas outside numbers fit as well", async () => {
+  assert.match((await read("city,x;y;z\nOslo,5;7;1\n")).problem, /delimiter=',' or delimiter=';'/);
+});
+
+test("the file source reports a single column whose cells lose a last semicolon that the header lacks", async () => {
+  assert.match((await read("query\nSELECT 1;\nCOMMIT\n")).problem, /delimiter=',' or delimiter=';'/);
+  assert.equal((await read("name;\nAda;\nBob;\n")).problem, "");
+});
+
+test("a second delimiter is reported for a single row of data, also without a header or a line end", () => {
+  const warningOf = (text: string, hasHeader: boolean): string | undefined => {
+    const layout = detectCsvLayout(text, { isWhole: true, delimiter: undefined, hasHeader });
+    return layout && unclearDelimiterWarning("rows.csv", text, layout, true);
+  };
+  assert.match(warningOf("tea;1,50\n", false) ?? "", /delimiter=';'/);
+  assert.match(warningOf("tea;1,50", false) ?? "", /delimiter=';'/);
+  assert.match(warningOf("item;price, EUR\ntea;1,50", true) ?? "", /delimiter=';'/);
+  assert.equal(warningOf("id,in|out\n", true), undefined);
+  assert.equal(warningOf("7;tea;1,50\n", false), undefined);
 });

@@ -91,28 +91,39 @@ export function detectCsvLayout(
   return { ...common, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
 }
 
-/** For a detected delimiter: returns a warning if another one fits too. Commas do not count, because numbers have them. */
-export function unclearDelimiterWarning(path: string, head: string, layout: CsvLayout): string | undefined {
+/** For a detected delimiter: returns a warning if another one fits too. */
+export function unclearDelimiterWarning(
+  path: string,
+  head: string,
+  layout: CsvLayout,
+  isWhole: boolean,
+): string | undefined {
   if (/^\uFEFF?sep=/i.test(head)) return undefined;
   const isSingleColumn = layout.columns.length === 1;
   const rows: string[] = [];
   let start = 0;
-  for (const end of csvRowEndPositions(head, layout.delimiter, false)) {
+  for (const end of csvRowEndPositions(head, layout.delimiter, isWhole)) {
     const unquoted = head.slice(start, end).replace(/"[^"]*"/g, "");
     start = end;
     if (end < layout.start || unquoted.trim() === "") continue;
     if (rows.push(unquoted) === (isSingleColumn ? titleRowsMax : rowsSeen)) break;
   }
   const settingOf = (delimiter: string): string => (delimiter === "\t" ? "tab" : `'${delimiter}'`);
-  for (const other of delimiters.slice(1).filter((each) => each !== layout.delimiter)) {
+  const own = settingOf(layout.delimiter);
+  const alsoFits = (other: string): string =>
+    `The rows of ${path} are split at ${own}, but another delimiter fits as well. Set delimiter=${settingOf(other)} or delimiter=${own}.`;
+  if (isSingleColumn && /[;|]/.test(layout.delimiter) && !head.slice(0, layout.start).includes(layout.delimiter))
+    return alsoFits(",");
+  for (const other of delimiters.filter((each) => each !== layout.delimiter)) {
+    // Commas between digits do not count, because numbers have them.
+    if (other === "," && !rows.every((row) => /(?<!\d),|,(?!\d)/.test(row))) continue;
     const counts = rows.map((row) => row.split(other).length);
+    if (layout.start === 0 && rows.length === 1 && counts[0] !== 1) return alsoFits(other);
     const fits = counts.slice(1).map((count, index) => count > 1 && count === counts[index]);
     if (!fits.includes(true)) continue;
-    const [setting, own] = [settingOf(other), settingOf(layout.delimiter)];
     if (isSingleColumn)
-      return `${path} is read as a single column, but some rows look like a table with the delimiter ${setting}. If they are one, remove the rows above its header. Otherwise set delimiter=','.`;
-    if (!fits.includes(false))
-      return `The rows of ${path} are split at ${own}, but another delimiter fits as well. Set delimiter=${setting} or delimiter=${own}.`;
+      return `${path} is read as a single column, but some rows look like a table with the delimiter ${settingOf(other)}. If they are one, remove the rows above its header. Otherwise set delimiter=','.`;
+    if (!fits.includes(false)) return alsoFits(other);
   }
   return undefined;
 }

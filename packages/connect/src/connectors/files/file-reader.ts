@@ -383,7 +383,8 @@ export class FileReader {
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingErrorText(path, 0, head));
-    const warning = delimiter === "auto" ? unclearDelimiterWarning(path, head.text, layout) : undefined;
+    const warning =
+      delimiter === "auto" ? unclearDelimiterWarning(path, head.text, layout, mayEnd && head.isAtEnd) : undefined;
     if (warning !== undefined) this.#context.addDifference(warning);
     const start = head.after(layout.start);
     if (start.position <= this.position) return layout;
