@@ -104,8 +104,8 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/recovery/recover-segment.ts`,
-        from: "if (!hasProducerId(b, at)) return;",
-        to: "if (hasProducerId(b, at) || at >= 0) return;",
+        from: "if (!hasProducerId(b, at)) return undefined;",
+        to: "if (hasProducerId(b, at) || at >= 0) return undefined;",
       },
     ],
     caughtBy: "duplicates of a producer's last five batches are detected, also after a kill",
