@@ -287,7 +287,7 @@ export class RotatingFileReaders {
     for (const { file } of moves) taken.add(file.filename);
     const unread = [
       ...foreign,
-      ...files.values().filter(({ filename }) => this.#isOwn(filename) && !taken.has(filename)),
+      ...[...files.values()].filter(({ filename }) => this.#isOwn(filename) && !taken.has(filename)),
     ];
     for (const reading of lost) await this.#lose(reading, files, reading.id === undefined ? unread : foreign);
     for (const filename of oldNames) this.#readings.delete(filename);
