@@ -220,6 +220,10 @@ function openCsv(
       return;
     }
     append(bytes);
+    if (header === undefined && columns.some((name, index) => name === "" || (index === 0 && /^sep=.?$/i.test(name))))
+      context.reportProblem(
+        `A column of ${path} has an empty name, or one like sep=x, so readers can take another row for the header. Rename the field.`,
+      );
     if (header === undefined && size === 0 && !headOf(file, bytes.length).equals(bytes))
       context.reportProblem(
         `Two workers began ${path} at the same time, so it has a second header line. Remove it. If it differs from the first, also correct the columns of the ${rows.length} rows after it.`,

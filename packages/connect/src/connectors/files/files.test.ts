@@ -440,3 +440,12 @@ test(
     await assert.rejects(read({ file: "piped-1.log" }), /is a pipe, socket or device/);
   },
 );
+
+test("the CSV file sink reports a header that would be read as other columns", async () => {
+  for (const [index, name] of ["", "sep=x", "=a", " a;b"].entries()) {
+    const problems: string[] = [];
+    const sink = await openSink({ file: `header-${index}.csv` }, world.files, (text) => void problems.push(text));
+    await sink.write([recordOf({ [name]: "a" })]);
+    assert.equal(problems.length, index < 2 ? 1 : 0, name);
+  }
+});
