@@ -277,6 +277,7 @@ class SinkTask {
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     const ended = new AbortController();
     void this.#keys?.checkAtIntervals(clock, ended.signal);
+    void this.#unchanged.checkCompactionAtIntervals(kafka, ended.signal);
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         progress.working();

@@ -166,6 +166,7 @@ class SourceTask {
       rollback.reject(new Error(reason));
     });
     try {
+      void this.#unchanged.checkCompactionAtIntervals(this.#context.kafka, ending.signal);
       const committing = this.#commitAll(ending.signal);
       await Promise.race([committing, reading.then(() => whenAborted(ending.signal)), rollback.promise]);
     } finally {

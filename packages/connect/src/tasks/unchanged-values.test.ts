@@ -184,3 +184,25 @@ test("a task repeats a failed lookup of a topic's settings after a pause, which 
     assert.deepEqual(lookupsMs, [0, pauseMs]);
   }
 });
+
+test("an idle task repeats a failed lookup of a topic's settings, and reports only a compacted topic", async () => {
+  for (const code of ["REQUEST_TIMED_OUT", "UNKNOWN_TOPIC_OR_PARTITION"] as const)
+    for (const value of ["compact", "delete"]) {
+      const { checker, problems } = check("unwrap", [partial]);
+      const responses = [{ error: new KafkaError(code, "failed") }, { configs: [{ name: "cleanup.policy", value }] }];
+      let lookups = 0;
+      let nowMs = 0;
+      const ended = new AbortController();
+      const setTimer = (delayMs: number, callback: () => void) => {
+        nowMs += delayMs;
+        queueMicrotask(nowMs < 300_000 ? callback : () => ended.abort());
+        return { cancel() {} };
+      };
+      const configs = { describe: async () => [responses[lookups++]] };
+      const cluster = { world: { clock: { monotonicMs: () => nowMs, setTimer } } };
+      const kafka = { admin: () => ({ configs }), cluster } as unknown as Kafka;
+      await checker.checkCompaction(kafka, "posts");
+      await checker.checkCompactionAtIntervals(kafka, ended.signal);
+      assert.deepEqual([lookups, problems.length], [2, value === "compact" ? 1 : 0], `${code}, ${value}`);
+    }
+});

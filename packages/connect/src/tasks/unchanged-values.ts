@@ -11,6 +11,7 @@
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
 import { type Kafka, KafkaError } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { isPlainObject, placeholderPredicate } from "@samsa/values";
 import { hasSupersededHeader } from "../connector/superseded-header.ts";
 import { isTopicCompacted } from "../connector/topic-records.ts";
@@ -23,6 +24,7 @@ type Configuration = Pick<TaskContext["configuration"], "own" | "transform" | "h
 const compactionCheckIntervalMs = 60_000;
 const compactionCheckTimeoutMs = 5000;
 const unknownTopicRetryMs = 1000;
+const pendingCheckIntervalMs = 5000;
 const nestedDepthMax = 8;
 /** Null alone is no change for a column that is null or has its default. Most transforms accept a small number. */
 const madeUpValues = [null, 97];
@@ -78,6 +80,15 @@ export class UnchangedValueChecker {
       if (KafkaError.is(error) && error.code === "UNKNOWN_TOPIC_OR_PARTITION")
         this.#nextCompactionCheckMs.set(topic, nowMs + unknownTopicRetryMs);
       else this.#compactionRetryMs = clock.monotonicMs() + compactionCheckIntervalMs;
+    }
+  }
+
+  /** Repeats the checks that have failed or were not due, because there may be no later batch. */
+  async checkCompactionAtIntervals(kafka: Kafka, signal: AbortSignal): Promise<void> {
+    while (this.#isPlaceholder !== undefined && !signal.aborted) {
+      await sleep(kafka.cluster.world.clock, pendingCheckIntervalMs, { signal, background: true });
+      for (const topic of this.#topicsWithNewPlaceholders)
+        if (!signal.aborted) await this.checkCompaction(kafka, topic);
     }
   }
 
