@@ -93,9 +93,9 @@ export class Application implements AsyncDisposable {
     this.#output = isExactlyOnce
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
       : createAtLeastOnceProducer(kafka);
-    const startOffsets = new StartOffsets(kafka, logger, topology, applicationId);
+    const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const outOfRange = (input: ConsumedPartitionState): void =>
-      void startOffsets.skipGap(input, settings.onDeleted).then(() => this.#reader.wake(), failed);
+      void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));

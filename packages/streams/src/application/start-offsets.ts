@@ -1,5 +1,5 @@
 /** Finds the offset at which a task starts: the committed one, or else the application's choice. */
-import type { DeletedRecords, Kafka } from "@samsa/client";
+import type { Kafka } from "@samsa/client";
 import {
   type CommittedOffset,
   type ConsumedPartitionState,
@@ -11,12 +11,13 @@ import {
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
+import type { InternalRunOptions } from "./options.ts";
 import { taskOpenTimeoutMs } from "./tasks/partition-tailers.ts";
 
 export interface StartOffset extends CommittedOffset {
   /**
    * True if the group has no committed offset and this one must be committed even if no record arrives. Otherwise the
-   * next start would skip the records that have arrived in the meantime.
+   * next start would skip the records that have arrived in the meantime, or not notice that they were deleted.
    */
   readonly mustBeCommitted: boolean;
 }
@@ -37,15 +38,17 @@ export class StartOffsets {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #applicationId: string;
+  readonly #onDeleted: InternalRunOptions["onDeleted"];
   /** The topics that the application does not read from the start when it runs for the first time. */
   readonly #late: ReadonlyMap<string, "latest" | readonly number[]>;
   /** Keyed by topic and partition. */
   readonly #doneWork = new Map<string, UncommittedProgress>();
 
-  constructor(kafka: Kafka, logger: Logger, topology: Topology, applicationId: string) {
+  constructor(kafka: Kafka, logger: Logger, topology: Topology, { applicationId, onDeleted }: InternalRunOptions) {
     this.#kafka = kafka;
     this.#logger = logger;
     this.#applicationId = applicationId;
+    this.#onDeleted = onDeleted;
     const late = new Map<string, "latest" | readonly number[]>();
     for (const step of topology.steps) {
       const start = topology.starts.get(step.name);
@@ -81,33 +84,45 @@ export class StartOffsets {
 
   /**
    * The next records have already been deleted, for example after a long stop. Continues with the first one that still
-   * exists, as Kafka Streams does.
+   * exists, wherever the first start began.
    */
-  async skipGap(input: ConsumedPartitionState, onDeleted?: (records: DeletedRecords) => void): Promise<void> {
+  async skipGap(input: ConsumedPartitionState): Promise<void> {
     const next = input.fetchOffset;
     input.fetchOffset = undefined;
-    const { offset } = await this.#begin(input, new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs));
-    this.#logger.warn(
-      `${input.name} no longer has records from offset ${next} on: the application continues at ${offset}`,
-    );
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs);
+    const offset = await this.#listOffset(input, "earliest", deadline);
     if (input.isGone) return;
-    if (next !== undefined)
-      onDeleted?.({ topic: input.topic, partition: input.partition, offset: next, nextOffset: offset });
+    if (next !== undefined) this.#reportGap(input, next, offset);
     input.seek(offset);
   }
 
-  async #begin({ topic, partition }: TopicPartition, deadline: Deadline): Promise<StartOffset> {
-    const start = this.#late.get(topic);
-    const topicPartitions = [{ topic, partition }];
-    const time = start === "latest" ? listOffsetsTimestamps.latest : listOffsetsTimestamps.earliest;
-    const [begin] = await listOffsetsForTimestamp(this.#kafka.cluster, topicPartitions, time, {
-      isReadCommitted: true,
-      deadline,
-    });
-    // Older records have already been deleted.
-    const requested = typeof start === "object" ? (start[partition] ?? 0) : 0;
-    const offset = Math.max(begin?.offset ?? 0, requested);
-    return { topic, partition, offset, metadata: "", mustBeCommitted: start !== undefined };
+  #reportGap({ topic, partition }: TopicPartition, offset: number, nextOffset: number): void {
+    this.#logger.warn(
+      `${topic}-${partition} no longer has records from offset ${offset} on: the application continues at ${nextOffset}`,
+    );
+    this.#onDeleted?.({ topic, partition, offset, nextOffset });
+  }
+
+  async #begin(input: TopicPartition, deadline: Deadline): Promise<StartOffset> {
+    const start = this.#late.get(input.topic);
+    let offset = await this.#listOffset(input, start === "latest" ? "latest" : "earliest", deadline);
+    const given = (typeof start === "object" ? start[input.partition] : undefined) ?? offset;
+    if (given > offset && given <= (await this.#listOffset(input, "latest", deadline, false))) offset = given;
+    // Its record was deleted, or the topic was created again.
+    if (given !== offset) this.#reportGap(input, given, offset);
+    return { ...input, offset, metadata: "", mustBeCommitted: true };
+  }
+
+  async #listOffset(
+    { topic, partition }: TopicPartition,
+    at: "earliest" | "latest",
+    deadline: Deadline,
+    isReadCommitted = true,
+  ): Promise<number> {
+    const { cluster } = this.#kafka;
+    const options = { isReadCommitted, deadline };
+    const [found] = await listOffsetsForTimestamp(cluster, [{ topic, partition }], listOffsetsTimestamps[at], options);
+    return Math.max(found?.offset ?? 0, 0);
   }
 }
 

@@ -1,0 +1,66 @@
+/** Where an application continues if its next offset no longer exists, and what it reports. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { text } from "@samsa/client";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
+import { Builder } from "../index.ts";
+import { runWithStateStorage } from "./run.ts";
+
+const { node, kafka, directory, createTopics } = await startApplicationFixture({
+  "auto.create.topics.enable": "false",
+});
+
+type From = "earliest" | "latest" | readonly number[];
+
+async function send(topic: string, ...values: string[]): Promise<void> {
+  const producer = kafka.producer();
+  for (const value of values) await producer.send(topic, { key: value, value });
+  await producer.close();
+}
+
+/** Runs an application until its first record, or with `isIdle` until it has started. Returns its gaps and records. */
+async function runOnce(topic: string, from: From, isIdle = false): Promise<unknown[]> {
+  const events: unknown[] = [];
+  const first = Promise.withResolvers<void>();
+  const builder = new Builder();
+  builder.stream(topic, { key: text, value: text, from }).peek((value) => {
+    events.push(value);
+    first.resolve();
+  });
+  await using application = await runWithStateStorage(builder, {
+    brokers: node.bootstrapServers,
+    applicationId: topic,
+    stateDirectory: directory,
+    onDeleted: ({ offset, nextOffset }) => void events.push([offset, nextOffset]),
+  });
+  await (isIdle ? application.running() : first.promise);
+  return events;
+}
+
+for (const from of ["earliest", "latest"] as const)
+  test(`an application that began at the ${from} offset of an empty topic reports deleted records, and reads the rest`, async () => {
+    await createTopics({ [from]: 1 });
+    await runOnce(from, from, true);
+    await send(from, "deleted", "kept");
+    await kafka.admin().records.delete([{ topic: from, partition: 0, offset: 1 }]);
+    assert.deepEqual(await runOnce(from, from), [[0, 1], "kept"]);
+  });
+
+test("an application reports it if its given offset was deleted before its first start", async () => {
+  await createTopics({ given: 1 });
+  await send("given", "old", "deleted", "kept");
+  await kafka.admin().records.delete([{ topic: "given", partition: 0, offset: 2 }]);
+  assert.deepEqual(await runOnce("given", [1]), [[1, 2], "kept"]);
+});
+
+test("an application with a given offset reads a topic that was created again from its beginning", async () => {
+  await createTopics({ again: 1 });
+  await send("again", "old", "old");
+  await runOnce("again", [2], true);
+  await kafka.admin().topics.delete(["again"]);
+  await createTopics({ again: 1 });
+  const gaps = await runOnce("again", [2], true);
+  await send("again", "first", "second", "third");
+  assert.equal((await runOnce("again", [2]))[0], "first");
+  assert.deepEqual(gaps, [[2, 0]]);
+});
