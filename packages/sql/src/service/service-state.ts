@@ -104,6 +104,7 @@ export class SqlServiceState {
     await this.#log.open();
     this.#isReplayed = true;
     this.#follow();
+    for (const query of this.#running.values()) query.expectsOffsets = true;
     const { logger } = this.#options;
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });

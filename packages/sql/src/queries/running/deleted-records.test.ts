@@ -56,3 +56,24 @@ test("a push query reports records that were deleted while its reader was slow",
   }
   assert.match(result.problems?.summary ?? "", /lines-0 no longer has offset \d+, so the query continues at 30/);
 });
+
+test("SHOW QUERIES reports a query whose offsets were lost while the server was stopped, but no new query", async () => {
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE STREAM visits (n INT) WITH (KAFKA_TOPIC='visits', VALUE_FORMAT='JSON', PARTITIONS=1);
+       INSERT INTO visits VALUES (1);
+       CREATE STREAM expired AS SELECT * FROM visits;`,
+      fromBeginningSession,
+    );
+    await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM expired;")).length === 1);
+  }
+  const { groups } = kafka.admin();
+  await groups.delete((await groups.list()).map(({ groupId }) => groupId).filter((id) => id.includes("CSAS_EXPIRED")));
+  await using service = await open();
+  await service.execute("INSERT INTO expired SELECT * FROM visits;", fromBeginningSession);
+  await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM expired;")).length === 3);
+  const status = JSON.stringify(await service.execute("SHOW QUERIES;", fromBeginningSession));
+  assert.match(status, /In CSAS_EXPIRED[^"]*no committed offsets/);
+  assert.equal(status.match(/no committed offsets/g)?.length, 1);
+});

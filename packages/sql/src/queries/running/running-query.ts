@@ -14,7 +14,7 @@ import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
-import { deletedRecordsError } from "./deleted-records.ts";
+import { deletedRecordsError, hasHadRecords, lostOffsetsError } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
@@ -57,6 +57,8 @@ export class RunningQuery {
   readonly target: DataSource;
   readonly graph: QueryTopology;
   readonly problems: QueryErrorLog;
+  /** True if the query is not new, so that its group should have offsets. */
+  expectsOffsets = false;
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
@@ -75,9 +77,7 @@ export class RunningQuery {
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.graph = buildQueryTopology(query, target, this.problems.note, {
       onFirstTypes: (source, meanings, position) => {
-        this.#reportChangedTypes(source, meanings, position).catch((error: unknown) =>
-          this.#warnOfUncheckedTypes(error),
-        );
+        this.#reportChangedTypes(source, meanings, position).catch((error: unknown) => this.#warnOfFailedCheck(error));
       },
       onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
     });
@@ -185,10 +185,18 @@ export class RunningQuery {
   }
 
   async #fetchCommittedOffsets(group: string): Promise<void> {
+    const { admin } = this.#environment;
+    const options = { timeoutMs: startTimeoutMs };
     try {
-      this.#committed = await this.#environment.admin.admin().groups.offsets(group, { timeoutMs: startTimeoutMs });
+      this.#committed = await admin.admin().groups.offsets(group, options);
+      if (!this.expectsOffsets) return;
+      for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {
+        if (this.#committed.some((each) => each.topic === topic)) continue;
+        if ((await hasHadRecords(admin, topic, options)) && (await hasHadRecords(admin, this.target.topic, options)))
+          this.problems.note(lostOffsetsError(topic));
+      }
     } catch (error) {
-      this.#warnOfUncheckedTypes(error);
+      this.#warnOfFailedCheck(error);
     }
   }
 
@@ -209,10 +217,10 @@ export class RunningQuery {
     for (const reason of changes) this.problems.note({ doing: `comparing the types of ${source.topic}`, reason });
   }
 
-  #warnOfUncheckedTypes(error: unknown): void {
+  #warnOfFailedCheck(error: unknown): void {
     if (this.#isClosed) return;
     this.#environment.logger.warn(
-      `${this.#query.id} could not check whether types have changed since its last run: ${messageOf(error)}`,
+      `${this.#query.id} could not check whether types have changed since its last run, or offsets were lost: ${messageOf(error)}`,
     );
   }
 
@@ -295,7 +303,10 @@ export class RunningQuery {
     const { world, logger } = this.#environment;
     const { clock } = world;
     // After a long run without failures, the restart delay starts again at its minimum.
-    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
+    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) {
+      this.#restarts = 0;
+      this.expectsOffsets = true;
+    }
     const delayMs = backoffMs(restartMs, this.#restarts++);
     this.#application = undefined;
     const reason = messageOf(error);
