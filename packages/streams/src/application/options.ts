@@ -48,6 +48,8 @@ export interface RunOptions extends KafkaOptions {
 export interface InternalRunOptions extends RunOptions {
   /** Called when an input continues at another offset, because its next one no longer exists. */
   readonly onDeleted?: (records: DeletedRecords) => void;
+  /** The offsets in `from` have existed, so one beyond the end shows a recreated topic. Otherwise the task waits for it. */
+  readonly isFromInPast?: boolean;
 }
 
 const defaults = {

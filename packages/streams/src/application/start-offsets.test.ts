@@ -31,6 +31,7 @@ async function runOnce(topic: string, from: From, isIdle = false): Promise<unkno
     brokers: node.bootstrapServers,
     applicationId: topic,
     stateDirectory: directory,
+    isFromInPast: true,
     onDeleted: ({ offset, nextOffset }) => void events.push([offset, nextOffset]),
   });
   await (isIdle ? application.running() : first.promise);
@@ -63,4 +64,17 @@ test("an application with a given offset reads a topic that was created again fr
   await send("again", "first", "second", "third");
   assert.equal((await runOnce("again", [2]))[0], "first");
   assert.deepEqual(gaps, [[2, 0]]);
+});
+
+test("an application whose given offset is beyond the end skips the records before it", async () => {
+  await createTopics({ future: 1 });
+  await send("future", "0");
+  const [first, waiting] = [Promise.withResolvers<unknown>(), Promise.withResolvers<void>()];
+  const builder = new Builder();
+  builder.stream("future", { key: text, value: text, from: [2] }).peek((value) => first.resolve(value));
+  const options = { brokers: node.bootstrapServers, applicationId: "future", stateDirectory: directory };
+  await using _application = await runWithStateStorage(builder, { ...options, onDeleted: () => waiting.resolve() });
+  await waiting.promise;
+  await send("future", "1", "2");
+  assert.equal(await first.promise, "2");
 });

@@ -37,18 +37,16 @@ interface TopicPartition {
 export class StartOffsets {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
-  readonly #applicationId: string;
-  readonly #onDeleted: InternalRunOptions["onDeleted"];
+  readonly #options: InternalRunOptions;
   /** The topics that the application does not read from the start when it runs for the first time. */
   readonly #late: ReadonlyMap<string, "latest" | readonly number[]>;
   /** Keyed by topic and partition. */
   readonly #doneWork = new Map<string, UncommittedProgress>();
 
-  constructor(kafka: Kafka, logger: Logger, topology: Topology, { applicationId, onDeleted }: InternalRunOptions) {
+  constructor(kafka: Kafka, logger: Logger, topology: Topology, options: InternalRunOptions) {
     this.#kafka = kafka;
     this.#logger = logger;
-    this.#applicationId = applicationId;
-    this.#onDeleted = onDeleted;
+    this.#options = options;
     const late = new Map<string, "latest" | readonly number[]>();
     for (const step of topology.steps) {
       const start = topology.starts.get(step.name);
@@ -65,7 +63,7 @@ export class StartOffsets {
     const { cluster } = this.#kafka;
     const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
     // The request names no member, because the last owner has given up the task or was removed from the group.
-    const group = { groupId: this.#applicationId, memberId: null, generation: -1 } as const;
+    const group = { groupId: this.#options.applicationId, memberId: null, generation: -1 } as const;
     const partitions = topics.map((topic) => ({ topic, partition }));
     const committed = await fetchCommittedOffsets(cluster, group, partitions, deadline);
     const known = new Set(committed.map(({ topic }) => topic));
@@ -84,13 +82,14 @@ export class StartOffsets {
 
   /**
    * The next records have already been deleted, for example after a long stop. Continues with the first one that still
-   * exists, wherever the first start began.
+   * exists, unless the task still waits for its first offset.
    */
   async skipGap(input: ConsumedPartitionState): Promise<void> {
     const next = input.fetchOffset;
     input.fetchOffset = undefined;
     const deadline = new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs);
-    const offset = await this.#listOffset(input, "earliest", deadline);
+    const isWaiting = next !== undefined && next === this.#givenOffset(input) && !this.#options.isFromInPast;
+    const offset = Math.max(await this.#listOffset(input, "earliest", deadline), isWaiting ? next : 0);
     if (input.isGone) return;
     if (next !== undefined) this.#reportGap(input, next, offset);
     input.seek(offset);
@@ -100,17 +99,24 @@ export class StartOffsets {
     this.#logger.warn(
       `${topic}-${partition} no longer has records from offset ${offset} on: the application continues at ${nextOffset}`,
     );
-    this.#onDeleted?.({ topic, partition, offset, nextOffset });
+    this.#options.onDeleted?.({ topic, partition, offset, nextOffset });
   }
 
   async #begin(input: TopicPartition, deadline: Deadline): Promise<StartOffset> {
     const start = this.#late.get(input.topic);
     let offset = await this.#listOffset(input, start === "latest" ? "latest" : "earliest", deadline);
-    const given = (typeof start === "object" ? start[input.partition] : undefined) ?? offset;
-    if (given > offset && given <= (await this.#listOffset(input, "latest", deadline, false))) offset = given;
+    const given = this.#givenOffset(input) ?? offset;
+    const isChecked = given > offset && this.#options.isFromInPast === true;
+    const isRecreated = isChecked && given > (await this.#listOffset(input, "latest", deadline, false));
+    if (!isRecreated) offset = Math.max(offset, given);
     // Its record was deleted, or the topic was created again.
     if (given !== offset) this.#reportGap(input, given, offset);
     return { ...input, offset, metadata: "", mustBeCommitted: true };
+  }
+
+  #givenOffset({ topic, partition }: TopicPartition): number | undefined {
+    const start = this.#late.get(topic);
+    return typeof start === "object" ? start[partition] : undefined;
   }
 
   async #listOffset(

@@ -250,6 +250,7 @@ export class RunningQuery {
       await this.#fetchCommittedOffsets(options.applicationId);
       const application = await runWithStateStorage(this.graph.builder, {
         ...options,
+        isFromInPast: true,
         onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
       });
       this.#application = application;
