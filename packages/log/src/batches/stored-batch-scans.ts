@@ -10,8 +10,19 @@ import type { LogSegment } from "../segments/segment.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { batchValidationError, crcValidationError, readBatchBaseOffset } from "./batch-check.ts";
-import { batchLastOffset, batchMaxTimestamp } from "./batch-header.ts";
+import { batchLastOffset, batchMaxTimestamp, isLegacyWrapper } from "./batch-header.ts";
 import { type BatchScanResult, type BatchVisitor, scanBatches, stopScanSignal } from "./batch-scanner.ts";
+
+/** The segment's base offset stands in for the first offset of a wrapper, which Kafka 1.x has in its index entries. */
+export function lowestOffsetOfBatch(segment: LogSegment, b: Buffer, at: number): number {
+  const offset = recordBatch.baseOffset(b, at);
+  return isLegacyWrapper(b, at) && segment.canHold(offset) ? Math.min(offset, segment.baseOffset) : offset;
+}
+
+/** Returns an offset above those of all intact batches of the segment. */
+export function offsetAfterSegment({ segments, logEndOffset }: PartitionLogState, segment: LogSegment): number {
+  return segments.at(segments.floorIndex(segment.baseOffset) + 1)?.baseOffset ?? logEndOffset;
+}
 
 /**
  * Scans the segment from a batch at or before `offset`; from its start if the offset index leads to no such batch.
@@ -27,14 +38,15 @@ export async function scanFromOffset(
   const from = segment.offsetIndex.lookup(offset);
   let isValid = false;
   const checkFirst: BatchVisitor = (b, at, position) => {
-    isValid ||= recordBatch.baseOffset(b, at) <= offset && crcValidationError(b, at) === undefined;
+    isValid ||= lowestOffsetOfBatch(segment, b, at) <= offset && crcValidationError(b, at) === undefined;
     return isValid ? visit(b, at, position) : "wrong index entry";
   };
   if (from > 0) {
     const scanned = await scanBatches(pool, segment.log, { from, to: segment.sizeInBytes }, checkFirst, pace);
     if (isValid) return scanned;
   }
-  if (from !== 0) reportIndexMismatch(context, segment.offsetIndex);
+  // A truncation may have removed the entry meanwhile.
+  if (from !== 0 && from === segment.offsetIndex.lookup(offset)) reportIndexMismatch(context, segment.offsetIndex);
   return scanBatches(pool, segment.log, { from: 0, to: segment.sizeInBytes }, visit, pace);
 }
 
@@ -56,7 +68,7 @@ export async function checkMaxTimestamp(state: PartitionLogState, segment: LogSe
     if (truncations !== state.truncations) return stopScanSignal;
     const timestamp = batchMaxTimestamp(b, at);
     if (timestamp <= segment.maxTimestamp || batchValidationError(b, at, expected) !== undefined) return undefined;
-    reportIndexMismatch(context, segment.timeIndex);
+    if (!state.isTruncating) reportIndexMismatch(context, segment.timeIndex);
     segment.noteKept(timestamp, batchLastOffset(b, at));
     return undefined;
   });

@@ -1,6 +1,6 @@
 /**
- * Reads one partition from its first to its last segment and checks each batch's frame, CRC and offsets. It changes
- * nothing, and the partition is served as before; corrupt batches are reported.
+ * Reads one partition from its first to its last segment and checks each batch's frame, CRC and offsets, and the
+ * transaction index. It changes nothing, and the partition is served as before; corrupt batches are reported.
  *
  * Invariants: no file is pinned while waiting for the throttle, so deletions and stops are never delayed; data that was
  * truncated or compacted while it was read is read again, not reported; files are read in pieces on the thread pool.
@@ -10,9 +10,11 @@ import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError, readBatchBaseOffset } from "../batches/batch-check.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
+import { offsetAfterSegment } from "../batches/stored-batch-scans.ts";
 import { isClosedFileError } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
+import { TransactionScrub } from "./scrub-transactions.ts";
 
 const pieceBytes = 256 * 1024;
 /** A size field with a larger value is considered corrupt. */
@@ -24,6 +26,7 @@ const attemptsMax = 3;
 export interface DamagedBatch {
   readonly topic: string;
   readonly partition: number;
+  /** The log file, or the transaction index if that contradicts the batch. `position` is always in the log file. */
   readonly file: string;
   readonly position: number;
   /** The offset at which the batch starts. */
@@ -49,9 +52,12 @@ export interface ScrubContext {
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
 export async function scrubPartition(state: PartitionLogState, tools: ScrubContext): Promise<void> {
   let segment: LogSegment | undefined = state.segments.first;
+  const transactions = new TransactionScrub();
   for (let attempt = 1; segment !== undefined; ) {
-    const { baseOffset }: LogSegment = segment;
-    const isThrough: boolean = await new SegmentScrub(state, segment, tools).run();
+    const { baseOffset, sizeInBytes }: LogSegment = segment;
+    const isThrough: boolean = await new SegmentScrub(state, segment, tools, transactions).run();
+    // Batches that were appended meanwhile are not read.
+    if (!isThrough || segment.sizeInBytes !== sizeInBytes) transactions.reset();
     if (isOver(state, tools)) return;
     const index = state.segments.floorIndex(baseOffset);
     if (isThrough || attempt === attemptsMax) {
@@ -72,6 +78,7 @@ class SegmentScrub {
   readonly #state: PartitionLogState;
   readonly #segment: LogSegment;
   readonly #tools: ScrubContext;
+  readonly #transactions: TransactionScrub;
   readonly #truncations: number;
   /** The size of the segment when the check started. */
   readonly #end: number;
@@ -83,10 +90,11 @@ class SegmentScrub {
    */
   #damaged: DamagedBatch[] = [];
 
-  constructor(state: PartitionLogState, segment: LogSegment, tools: ScrubContext) {
+  constructor(state: PartitionLogState, segment: LogSegment, tools: ScrubContext, transactions: TransactionScrub) {
     this.#state = state;
     this.#segment = segment;
     this.#tools = tools;
+    this.#transactions = transactions;
     this.#truncations = state.truncations;
     this.#end = segment.sizeInBytes;
     this.#nextOffset = segment.baseOffset;
@@ -144,23 +152,37 @@ class SegmentScrub {
     this.#batches++;
     const expected = { segmentBaseOffset: this.#segment.baseOffset, nextOffset: this.#nextOffset };
     const problem = batchValidationError(b, at, expected);
+    this.#position = position;
+    if (problem === undefined && batchLastOffset(b, at) >= offsetAfterSegment(this.#state, this.#segment)) {
+      this.#note(recordBatch.sizeInBytes(b, at), "offset beyond the end of the segment");
+      return;
+    }
     if (problem === undefined) {
+      this.#checkTransaction(b, at);
       this.#nextOffset = batchLastOffset(b, at) + 1;
       return;
     }
-    this.#position = position;
     // A message of an old format only contains its last offset.
     const offset = recordBatch.magic(b, at) === 2 ? readBatchBaseOffset(b, at) : -1;
     this.#note(recordBatch.sizeInBytes(b, at), problem, offset);
   }
 
-  #note(bytes: number, problem: string, claimedOffset = -1): void {
+  #checkTransaction(b: Buffer, at: number): void {
+    if (this.#transactions.visit(this.#state, this.#segment, b, at)) return;
+    const problem = "the index entry of this abort marker is missing or wrong: read_committed may return wrong records";
+    const { file } = this.#segment.transactionIndex;
+    this.#note(recordBatch.sizeInBytes(b, at), problem, recordBatch.baseOffset(b, at), file);
+  }
+
+  #note(bytes: number, problem: string, claimedOffset = -1, file = this.#segment.log): void {
+    // The corrupt batch may be a marker.
+    if (file === this.#segment.log) this.#transactions.reset();
     const { topic, partition, recoveryPoint } = this.#state;
     const offset = Math.max(claimedOffset, this.#nextOffset);
     this.#damaged.push({
       topic,
       partition,
-      file: this.#segment.log.path,
+      file: file.path,
       position: this.#position,
       offset,
       bytes,

@@ -5,6 +5,7 @@
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset } from "../batches/batch-header.ts";
+import { lowestOffsetOfBatch } from "../batches/stored-batch-scans.ts";
 import type { LogSegment } from "../segments/segment.ts";
 
 /** The fewest bytes that contain an entry's size, magic and last offset in every format. */
@@ -36,7 +37,7 @@ export function findBatchInBlock(
     while (block.length - at >= batchHeaderBytesMin) {
       const sizeInBytes = plausibleSize(block, at, position + at, segment);
       const lastOffset = batchLastOffset(block, at);
-      if (test(position + at, sizeInBytes, lastOffset, recordBatch.baseOffset(block, at)))
+      if (test(position + at, sizeInBytes, lastOffset, lowestOffsetOfBatch(segment, block, at)))
         return { position: position + at, sizeInBytes, lastOffset };
       at += sizeInBytes;
     }

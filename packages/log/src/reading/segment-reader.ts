@@ -11,7 +11,7 @@ import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { readBatchBaseOffset } from "../batches/batch-check.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
-import { reportIndexMismatch } from "../batches/stored-batch-scans.ts";
+import { offsetAfterSegment, reportIndexMismatch } from "../batches/stored-batch-scans.ts";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
 import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
@@ -128,13 +128,28 @@ export class SegmentReader {
     }
   }
 
+  /** The read does not fail, as in Kafka, so that the intact batches around the position stay readable. */
+  #reportWrongOffset(segment: LogSegment, position: number): void {
+    if (segment.isWrongOffsetReported) return;
+    segment.isWrongOffsetReported = true;
+    const problem = `invalid offset near position ${position}: readers may skip records or stall`;
+    this.#state.context.world.logger.error("log is corrupt", { file: segment.log.path, problem });
+  }
+
   /** Finds the first batch of the segment that ends at or above the requested offset. */
   #find(segment: LogSegment, request: ReadRequest, done: Found): void {
     const { offset } = request;
-    const test: BatchHeaderPredicate = (_position, _sizeInBytes, lastOffset) => lastOffset >= offset;
+    const { truncations } = this.#state;
     const hint = this.#hint;
-    if (hint !== undefined && hint.segment === segment && hint.offset === offset)
-      this.#search(segment, hint.position, test, request, done);
+    const hasHint = hint !== undefined && hint.segment === segment && hint.offset === offset;
+    let nextOffset = hasHint ? offset : segment.baseOffset;
+    const test: BatchHeaderPredicate = (position, _sizeInBytes, lastOffset) => {
+      if (lastOffset < nextOffset && truncations === this.#state.truncations)
+        this.#reportWrongOffset(segment, position);
+      nextOffset = lastOffset + 1;
+      return lastOffset >= offset;
+    };
+    if (hasHint) this.#search(segment, hint.position, test, request, done);
     else this.#findByIndex(segment, test, request, done);
   }
 
@@ -219,6 +234,7 @@ export class SegmentReader {
   }
 
   #readFound(segment: LogSegment, first: FoundBatch, request: SegmentRead, done: Done): void {
+    if (first.lastOffset >= offsetAfterSegment(this.#state, segment)) this.#reportWrongOffset(segment, first.position);
     if (first.sizeInBytes > request.bytesMax && !request.minOneBatch) {
       done(emptyReadResult(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
       return;
@@ -294,6 +310,7 @@ export class SegmentReader {
       }
       const { sizeInBytes, nextOffset } = batches;
       const position = first.position + sizeInBytes;
+      if (nextOffset > offsetAfterSegment(this.#state, segment)) this.#reportWrongOffset(segment, position);
       this.#noteHint({ segment, offset: nextOffset, position });
       const cutShort = this.#cutShort(segment, position, nextOffset, request.upTo);
       const parts = [buffer.bytes.subarray(0, sizeInBytes)];

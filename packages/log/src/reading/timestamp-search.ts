@@ -83,9 +83,9 @@ export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promis
   let segment = state.segments.active;
   for (const candidate of servedSegments(state).toReversed())
     if (candidate.maxTimestamp >= segment.maxTimestamp) segment = candidate;
-  const { maxTimestamp } = segment;
-  if (segment.sizeInBytes === 0) return undefined;
   await loadIndex(state, segment, "offsetIndex");
+  if (segment.sizeInBytes === 0) return undefined;
+  const { maxTimestamp } = segment;
   const entry = { timestamp: maxTimestamp, offset: segment.offsetOfMaxTimestamp };
   return firstIn(state, segment, entry, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) === maxTimestamp,
@@ -108,10 +108,11 @@ function loadIndex(state: PartitionLogState, segment: LogSegment, which: "offset
 
 /** Returns the position of the entry's batch, or 0 if the entry is wrong. Without one, that of the log start offset. */
 async function startPosition(
-  { context, logStartOffset }: PartitionLogState,
+  state: PartitionLogState,
   segment: LogSegment,
   entry: TimeIndexEntry | undefined,
 ): Promise<number> {
+  const { context, logStartOffset, truncations } = state;
   if (entry === undefined) return positionOfOffset(context, segment, logStartOffset);
   let isValid = false;
   const { position } = await scanFromOffset(context, segment, entry.offset, (b, at) => {
@@ -120,7 +121,7 @@ async function startPosition(
     return timestamp < entry.timestamp && batchLastOffset(b, at) < entry.offset ? undefined : stopScanSignal;
   });
   if (isValid) return position;
-  reportIndexMismatch(context, segment.timeIndex);
+  if (!state.isTruncating && truncations === state.truncations) reportIndexMismatch(context, segment.timeIndex);
   return 0;
 }
 

@@ -1,6 +1,7 @@
 /** Corrupt batch headers and index entries below the recovery point, where recovery truncates nothing. */
 import assert from "node:assert";
 import { test } from "node:test";
+import { crc32, gzipSync } from "node:zlib";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
 import { offsetFileName } from "../files/file-names.ts";
@@ -14,10 +15,12 @@ const hasLogged = (t: TestLog, level: string, file: string): boolean =>
 
 const producer = (producerId: number) => ({ producerId, producerEpoch: 0, isTransactional: true });
 
-async function abort(t: TestLog, producerId: number): Promise<void> {
+function abortMarker(producerId: number): Buffer {
   const records = [{ type: "ABORT" as const, message: { version: 0, coordinatorEpoch: 0 } }];
-  await t.append(buildControlBatch({ records, timestamp: 2000, ...producer(producerId) }), { origin: "coordinator" });
+  return buildControlBatch({ records, timestamp: 2000, ...producer(producerId) });
 }
+
+const abort = (t: TestLog, producerId: number) => t.append(abortMarker(producerId), { origin: "coordinator" });
 
 function overwrite(t: TestLog, path: string, at: number, value: number): void {
   const bytes = Buffer.alloc(4);
@@ -119,3 +122,108 @@ for (const { field, at, lost, recoveryPoint } of [
     assert(hasLogged(t, "error", pathOf(0, ".log")), "the segment is reported");
   });
 }
+
+/** Returns the files that the scrub reports. */
+async function scrub(t: TestLog, wait = async (): Promise<void> => {}): Promise<string[]> {
+  const files: string[] = [];
+  await t.settle(t.log.scrub({ wait, isStopped: () => false, read() {}, found: ({ file }) => void files.push(file) }));
+  return files;
+}
+
+for (const [offset, corrupt] of [
+  [2, 0],
+  [2, 99],
+  [3, 0],
+  [3, 4],
+] as const) {
+  test(`reads and the scrub report a batch once if its base offset is ${corrupt} instead of ${offset}`, async () => {
+    for (const bytesMax of [1, 4096]) {
+      const t = await openCorrupt(".log", offset * batchBytes + 4, corrupt);
+      for (const from of [offset - 1, offset, offset]) await t.read({ offset: from, bytesMax });
+      const errors = t.lines.filter(({ level }) => level === "error");
+      assert.deepStrictEqual(
+        errors.map(({ fields }) => fields.file),
+        [pathOf(0, ".log")],
+      );
+      assert.deepStrictEqual(await scrub(t), [pathOf(0, ".log")]);
+    }
+  });
+}
+
+for (const [change, at, value] of [
+  ["another producer", 6, 7],
+  ["a later first offset", 14, 3],
+  ["the first offset of an earlier transaction", 14, 0],
+  ["another last offset", 22, 4],
+  ["a later last stable offset", 30, 7],
+] as const) {
+  test(`the scrub reports a transaction index whose entry has ${change}`, async () => {
+    const t = await TestLog.open();
+    await t.append(buildTestBatch({ values, ...producer(8), baseSequence: 0 }));
+    await abort(t, 8);
+    await t.append(buildTestBatch({ values, ...producer(8), baseSequence: 1 }));
+    for (const baseSequence of [0, 1, 2]) await t.append(buildTestBatch({ values, ...producer(9), baseSequence }));
+    await abort(t, 8);
+    await t.append(buildTestBatch({ values: ["v".repeat(3500)] }));
+    assert.deepStrictEqual(await scrub(t), []);
+    overwrite(t, pathOf(5, ".txnindex"), at, value);
+    await t.kill({ recoveryPoint: 8 });
+    assert.deepStrictEqual(await scrub(t), [pathOf(5, ".txnindex")]);
+  });
+}
+
+test("the scrub reports nothing if a transaction ends in the segment that it is reading", async () => {
+  const t = await TestLog.open();
+  await t.append(buildTestBatch({ values, ...producer(8), baseSequence: 0 }));
+  const wait = async (): Promise<void> => {
+    if (t.log.logEndOffset > 1) return;
+    await t.start(abortMarker(8), { origin: "coordinator" });
+    await t.start(buildTestBatch({ values: ["v".repeat(3500)], ...producer(8), baseSequence: 1 }));
+    await t.start(abortMarker(8), { origin: "coordinator" });
+  };
+  assert.deepStrictEqual(await scrub(t, wait), []);
+});
+
+test("searches by timestamp during a truncation report no index", async () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const t = await TestLog.open({ seed, isSlow: true });
+    for (let index = 0; index < 10; index++) await t.append(buildTestBatch({ values, timestamp: 1000 + index }));
+    await t.kill({ recoveryPoint: 10 });
+    const search = async (timestamp: number | "maxTimestamp"): Promise<void> => {
+      for (let count = 0; count < 50; count++)
+        await new Promise((resolve) => t.log.offsetForTimestamp(timestamp, resolve));
+    };
+    await t.settle(Promise.all([t.log.truncateTo(5), search(1007), search("maxTimestamp")]));
+    assert.deepStrictEqual(
+      t.lines.filter(({ level }) => level === "warn"),
+      [],
+    );
+  }
+});
+
+function messageV0(offset: number, value = Buffer.from("v"), attributes = 0): Buffer {
+  const message = Buffer.concat([Buffer.alloc(26), value]);
+  message.writeInt32BE(offset, 4);
+  message.writeInt32BE(message.length - 12, 8);
+  message.writeInt8(attributes, 17);
+  message.writeInt32BE(value.length, 22);
+  message.writeUInt32BE(crc32(message.subarray(16)), 12);
+  return message;
+}
+
+test("reads and truncation accept an index entry with the first offset of a compressed message set", async () => {
+  const t = await TestLog.open();
+  for (let index = 0; index < 6; index++) await t.append(buildTestBatch({ values }));
+  const first = messageV0(0);
+  const wrapper = messageV0(3, gzipSync(Buffer.concat([1, 2, 3].map((offset) => messageV0(offset)))), 1);
+  const files = { ".log": [first, wrapper], ".index": [Buffer.from([0, 0, 0, 1, 0, 0, 0, first.length])] };
+  for (const [suffix, parts] of Object.entries(files)) {
+    const file = t.world.files.openNow(pathOf(0, suffix), "write");
+    file.truncateNow(0);
+    file.writeNow(parts, 0);
+  }
+  await t.kill({ recoveryPoint: 6 });
+  assert.deepStrictEqual((await t.read({ offset: 1 })).parts, [wrapper]);
+  await t.settle(t.log.truncateTo(1));
+  assert(!hasLogged(t, "warn", pathOf(0, ".index")), "the index is not reported");
+});

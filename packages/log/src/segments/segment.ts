@@ -66,6 +66,7 @@ export class LogSegment {
   modifiedMs = 0;
   /** False while only the stored time index shows the largest timestamp. */
   isMaxTimestampChecked: boolean;
+  isWrongOffsetReported = false;
   readonly #rollJitterMs: number;
   #bytesSinceIndexEntry = 0;
   /**

@@ -53,6 +53,12 @@ export class TransactionIndex extends IndexFile {
     return false;
   }
 
+  entryOfMarker(offset: number): AbortedTransactionEntry | undefined {
+    const index = this.partitionPoint((buffer, at) => lastOffsetAt(buffer, at) < offset);
+    const entry = index < this.count ? this.entryAt(index, readEntry) : undefined;
+    return entry?.lastOffset === offset ? entry : undefined;
+  }
+
   /** Keeps the transactions that ended below `offset`. */
   truncateToOffset(offset: number): void {
     this.truncateNow(this.partitionPoint((buffer, at) => lastOffsetAt(buffer, at) < offset));
