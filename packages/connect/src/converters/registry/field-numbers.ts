@@ -61,3 +61,15 @@ export function findRetypedFields(given: AnnotatedType, earlier: AnnotatedType, 
   const [from, to] = [before, type].map(({ kind }) => (kind === "int8" || kind === "int16" ? "int32" : kind));
   return from === to || from === "json" ? [] : [[path, `from ${from} to ${to}`]];
 }
+
+/** Whether the versions have two numbers for one name, or two names for one number. */
+export function hasOtherNumbers(a: AnnotatedType, b: AnnotatedType): boolean {
+  if (a.kind === "list" && b.kind === "list") return hasOtherNumbers(a.items, b.items);
+  if (a.kind === "map" && b.kind === "map") return hasOtherNumbers(a.values, b.values);
+  if (a.kind !== "struct" || b.kind !== "struct") return false;
+  return a.fields.some(({ name, number, type }) =>
+    b.fields.some((other) =>
+      other.name === name ? other.number !== number || hasOtherNumbers(type, other.type) : other.number === number,
+    ),
+  );
+}

@@ -72,7 +72,7 @@ function structWith(known: Schema | undefined, value: object, isSanitized: boole
   return { type: "struct", ...(depth > 0 ? { optional } : {}), ...named(known), fields: [...fields.values()] };
 }
 
-/** A name and its sanitized form, which registered schemas have, are one field. Without a letter, that form could stand for any name. */
+/** A name and its sanitized form, which registered schemas have, are one field. The form of a name in another script could stand for any name. */
 function knownNameOf(
   given: string,
   fields: ReadonlyMap<string, SchemaField>,
@@ -80,7 +80,7 @@ function knownNameOf(
 ): string {
   const sanitized = sanitizeName(given);
   const name = sanitized === given ? [...fields.keys()].find((each) => sanitizeName(each) === given) : sanitized;
-  if (name === undefined || !/[a-z]/i.test(sanitized)) return given;
+  if (name === undefined || !/[a-z]|^\d+$/i.test(given)) return given;
   return fields.get(name)?.field === name && !entries.some(([key]) => key === name) ? name : given;
 }
 

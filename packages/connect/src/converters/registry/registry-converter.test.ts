@@ -20,7 +20,7 @@ before(async () => {
 });
 after(() => registry.close());
 
-function converterNamed(name: string, more: Readonly<Record<string, unknown>> = {}): Converter {
+function converterNamed(name: string, more: Readonly<Record<string, unknown>> = {}, own = world): Converter {
   const plugin = registryConverters.find(({ names }) => names[0] === name);
   assert.ok(plugin);
   const defaultValue = Object.entries(plugin.config).map(([setting, definition]) => [
@@ -28,7 +28,7 @@ function converterNamed(name: string, more: Readonly<Record<string, unknown>> = 
     typeof definition === "string" ? undefined : definition.default,
   ]);
   const config = { ...Object.fromEntries(defaultValue), "schema.registry.url": `http://127.0.0.1:${port}`, ...more };
-  return plugin.create(config as Settings<SettingDefinitions>, { isKey: false, world });
+  return plugin.create(config as Settings<SettingDefinitions>, { isKey: false, world: own });
 }
 
 const connect = "org.apache.kafka.connect.data.";
@@ -830,4 +830,29 @@ test("the Avro converter refuses properties that are the same key of a map of nu
   const write = async (counts: object) => converterNamed("avro").toBytes("number-keys", { value: { counts } });
   assert.ok(await write({ 1: 2, "02": 3 }));
   await assert.rejects(write({ 1: 2, "01": 3 }), /counts: .* has two properties that are the same key/);
+});
+
+test("Protobuf converters of one worker give a field the same number if they register at the same time", async () => {
+  const write = (names: string) =>
+    converterNamed("protobuf").toBytes("shared", { schema: structOfIntegers(names), value: {} });
+  await Promise.all(["ab", "ba", "ac"].map(write));
+  const versions = registry.versions.filter(({ subject }) => subject === "shared-value");
+  const fields = new Set(versions.flatMap(({ schema }) => schema.match(/\w = \d/g) ?? []));
+  assert.deepEqual([...fields], ["a = 1", "b = 2", "c = 3"]);
+});
+
+test("the Protobuf converter warns if a version of another worker gives its field numbers to other fields", async () => {
+  const write = (names: string) => {
+    const other = { ...world, clock: Object.create(world.clock) };
+    return converterNamed("protobuf", {}, other).toBytes("raced", { schema: structOfIntegers(names), value: {} });
+  };
+  await Promise.all(["ab", "ba"].map(write));
+  assert.match(warnings.join(), /raced-value .* at the same time/);
+});
+
+test("a field whose name has only digits is written with its registered schema after a restart", async () => {
+  for (const format of ["avro", "protobuf"]) {
+    const write = () => converterNamed(format).toBytes(`years-${format}`, { value: { id: 1, 2024: 2 } });
+    assert.deepEqual(await write(), await write());
+  }
 });

@@ -17,9 +17,10 @@ import type { SchemaStore } from "@samsa/registry/values";
 import type { Type } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
+import { memoize } from "../../connector/memoize.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { toPlainValue } from "../plain-forms.ts";
-import { findRetypedFields, withFieldNumbers } from "./field-numbers.ts";
+import { findRetypedFields, hasOtherNumbers, withFieldNumbers } from "./field-numbers.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";
@@ -48,6 +49,8 @@ export interface SchemaWriterCacheOptions {
 type Write = (value: unknown) => Buffer;
 
 const numberedTextsMax = 1000;
+/** The last pending Protobuf registration of each subject, by the clock that the tasks of a worker share. */
+const registrations = new WeakMap<object, Map<string, Promise<Write>>>();
 
 /** The types that Connect lacks, and that a registered schema keeps when it is extended. */
 const keptTypes: Partial<Record<RegistryFormat["type"], (type: Type) => boolean>> = {
@@ -95,7 +98,21 @@ export class SchemaWriterCache {
     return known === undefined ? this.#register(topic, schema, isInferred).then((write) => write(value)) : known(value);
   }
 
+  /** Field numbers depend on the earlier versions, so the tasks of a worker register one after the other. */
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
+    const { format, registry } = this.#options;
+    const register = (): Promise<Write> => this.#registerNow(topic, schema, isInferred);
+    if (format.type !== "PROTOBUF") return register();
+    const pending = memoize(registrations, registry.world?.clock ?? this, () => new Map<string, Promise<Write>>());
+    const subject = this.#subjectOf(topic, schema);
+    const own = pending.get(subject)?.then(register, register) ?? register();
+    pending.set(subject, own);
+    return own.finally(() => {
+      if (pending.get(subject) === own) pending.delete(subject);
+    });
+  }
+
+  async #registerNow(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
     const type = connectSchemaToRegistryType(schema, format.decimals, isInferred ? keptTypes[format.type] : undefined);
@@ -117,12 +134,7 @@ export class SchemaWriterCache {
     const key = `${subject} ${textOf(type)}`;
     const known = this.#numberedTexts.get(key);
     if (known !== undefined) return known;
-    const stored = await withRegistryOutageAsError(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
-      notThere,
-    );
-    const versions = (stored ?? []).flatMap(({ source }) =>
-      source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : [],
-    );
+    const versions = await this.#protobufVersions(subject);
     const text = textOf(withFieldNumbers(type, versions.toReversed()));
     const newest = versions.at(-1);
     // The registry allows changes such as that from int64 to bool.
@@ -130,8 +142,25 @@ export class SchemaWriterCache {
       this.#options.warn(
         `The field ${field} of ${subject} changes ${change}. If the registry accepts that, readers with another version of the schema can get wrong values.`,
       );
+    // Until they are registered, another task can take the numbers.
+    await this.#typeOf(subject, text);
+    const own = typeOfText("PROTOBUF", text);
+    const added = (await this.#protobufVersions(subject)).slice(versions.length);
+    if (added.some((other) => hasOtherNumbers(own, other)))
+      this.#options.warn(
+        `Two versions of ${subject} were registered at the same time with different field numbers, so readers with one version get wrong values. Register a schema with all fields first.`,
+      );
     this.#numberedTexts.set(key, text);
     return text;
+  }
+
+  async #protobufVersions(subject: string): Promise<AnnotatedType[]> {
+    const stored = await withRegistryOutageAsError(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
+      notThere,
+    );
+    return (stored ?? []).flatMap(({ source }) =>
+      source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : [],
+    );
   }
 
   async #readNewest(topic: string): Promise<void> {
