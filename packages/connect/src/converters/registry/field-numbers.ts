@@ -5,14 +5,8 @@ import { withoutDebeziumLogicalType } from "./registry-types.ts";
 /** Fields keep the numbers that they have in `versions`, of which the newest is the first. Others get unused numbers. */
 export function withFieldNumbers(type: AnnotatedType, versions: readonly AnnotatedType[]): AnnotatedType {
   const earlier = versions.map(withoutDebeziumLogicalType);
-  if (type.kind === "list") {
-    const items = earlier.flatMap((each) => (each.kind === "list" ? [each.items] : []));
-    return { ...type, items: withFieldNumbers(type.items, items) };
-  }
-  if (type.kind === "map") {
-    const values = earlier.flatMap((each) => (each.kind === "map" ? [each.values] : []));
-    return { ...type, values: withFieldNumbers(type.values, values) };
-  }
+  if (type.kind === "list") return { ...type, items: withFieldNumbers(type.items, itemsOf(earlier)) };
+  if (type.kind === "map") return { ...type, values: withFieldNumbers(type.values, valuesOf(earlier)) };
   if (type.kind !== "struct") return type;
   const messages = earlier.flatMap((each) => (each.kind === "struct" ? [each.fields] : []));
   const known = Map.groupBy(messages.flat(), ({ name }) => name);
@@ -35,6 +29,12 @@ export function withFieldNumbers(type: AnnotatedType, versions: readonly Annotat
   return { ...type, fields };
 }
 
+const itemsOf = (types: readonly AnnotatedType[]): AnnotatedType[] =>
+  types.flatMap((each) => (each.kind === "list" ? [each.items] : []));
+
+const valuesOf = (types: readonly AnnotatedType[]): AnnotatedType[] =>
+  types.flatMap((each) => (each.kind === "map" ? [each.values] : []));
+
 const namesOf = (fields: readonly AnnotatedField[]): string => fields.map(({ name }) => sanitizeName(name)).join();
 
 /** The first use of a name or a number counts. */
@@ -47,16 +47,25 @@ function numbersByName(fields: readonly AnnotatedField[]): Map<string, number> {
   return numbers;
 }
 
-/** Returns the path and the change of each field whose type differs from the one that its number has in `earlier`. */
-export function findRetypedFields(given: AnnotatedType, earlier: AnnotatedType, path = ""): [string, string][] {
-  const [type, before] = [withoutDebeziumLogicalType(given), withoutDebeziumLogicalType(earlier)];
-  if (type.kind === "list" && before.kind === "list") return findRetypedFields(type.items, before.items, path);
-  if (type.kind === "map" && before.kind === "map") return findRetypedFields(type.values, before.values, path);
-  if (type.kind === "struct" && before.kind === "struct")
+/** Returns the path and the change of each field whose type differs from that in the first of `versions` with its number. */
+export function findRetypedFields(
+  given: AnnotatedType,
+  versions: readonly AnnotatedType[],
+  path = "",
+): [string, string][] {
+  const [type, earlier] = [withoutDebeziumLogicalType(given), versions.map(withoutDebeziumLogicalType)];
+  const [before] = earlier;
+  if (before === undefined) return [];
+  if (type.kind === "list" && before.kind === "list") return findRetypedFields(type.items, itemsOf(earlier), path);
+  if (type.kind === "map" && before.kind === "map") return findRetypedFields(type.values, valuesOf(earlier), path);
+  if (type.kind === "struct" && before.kind === "struct") {
+    const fields = earlier.flatMap((each) => (each.kind === "struct" ? each.fields : []));
+    const known = Map.groupBy(fields, ({ number }) => number);
     return type.fields.flatMap(({ name, number, type: own }) => {
-      const known = before.fields.find((field) => field.number === number);
-      return known === undefined ? [] : findRetypedFields(own, known.type, path === "" ? name : `${path}.${name}`);
+      const types = known.get(number)?.map((each) => each.type) ?? [];
+      return findRetypedFields(own, types, path === "" ? name : `${path}.${name}`);
     });
+  }
   // Protobuf has no smaller integers.
   const [from, to] = [before, type].map(({ kind }) => (kind === "int8" || kind === "int16" ? "int32" : kind));
   return from === to || from === "json" ? [] : [[path, `from ${from} to ${to}`]];

@@ -87,3 +87,9 @@ function knownNameOf(
 function named(known: Schema | undefined): Pick<Schema, "name"> {
   return known?.type === "struct" && known.name !== undefined ? { name: known.name } : {};
 }
+
+/** Whether a registered schema has a sanitized name in which `knownNameOf` cannot recognize the original. */
+export function hasAmbiguousName({ fields = [], items, values }: Schema): boolean {
+  if (fields.some(({ field }) => /^_[\d_]*$/.test(field) && !/^_\d+$/.test(field))) return true;
+  return [...fields, items, values].some((each) => each !== undefined && hasAmbiguousName(each));
+}

@@ -13,7 +13,13 @@ import {
   sanitizeName,
   schemaToAnnotatedType,
 } from "@samsa/registry/types";
-import type { SchemaStore } from "@samsa/registry/values";
+import {
+  createRegistryValueType,
+  createSchemaWriter,
+  readSchemaPrefix,
+  type SchemaStore,
+  type StoredSchema,
+} from "@samsa/registry/values";
 import type { Type } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
@@ -21,7 +27,7 @@ import { memoize } from "../../connector/memoize.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { toPlainValue } from "../plain-forms.ts";
 import { findRetypedFields, hasOtherNumbers, withFieldNumbers } from "./field-numbers.ts";
-import { widenSchema } from "./inferred-schema.ts";
+import { hasAmbiguousName, widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
@@ -49,8 +55,8 @@ export interface SchemaWriterCacheOptions {
 type Write = (value: unknown) => Buffer;
 
 const numberedTextsMax = 1000;
-/** The last pending Protobuf registration of each subject, by the clock that the tasks of a worker share. */
-const registrations = new WeakMap<object, Map<string, Promise<Write>>>();
+/** The last pending registration of each subject, by the clock that the tasks of a worker share. */
+const registrations = new WeakMap<object, Map<string, Promise<unknown>>>();
 
 /** The types that Connect lacks, and that a registered schema keeps when it is extended. */
 const keptTypes: Partial<Record<RegistryFormat["type"], (type: Type) => boolean>> = {
@@ -64,6 +70,8 @@ export class SchemaWriterCache {
   readonly #writers = new WeakMap<Schema, Map<string, Write>>();
   /** The schemas of values that come without one, by topic. */
   readonly #inferred = new Map<string, Schema | undefined>();
+  /** The topics and ids of the versions from which those schemas have grown. */
+  readonly #usedVersions = new Set<string>();
   /** The topics whose Protobuf schema cannot be extended, because Connect has no type for a part of it. */
   readonly #unextendable = new Set<string>();
   /** Protobuf schemas by subject and text without their numbers. Each record may come with its own copy of a schema. */
@@ -86,11 +94,36 @@ export class SchemaWriterCache {
       throw new Error(
         `The value needs a new version of the schema ${this.#subjectOf(topic, undefined)}, whose fields would get other numbers. Register that version, and restart the connector.`,
       );
-    return Promise.resolve(this.#write(topic, fitting, value, true)).then((bytes) => {
-      // Later values must not inherit the fields of a refused one.
-      this.#inferred.set(topic, fitting);
-      return bytes;
-    });
+    return this.#inTurn(this.#subjectOf(topic, undefined), () => this.#extend(topic, given));
+  }
+
+  /** Other tasks may have added fields, which the next version must keep. */
+  async #extend(topic: string, given: unknown): Promise<Buffer> {
+    const stored = await this.#newestVersion(this.#subjectOf(topic, undefined));
+    if (stored?.source.schemaType === this.#options.format.type && !this.#usedVersions.has(`${topic} ${stored.id}`)) {
+      try {
+        const newest = await this.#keepVersion(topic, stored);
+        if (newest !== undefined && !hasAmbiguousName(newest)) {
+          const bytes = await this.#writeWidened(topic, newest, given);
+          this.#usedVersions.add(`${topic} ${stored.id}`);
+          return bytes;
+        }
+      } catch (error) {
+        // A refused value may still fit the task's own schema.
+        if (error instanceof ConverterUnavailableError) throw error;
+      }
+    }
+    return this.#writeWidened(topic, this.#inferred.get(topic), given);
+  }
+
+  async #writeWidened(topic: string, known: Schema | undefined, given: unknown): Promise<Buffer> {
+    const value = toPlainValue(given, known);
+    const fitting = widenSchema(known, value, this.#options.format.type !== "JSON");
+    const bytes = await this.#write(topic, fitting, value, true);
+    // Later values must not inherit the fields of a refused one.
+    this.#inferred.set(topic, fitting);
+    this.#usedVersions.add(`${topic} ${readSchemaPrefix(bytes, undefined).key}`);
+    return bytes;
   }
 
   #write(topic: string, schema: Schema, value: unknown, isInferred: boolean): Buffer | Promise<Buffer> {
@@ -98,13 +131,12 @@ export class SchemaWriterCache {
     return known === undefined ? this.#register(topic, schema, isInferred).then((write) => write(value)) : known(value);
   }
 
-  /** Field numbers depend on the earlier versions, so the tasks of a worker register one after the other. */
-  async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
-    const { format, registry } = this.#options;
-    const register = (): Promise<Write> => this.#registerNow(topic, schema, isInferred);
-    if (format.type !== "PROTOBUF") return register();
-    const pending = memoize(registrations, registry.world?.clock ?? this, () => new Map<string, Promise<Write>>());
-    const subject = this.#subjectOf(topic, schema);
+  /** Inferred fields and field numbers depend on the earlier versions, so the tasks of a worker register one after the other. */
+  async #inTurn<Result>(subject: string, register: () => Promise<Result>): Promise<Result> {
+    // A task that cannot reach its registry must not delay the others.
+    await this.#newestVersion(subject);
+    const worker = this.#options.registry.world?.clock ?? this;
+    const pending = memoize(registrations, worker, () => new Map<string, Promise<unknown>>());
     const own = pending.get(subject)?.then(register, register) ?? register();
     pending.set(subject, own);
     return own.finally(() => {
@@ -112,13 +144,13 @@ export class SchemaWriterCache {
     });
   }
 
-  async #registerNow(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
+  async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
     const type = connectSchemaToRegistryType(schema, format.decimals, isInferred ? keptTypes[format.type] : undefined);
     const text =
       format.type === "PROTOBUF"
-        ? await this.#protobufText(subject, type)
+        ? await this.#protobufText(subject, type, isInferred)
         : generateSchemaText(format.type, type, {
             dialect: "connect",
             isNullable: format.type === "JSON" && schema.optional === true,
@@ -129,28 +161,32 @@ export class SchemaWriterCache {
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
-  async #protobufText(subject: string, type: AnnotatedType): Promise<string> {
-    const textOf = (each: AnnotatedType): string => generateSchemaText("PROTOBUF", each, { dialect: "connect" });
-    const key = `${subject} ${textOf(type)}`;
+  async #protobufText(subject: string, type: AnnotatedType, hasTurn: boolean): Promise<string> {
+    const key = `${subject} ${protobufTextOf(type)}`;
     const known = this.#numberedTexts.get(key);
     if (known !== undefined) return known;
-    const versions = await this.#protobufVersions(subject);
-    const text = textOf(withFieldNumbers(type, versions.toReversed()));
-    const newest = versions.at(-1);
+    const register = (): Promise<string> => this.#registerNumbered(subject, type);
+    const text = await (hasTurn ? register() : this.#inTurn(subject, register));
+    this.#numberedTexts.set(key, text);
+    return text;
+  }
+
+  async #registerNumbered(subject: string, type: AnnotatedType): Promise<string> {
+    const versions = (await this.#protobufVersions(subject)).toReversed();
+    const text = protobufTextOf(withFieldNumbers(type, versions));
+    const own = typeOfText("PROTOBUF", text);
     // The registry allows changes such as that from int64 to bool.
-    for (const [field, change] of newest ? findRetypedFields(typeOfText("PROTOBUF", text), newest) : [])
+    for (const [field, change] of findRetypedFields(own, versions))
       this.#options.warn(
         `The field ${field} of ${subject} changes ${change}. If the registry accepts that, readers with another version of the schema can get wrong values.`,
       );
     // Until they are registered, another task can take the numbers.
     await this.#typeOf(subject, text);
-    const own = typeOfText("PROTOBUF", text);
     const added = (await this.#protobufVersions(subject)).slice(versions.length);
     if (added.some((other) => hasOtherNumbers(own, other)))
       this.#options.warn(
         `Two versions of ${subject} were registered at the same time with different field numbers, so readers with one version get wrong values. Register a schema with all fields first.`,
       );
-    this.#numberedTexts.set(key, text);
     return text;
   }
 
@@ -163,19 +199,35 @@ export class SchemaWriterCache {
     );
   }
 
+  #newestVersion(subject: string): Promise<StoredSchema | undefined> {
+    const stored = this.#options.schemas.version(subject, "latest", registryRetryOptions);
+    return withRegistryOutageAsError(stored).catch(notThere);
+  }
+
   async #readNewest(topic: string): Promise<void> {
-    const subject = this.#subjectOf(topic, undefined);
-    const stored = await withRegistryOutageAsError(
-      this.#options.schemas.version(subject, "latest", registryRetryOptions),
-    ).catch(notThere);
-    const type = stored && schemaToAnnotatedType(stored.source);
-    const schema = type && registryTypeToConnectSchema(type);
-    if (type !== undefined && schema !== undefined) {
-      const [change, omit] = [this.#valueWriter(topic, schema, type, true), createNullFieldRemover(type)];
-      this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
-    }
+    const stored = await this.#newestVersion(this.#subjectOf(topic, undefined));
+    const schema = stored && (await this.#keepVersion(topic, stored));
     if (schema === undefined && stored?.source.schemaType === "PROTOBUF") this.#unextendable.add(topic);
+    if (stored !== undefined) this.#usedVersions.add(`${topic} ${stored.id}`);
     this.#inferred.set(topic, schema);
+  }
+
+  /** Returns the schema that writes this version, unless Connect has no type for a part of it. */
+  async #keepVersion(topic: string, stored: StoredSchema): Promise<Schema | undefined> {
+    const type = schemaToAnnotatedType(stored.source);
+    const schema = registryTypeToConnectSchema(type);
+    if (schema === undefined) return undefined;
+    const [change, omit] = [this.#valueWriter(topic, schema, type, true), createNullFieldRemover(type)];
+    const valueType = await withRegistryOutageAsError(this.#typeOfVersion(this.#subjectOf(topic, undefined), stored));
+    this.#keep(topic, schema, (value) => omit(change(value)), valueType);
+    return schema;
+  }
+
+  async #typeOfVersion(subject: string, stored: StoredSchema): Promise<ValueType<unknown>> {
+    const { format, schemas } = this.#options;
+    if (stored.source.schemaType !== format.type)
+      throw new Error(`the schema of ${subject} is of the type ${stored.source.schemaType}, not ${format.type}`);
+    return createRegistryValueType({ schemas, reader: undefined }, createSchemaWriter(stored));
   }
 
   #valueWriter(topic: string, schema: Schema, type: AnnotatedType, isInferred: boolean): (value: unknown) => unknown {
@@ -187,7 +239,7 @@ export class SchemaWriterCache {
     return registryValueWriter(schema, type, { replacesNull, isInferred, onLostNull });
   }
 
-  #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {
+  #typeOf(subject: string, text: string): Promise<ValueType<unknown>> {
     const { format, registers, normalizes } = this.#options;
     const how = { register: registers, normalize: normalizes };
     if (format.type === "AVRO") return withRegistryOutageAsError(this.#registry.avro(subject, text, how));
@@ -210,6 +262,8 @@ export class SchemaWriterCache {
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
   }
 }
+
+const protobufTextOf = (type: AnnotatedType): string => generateSchemaText("PROTOBUF", type, { dialect: "connect" });
 
 const typeOfText = (schemaType: RegistryFormat["type"], schema: string): AnnotatedType =>
   schemaToAnnotatedType({ schemaType, schema, references: [], dependencies: new Map() });
