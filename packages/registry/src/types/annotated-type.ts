@@ -93,3 +93,15 @@ export function entryStructToMapType(entry: AnnotatedType): AnnotatedMap | undef
   if (key === undefined || value === undefined) return undefined;
   return { kind: "map", keys: key.type, values: value.type, encoding: "entries", areValuesRequired: !value.isNullable };
 }
+
+/** The form in which the codec has the values, without the meaning of a Debezium name. Only marked entries are a map. */
+export function withoutDebeziumLogicalType(type: AnnotatedType): AnnotatedType {
+  if (type.kind === "decimal") return type;
+  if (type.base || type.kind !== "map" || type.encoding !== "entries" || type.hasMarkedEntries)
+    return type.base ?? type;
+  const fields = [
+    { name: "key", type: type.keys },
+    { name: "value", type: type.values },
+  ];
+  return { kind: "list", items: { kind: "struct", fields } };
+}

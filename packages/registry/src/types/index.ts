@@ -9,7 +9,8 @@ import { JsonEncodingFinder } from "./json-encodings.ts";
 import { hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
 import { isRecursiveMessage, protobufToAnnotatedType } from "./protobuf-types.ts";
 
-export type { AnnotatedField, AnnotatedType } from "./annotated-type.ts";
+export { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "./annotated-type.ts";
+export { findRetypedFields, hasOtherNumbers, withFieldNumbers } from "./field-numbers.ts";
 export { createNullFieldRemover } from "./omit-nulls.ts";
 export { sanitizeName } from "./text/names.ts";
 export { generateSchemaText } from "./text/schema-text.ts";

@@ -6,7 +6,7 @@ import type { Statement } from "../parser/statement.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
-import { findColumnWarnings } from "./schemas/column-warnings.ts";
+import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";
 
 /** `before` is the catalogue before the statement. */
 export async function findStatementWarnings(
@@ -24,7 +24,11 @@ export async function findStatementWarnings(
   if (source === undefined) return [];
   const { readers, writers } = queriesUsingSource(source, catalogue);
   const isNew = statement.type === "create source" && !before.sources.has(source.name);
-  const ofColumns = writers.every(({ isKeeper }) => isKeeper) ? await warningsOfColumns(source, context, isNew) : [];
+  const ofColumns = writers.every(({ isKeeper }) => isKeeper)
+    ? await warningsOfColumns(source, context, isNew)
+    : isChanged
+      ? await findFieldNumberWarnings(source).catch(failedComparisonWarnings)
+      : [];
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
@@ -43,10 +47,12 @@ async function warningsOfColumns(
     ({ into, isKeeper }) => !isKeeper && sources.get(into)?.topic === source.topic,
   );
   const recordsOf = (topic: string) => fetchNewestRecords(kafka, topic);
-  return findColumnWarnings(source, registry, recordsOf, { isNew, isResult }).catch((error: unknown) => [
-    `The columns could not be compared with the topic: ${messageOf(error)}`,
-  ]);
+  return findColumnWarnings(source, registry, recordsOf, { isNew, isResult }).catch(failedComparisonWarnings);
 }
+
+const failedComparisonWarnings = (error: unknown): string[] => [
+  `The columns could not be compared with the topic: ${messageOf(error)}`,
+];
 
 function problemsOf(queries: readonly PersistentQuery[], { state }: IntrospectionContext): string[] {
   return queries.flatMap(({ id }) => {

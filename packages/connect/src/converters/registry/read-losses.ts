@@ -1,9 +1,8 @@
 /** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, parts of a millisecond, and the scale of decimals that the type lacks. */
-import type { AnnotatedType } from "@samsa/registry/types";
+import { type AnnotatedType, withoutDebeziumLogicalType } from "@samsa/registry/types";
 import { decodeTextToBytes, getOwnField, isPlainObject } from "@samsa/values";
 import { mapEntriesOf } from "../value-mappers.ts";
 import { registryValueReader, selectByForm } from "./read-values.ts";
-import { withoutDebeziumLogicalType } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
 type FindLoss = (plain: unknown) => string | undefined;

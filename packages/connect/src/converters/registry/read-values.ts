@@ -1,5 +1,5 @@
 /** Turns the values of the registry's codecs into Connect's. Throws ConversionError. */
-import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
+import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "@samsa/registry/types";
 import {
   createDecoder,
   getOwnField,
@@ -20,7 +20,7 @@ import {
   toPrintedInteger,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { endOfDay, typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
+import { endOfDay, typeOfDecodedValues } from "./registry-types.ts";
 
 /** `keepsProperties`: objects keep exactly their own properties, instead of getting the fields of their type. */
 export function registryValueReader(type: AnnotatedType, keepsProperties = false): ValueMapper {

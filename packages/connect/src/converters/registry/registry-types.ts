@@ -1,5 +1,5 @@
 /** Connect's schemas as the registry's types, from which the schema text is written, and the other way round. */
-import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
+import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "@samsa/registry/types";
 import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
@@ -53,18 +53,6 @@ export function connectSchemaToRegistryType(
     default:
       return { kind: type === "float" ? "float32" : type === "double" ? "float64" : type, connect };
   }
-}
-
-/** The form in which the codec has the values, without the meaning of a Debezium name. Only marked entries are a map. */
-export function withoutDebeziumLogicalType(type: AnnotatedType): AnnotatedType {
-  if (type.kind === "decimal") return type;
-  if (type.base || type.kind !== "map" || type.encoding !== "entries" || type.hasMarkedEntries)
-    return type.base ?? type;
-  const fields = [
-    { name: "key", type: type.keys },
-    { name: "value", type: type.values },
-  ];
-  return { kind: "list", items: { kind: "struct", fields } };
 }
 
 /** Only a Connect schema makes marked entries a map. In a value without one, they stay a list. */

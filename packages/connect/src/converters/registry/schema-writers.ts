@@ -9,9 +9,12 @@ import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
 import {
   type AnnotatedType,
   createNullFieldRemover,
+  findRetypedFields,
   generateSchemaText,
+  hasOtherNumbers,
   sanitizeName,
   schemaToAnnotatedType,
+  withFieldNumbers,
 } from "@samsa/registry/types";
 import {
   createRegistryValueType,
@@ -26,7 +29,6 @@ import type { Schema } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { toPlainValue } from "../plain-forms.ts";
-import { findRetypedFields, hasOtherNumbers, withFieldNumbers } from "./field-numbers.ts";
 import { hasAmbiguousName, widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";

@@ -1,5 +1,5 @@
 /** Turns Connect's values into those that the registry's codecs take. Throws ConversionError. */
-import type { AnnotatedType } from "@samsa/registry/types";
+import { type AnnotatedType, withoutDebeziumLogicalType } from "@samsa/registry/types";
 import {
   createDecoder,
   createEncoder,
@@ -19,7 +19,7 @@ import {
   throwConversionError,
   type ValueMapper,
 } from "../value-mappers.ts";
-import { endOfDay, typeOfDecodedValues, withoutDebeziumLogicalType } from "./registry-types.ts";
+import { endOfDay, typeOfDecodedValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 

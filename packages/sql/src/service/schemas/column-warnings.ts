@@ -1,4 +1,5 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
+import { findRetypedFields, hasOtherNumbers, schemaToAnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, type Type } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import {
@@ -36,6 +37,23 @@ export async function findColumnWarnings(
     ...(registry.isConfigured ? await keyWarnings(source, registry, recordsOf) : []),
     ...(isNew && !isResult ? await protobufNosrWarnings(source, recordsOf) : []),
   ];
+}
+
+/** SQL numbers the Protobuf fields of a result in the order of its columns, whatever earlier versions have. */
+export async function findFieldNumberWarnings({ keyFormat, valueFormat }: DataSource): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { name, schemas: subject } of [keyFormat, valueFormat]) {
+    if (name !== "PROTOBUF" || subject === undefined) continue;
+    const [newest, ...earlier] = (await subject.registry.versions(subject.name))
+      .flatMap(({ source }) => (source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : []))
+      .reverse();
+    if (newest === undefined) continue;
+    if (earlier.some((each) => hasOtherNumbers(newest, each) || findRetypedFields(newest, [each]).length > 0))
+      warnings.push(
+        `The versions of ${subject.name} give field numbers to different columns or types. Programs that read the topic with one version can get wrong values. Write the result to a new topic.`,
+      );
+  }
+  return warnings;
 }
 
 async function protobufNosrWarnings(source: DataSource, recordsOf: RecordsOf): Promise<string[]> {

@@ -375,3 +375,16 @@ test("CREATE with PROTOBUF_NOSR warns once if the topic has records already", as
   assert.equal(await warningsOf(`DESCRIBE bare_again; ${create("IF NOT EXISTS bare_again")}`), "");
   assert.equal(await warningsOf(create("bare").replace("CREATE", "CREATE OR REPLACE")), "");
 });
+
+test("CREATE warns if a result gives the Protobuf field numbers of its topic to other columns or types", async () => {
+  await db.run`CREATE STREAM pairs (a BIGINT, b BIGINT) WITH (KAFKA_TOPIC='pairs', PARTITIONS=1, VALUE_FORMAT='PROTOBUF');`;
+  for (const [index, columns] of ["a, b, 1 AS c", "b, a", "a, b > 0 AS b"].entries()) {
+    const create = (name: string, list: string): string =>
+      `CREATE STREAM ${name}${index} WITH (KAFKA_TOPIC='pairs${index}') AS SELECT ${list} FROM pairs;`;
+    const results = await db.run([create("earlier", "a, b") + create("later", columns)] as never);
+    const counts = results.map(
+      ({ warnings }) => warnings.filter(({ message }) => /field numbers/.test(message)).length,
+    );
+    assert.deepEqual(counts, [0, index === 0 ? 0 : 1], columns);
+  }
+});

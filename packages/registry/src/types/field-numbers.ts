@@ -1,6 +1,6 @@
 /** Protobuf's field numbers. Generated classes find fields by number, so a number must never pass to another field. */
-import { type AnnotatedField, type AnnotatedType, sanitizeName } from "@samsa/registry/types";
-import { withoutDebeziumLogicalType } from "./registry-types.ts";
+import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "./annotated-type.ts";
+import { sanitizeName } from "./text/names.ts";
 
 /** Fields keep the numbers that they have in `versions`, of which the newest is the first. Others get unused numbers. */
 export function withFieldNumbers(type: AnnotatedType, versions: readonly AnnotatedType[]): AnnotatedType {
