@@ -21,7 +21,7 @@ import {
   tryVisitRecordsSync,
   visitRecordsIncrementally,
 } from "../batches/large-batch.ts";
-import { positionOfOffset } from "../batches/stored-batch-scans.ts";
+import { offsetAfterSegment, positionOfOffset } from "../batches/stored-batch-scans.ts";
 import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/visit-batches-throttled.ts";
 import type { ByteRateThrottle } from "../long-work/throttle.ts";
 import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
@@ -157,8 +157,7 @@ export class CompactionRun {
     transactions: CleanerTransactionTracker,
   ): Promise<void> {
     const { state, tools } = this.#parts;
-    const next = state.segments.at(state.segments.floorIndex(segment.baseOffset) + 1);
-    transactions.add(abortedTransactionsInRange(state, segment.baseOffset, next?.baseOffset ?? state.logEndOffset));
+    transactions.add(abortedTransactionsInRange(state, segment.baseOffset, offsetAfterSegment(state, segment)));
     const keep = (kept: Buffer | undefined): boolean | Promise<boolean> => {
       if (kept === undefined) return true;
       cleaned.append(kept);

@@ -3,6 +3,7 @@
  * link's target and are in its folder, where the source does not follow rotations.
  */
 import type { FileSystem } from "@samsa/env";
+import { memoize } from "../../../connector/memoize.ts";
 import type { SourceProblemReporter } from "../../source-status.ts";
 import { type FileGlob, fileIdOf, type ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
@@ -131,10 +132,8 @@ export class LinkTargetCheck {
     const filenames = names.map((name) => folder + name).filter((filename) => !pattern.includes(filename));
     const byOriginalName = new Map<string, string[]>();
     for (const filename of filenames)
-      for (const original of possibleOriginalNames(filename)) {
-        if (!byOriginalName.has(original)) byOriginalName.set(original, []);
-        byOriginalName.get(original)?.push(filename);
-      }
+      for (const original of possibleOriginalNames(filename))
+        memoize(byOriginalName, original, (): string[] => []).push(filename);
     const listing = { path, filenames, byOriginalName };
     this.#listings.set(folder, listing);
     return listing;
