@@ -51,7 +51,8 @@ export interface ScrubContext {
 
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
 export async function scrubPartition(state: PartitionLogState, tools: ScrubContext): Promise<void> {
-  let segment: LogSegment | undefined = state.segments.first;
+  // While the log is being restarted it briefly has no segments.
+  let segment: LogSegment | undefined = state.segments.at(0);
   const transactions = new TransactionScrub();
   for (let attempt = 1; segment !== undefined; ) {
     const { baseOffset, sizeInBytes }: LogSegment = segment;

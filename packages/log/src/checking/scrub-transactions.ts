@@ -27,8 +27,11 @@ export class TransactionScrub {
     if (!hasProducerId(b, at) || !recordBatch.isTransactional(b, at)) return true;
     const producerId = recordBatch.producerId(b, at);
     const offset = recordBatch.baseOffset(b, at);
-    // Recovery ignores the transactions of deleted records.
-    if (offset < state.localStartOffset) return true;
+    // Recovery ignores the transactions of deleted records. The start may also have passed a marker during the scrub.
+    if (offset < state.localStartOffset) {
+      this.reset();
+      return true;
+    }
     const firstOffset = this.#firstOffsets.get(producerId);
     if (!recordBatch.isControl(b, at)) {
       if (firstOffset === undefined && recordBatch.recordCount(b, at) > 0) this.#firstOffsets.set(producerId, offset);

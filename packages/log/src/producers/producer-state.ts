@@ -255,6 +255,7 @@ export class ProducerState {
     marker: ProducerStateUpdate & { kind: "marker" },
   ): AbortedTransactionEntry | undefined {
     // If the base offset of a stored batch is corrupt, another transaction may have had the same first offset.
+    // Both can still be open after recovery, so this applies to appended markers, too.
     const transaction = this.#ongoing.get(firstOffset) ?? {
       producerId: marker.producerId,
       firstOffset,

@@ -80,6 +80,8 @@ export async function findTimestampInBatch(
 
 /** Finds the first record with the largest timestamp. Rejects with `FileSystemError`. */
 export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promise<TimestampedOffset | undefined> {
+  // While the log is being restarted it briefly has no segments.
+  if (state.segments.all.length === 0) return undefined;
   let segment = state.segments.active;
   for (const candidate of servedSegments(state).toReversed())
     if (candidate.maxTimestamp >= segment.maxTimestamp) segment = candidate;

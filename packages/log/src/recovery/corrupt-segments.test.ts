@@ -81,6 +81,18 @@ test("recovery ends two transactions that have the same first offset because a b
   assert(hasLogged(t, "error", pathOf(0, ".log")), "the segment is reported");
 });
 
+test("appended markers end two transactions that have the same first offset because a batch is corrupt", async () => {
+  const t = await TestLog.open();
+  for (const id of [8, 9]) await t.append(buildTestBatch({ values, ...producer(id), baseSequence: 0 }));
+  await t.append(buildTestBatch({ values: ["v".repeat(3000)] }));
+  overwrite(t, pathOf(0, ".log"), 4, 1);
+  await t.settle(t.world.files.remove(pathOf(2, ".snapshot")));
+  await t.kill({ recoveryPoint: 3 });
+  for (const id of [8, 9]) await abort(t, id);
+  t.log.updateHighWatermark(5);
+  assert.strictEqual(t.log.lastStableOffset, 5);
+});
+
 test("a read ends before a batch whose base offset is beyond 2^53, and the next read fails", async () => {
   const t = await openCorrupt(".log", batchBytes, 1 << 30);
   assert.strictEqual((await t.read({ offset: 0 })).sizeInBytes, batchBytes);
@@ -182,6 +194,33 @@ test("the scrub reports nothing if a transaction ends in the segment that it is 
     await t.start(abortMarker(8), { origin: "coordinator" });
   };
   assert.deepStrictEqual(await scrub(t, wait), []);
+});
+
+test("the scrub reports nothing if the log start offset passes a marker that it has yet to read", async () => {
+  const t = await TestLog.open();
+  await t.append(buildTestBatch({ values, ...producer(8), baseSequence: 0 }));
+  await t.append(buildTestBatch({ values: ["v".repeat(3500)] }));
+  await abort(t, 8);
+  await t.append(buildTestBatch({ values: ["v"], ...producer(9), baseSequence: 0 }));
+  await abort(t, 9);
+  t.log.updateHighWatermark(5);
+  let pieces = 0;
+  const wait = async (): Promise<void> => {
+    if (++pieces === 2) await t.log.incrementLogStartOffset(3);
+  };
+  assert.deepStrictEqual(await scrub(t, wait), []);
+});
+
+test("the scrub and a search by timestamp find nothing while a full truncation has removed all segments", async () => {
+  const t = await TestLog.open();
+  await t.append(buildTestBatch({ values }));
+  const truncated = t.log.truncateFullyAndStartAt(5);
+  for (let turn = 0; turn < 100 && t.log.segmentCount > 0; turn++) await Promise.resolve();
+  assert.strictEqual(t.log.segmentCount, 0);
+  const searched = new Promise((resolve) => t.log.offsetForTimestamp("maxTimestamp", resolve));
+  assert.deepStrictEqual(await scrub(t), []);
+  assert.deepStrictEqual(await t.settle(searched), { error: 0, offset: -1, timestamp: -1, leaderEpoch: -1 });
+  await t.settle(truncated);
 });
 
 test("searches by timestamp during a truncation report no index", async () => {
