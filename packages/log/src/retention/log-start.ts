@@ -153,9 +153,9 @@ export class LogStartOffsetUpdater {
   async #removeExpired(nowMs: number): Promise<void> {
     const state = this.#state;
     const { segments } = state;
-    for (const segment of segments.all.slice(0, findExpiredSegments(state, nowMs).deletable))
-      if (!segment.isMaxTimestampChecked && !state.isClosed) await checkMaxTimestamp(state, segment);
     const { deletable, isAll } = findExpiredSegments(state, nowMs);
+    for (const segment of segments.all.slice(0, deletable))
+      if (!segment.isMaxTimestampChecked && !state.isClosed) await checkMaxTimestamp(state, segment);
     if (this.#state.isClosed) return;
     if (isAll) {
       await this.#flushUnlessFull();
@@ -166,7 +166,7 @@ export class LogStartOffsetUpdater {
       await state.context.world.files.syncDirectory(state.directory);
     }
     if (state.isCopied && deletable > 0) await this.#flushSegmentsBefore(deletable);
-    // Settings and holds may have changed during the sync.
+    // The check may have raised timestamps, and settings and holds may have changed meanwhile.
     const removed = Math.min(findExpiredSegments(state, nowMs).deletable, this.#removableMax);
     if (removed === 0) return;
     const startOffset = segments.at(removed)?.baseOffset ?? state.logEndOffset;
