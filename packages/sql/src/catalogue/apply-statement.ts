@@ -43,6 +43,7 @@ export interface ApplyStatementOptions {
   /** Settings of the session. */
   readonly properties: ReadonlyMap<string, string>;
   readonly starts?: StartOffsets | undefined;
+  readonly topicIds?: ReadonlyMap<string, string> | undefined;
   /** The newest by default. */
   readonly version?: SqlSemanticsVersion;
 }
@@ -129,7 +130,7 @@ function insertSelect(
   statement: InsertSelect,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, properties, starts }: ApplyStatementOptions,
+  { number, properties, starts, topicIds }: ApplyStatementOptions,
 ): StatementOutcome {
   const target = findSource(statement.into, catalogue);
   const planned = planInsert(statement, target, context);
@@ -141,6 +142,7 @@ function insertSelect(
     into: target.name,
     properties,
     starts,
+    topicIds,
     version: context.version,
   });
   return {

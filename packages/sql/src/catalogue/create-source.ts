@@ -61,7 +61,7 @@ function withKeeper(
   source: DataSource,
   { queries }: Catalogue,
   context: PlanContext,
-  { number, properties }: ApplyStatementOptions,
+  { number, properties, topicIds }: ApplyStatementOptions,
 ): Catalogue["queries"] {
   const { name, at } = create;
   const all: SelectStatement = {
@@ -82,6 +82,7 @@ function withKeeper(
     plan: planned,
     into: source.name,
     properties,
+    topicIds,
     isKeeper: true,
     version: context.version,
   });
@@ -93,7 +94,7 @@ function createAs(
   select: SelectStatement,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, formats, properties: settings, starts }: ApplyStatementOptions,
+  { number, formats, properties: settings, starts, topicIds }: ApplyStatementOptions,
 ): StatementOutcome {
   const { name, kind } = create;
   const old = catalogue.sources.get(name.name);
@@ -124,6 +125,7 @@ function createAs(
     into: source.name,
     properties: settings,
     starts: writer === undefined ? starts : writer.starts,
+    topicIds: writer === undefined ? topicIds : writer.topicIds,
     offsetReset: writer?.offsetReset,
     version,
     ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByStep(writer.plan.step)] }),

@@ -31,6 +31,8 @@ export interface PersistentQuery {
   readonly starts?: StartOffsets;
   /** Where the query starts without `starts`. Both stay as they are after CREATE OR REPLACE. */
   readonly offsetReset: "earliest" | "latest";
+  /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */
+  readonly topicIds?: ReadonlyMap<string, string> | undefined;
   readonly isPaused: boolean;
   /** Set if this server cannot execute a statement that the query depends on. The query does not run here then. */
   readonly outdatedBecause?: string;

@@ -3,7 +3,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import type { ProcessingLog } from "../graph/graph-context.ts";
 import { EventLoopYielder } from "./pull/time-slices.ts";
-import { deletedRecordsError } from "./running/deleted-records.ts";
+import { deletedRecordsError, recreatedTopicError } from "./running/deleted-records.ts";
 
 export interface TopicRecord extends RawRecord {
   readonly topic: string;
@@ -57,16 +57,16 @@ export async function* readTopicRecords(
     {
       arrived: () => wake(),
       // The next records were deleted, or the topic was deleted and created again.
-      outOfRange: (state) => void seekFirst(state).catch(fail),
+      outOfRange: (state, isRecreated) => void seekFirst(state, isRecreated).catch(fail),
       failed: fail,
     },
   );
-  const seekFirst = async (state: ConsumedPartitionState): Promise<void> => {
+  const seekFirst = async (state: ConsumedPartitionState, isRecreated = false): Promise<void> => {
     const { topic, partition, fetchOffset: offset = 0 } = state;
     // Nothing is fetched meanwhile, so the gap is reported once.
     state.fetchOffset = undefined;
     const nextOffset = await firstOffset(kafka, state);
-    log?.(deletedRecordsError({ topic, partition, offset, nextOffset }));
+    log?.(isRecreated ? recreatedTopicError(topic) : deletedRecordsError({ topic, partition, offset, nextOffset }));
     state.seek(nextOffset);
     wake();
     reader.wake();

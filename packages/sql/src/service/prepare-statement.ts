@@ -10,7 +10,7 @@ import { hasAllPermissions, requirePermissions } from "../users/require-permissi
 import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from "../users/user.ts";
 import type { StatementToLog } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
-import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets } from "./source-topics.ts";
+import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "./source-topics.ts";
 
 export interface PrepareStatementContext {
   readonly kafka: Kafka;
@@ -25,7 +25,7 @@ export interface PrepareStatementContext {
 export async function prepareStatement(
   { catalogue, queryId, topic, deletedTopic }: StatementOutcome,
   { kafka: own, readRules, user, before }: PrepareStatementContext,
-): Promise<Pick<StatementToLog, "starts" | "author">> {
+): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author">> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal);
   if (user !== undefined)
@@ -44,8 +44,9 @@ export async function prepareStatement(
       await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(user, source) });
   }
   const author = user && (await authorOf(user, use, own, readRules));
+  const topicIds = query && (await fetchTopicIds(kafka, use.reads));
   const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
-  return { ...(starts === undefined ? {} : { starts }), ...(author === undefined ? {} : { author }) };
+  return { ...(starts && { starts }), ...(topicIds && { topicIds }), ...(author && { author }) };
 }
 
 async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSource): Promise<boolean> {

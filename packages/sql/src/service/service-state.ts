@@ -171,12 +171,13 @@ export class SqlServiceState {
   }
 
   #replay(
-    { version, statement: text, properties, starts, author, overloads = [] }: LoggedStatement,
+    { version, statement: text, properties, starts, topicIds, author, overloads = [] }: LoggedStatement,
     number: number,
   ): StatementOutcome | Error {
     const outcome = this.#apply(text, overloads, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
+      topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
       version,
     });
     if (Error.isError(outcome)) {
@@ -232,6 +233,7 @@ export class SqlServiceState {
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
       const started = new RunningQuery(query, target, this.#options.environment, before);
+      started.expectsOffsets = running?.expectsOffsets ?? false;
       this.#running.set(id, started);
       this.#reportUnloggedOverloads(started);
     }

@@ -91,3 +91,9 @@ export async function fetchQueryStartOffsets(
   }
   return starts;
 }
+
+/** Omits a topic that is so new that the broker does not know it yet. */
+export async function fetchTopicIds(kafka: Kafka, names: readonly string[]): Promise<Record<string, string>> {
+  const topics = await kafka.admin().topics.describe(names);
+  return Object.fromEntries(topics.flatMap((topic) => (topic.error === undefined ? [[topic.name, topic.id]] : [])));
+}

@@ -94,8 +94,8 @@ export class Application implements AsyncDisposable {
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
       : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
-    const outOfRange = (input: ConsumedPartitionState): void =>
-      void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
+    const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
+      void startOffsets.skipGap(input, isRecreated).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));

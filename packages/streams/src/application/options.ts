@@ -48,7 +48,11 @@ export interface RunOptions extends KafkaOptions {
 export interface InternalRunOptions extends RunOptions {
   /** Called when an input continues at another offset, because its next one no longer exists. */
   readonly onDeleted?: (records: DeletedRecords) => void;
-  /** The offsets in `from` have existed, so one beyond the end shows a recreated topic. Otherwise the task waits for it. */
+  /** Called for each partition that is read from its first record, because the topic was deleted and created again. */
+  readonly onRecreated?: (topic: string) => void;
+  /** The ids of the topics that `from` refers to, by name. */
+  readonly topicIds?: ReadonlyMap<string, string> | undefined;
+  /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */
   readonly isFromInPast?: boolean;
 }
 

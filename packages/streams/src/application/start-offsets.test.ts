@@ -78,3 +78,42 @@ test("an application whose given offset is beyond the end skips the records befo
   await send("future", "1", "2");
   assert.equal(await first.promise, "2");
 });
+
+for (const [name, from, nextOffset] of [
+  ["latest", "latest", 2],
+  ["given", [1], 1],
+] as const)
+  test(`an application whose position is beyond the end of a truncated log continues at the ${name} offset`, async () => {
+    const topic = `truncated-${name}`;
+    await createTopics({ [topic]: 1 });
+    await send(topic, "excluded", "second");
+    await kafka.admin().groups.alterOffsets(topic, [{ topic, partition: 0, offset: 9 }]);
+    const gap = Promise.withResolvers<unknown>();
+    const builder = new Builder();
+    builder.stream(topic, { key: text, value: text, from }).peek(() => {});
+    const options = { brokers: node.bootstrapServers, applicationId: topic, stateDirectory: directory };
+    await using _application = await runWithStateStorage(builder, { ...options, onDeleted: gap.resolve });
+    assert.deepEqual(await gap.promise, { topic, partition: 0, offset: 9, nextOffset });
+  });
+
+test("a running application that began at the latest offset reads a recreated topic from its beginning", async () => {
+  await createTopics({ running: 1 });
+  await send("running", "old");
+  const [values, last] = [[] as unknown[], Promise.withResolvers<void>()];
+  const builder = new Builder();
+  builder.stream("running", { key: text, value: text, from: "latest" }).peek((value) => {
+    if (values.push(value) === 2) last.resolve();
+  });
+  const options = { brokers: node.bootstrapServers, applicationId: "running", stateDirectory: directory };
+  const recreated: string[] = [];
+  await using application = await runWithStateStorage(builder, {
+    ...options,
+    onRecreated: (topic) => void recreated.push(topic),
+  });
+  await application.running();
+  await kafka.admin().topics.delete(["running"]);
+  await createTopics({ running: 1 });
+  await send("running", "first", "second");
+  await last.promise;
+  assert.deepEqual([values, recreated], [["first", "second"], ["running"]]);
+});

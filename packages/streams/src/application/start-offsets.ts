@@ -20,6 +20,8 @@ export interface StartOffset extends CommittedOffset {
    * next start would skip the records that have arrived in the meantime, or not notice that they were deleted.
    */
   readonly mustBeCommitted: boolean;
+  /** The topic can be recreated while the task restores its stores. */
+  readonly topicId: string;
 }
 
 /** Processed records whose offsets could not be committed, because the group had already reassigned the task. */
@@ -34,6 +36,10 @@ interface TopicPartition {
   readonly partition: number;
 }
 
+interface Input extends TopicPartition {
+  readonly topicId: string | undefined;
+}
+
 export class StartOffsets {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
@@ -42,11 +48,14 @@ export class StartOffsets {
   readonly #late: ReadonlyMap<string, "latest" | readonly number[]>;
   /** Keyed by topic and partition. */
   readonly #doneWork = new Map<string, UncommittedProgress>();
+  /** The topics that `from` refers to: those in the options, or else the first ones seen. */
+  readonly #firstTopicIds: Map<string, string>;
 
   constructor(kafka: Kafka, logger: Logger, topology: Topology, options: InternalRunOptions) {
     this.#kafka = kafka;
     this.#logger = logger;
     this.#options = options;
+    this.#firstTopicIds = new Map(options.topicIds);
     const late = new Map<string, "latest" | readonly number[]>();
     for (const step of topology.steps) {
       const start = topology.starts.get(step.name);
@@ -64,12 +73,20 @@ export class StartOffsets {
     const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
     // The request names no member, because the last owner has given up the task or was removed from the group.
     const group = { groupId: this.#options.applicationId, memberId: null, generation: -1 } as const;
+    const inputs = await Promise.all(
+      topics.map(async (topic) => ({ topic, partition, topicId: await this.#fetchTopicId(topic, deadline, signal) })),
+    );
+    for (const { topic, topicId } of inputs)
+      if (!this.#firstTopicIds.has(topic)) this.#firstTopicIds.set(topic, topicId);
     const partitions = topics.map((topic) => ({ topic, partition }));
     const committed = await fetchCommittedOffsets(cluster, group, partitions, deadline);
-    const known = new Set(committed.map(({ topic }) => topic));
-    const others = partitions.filter(({ topic }) => !known.has(topic));
-    const begins = await Promise.all(others.map((each) => this.#begin(each, deadline)));
-    const starts = [...committed.map((each) => ({ ...each, mustBeCommitted: false })), ...begins];
+    const starts = await Promise.all(
+      inputs.map(async (input): Promise<StartOffset> => {
+        const found = committed.find(({ topic }) => topic === input.topic);
+        if (found !== undefined) return { ...found, ...input, mustBeCommitted: false };
+        return { ...input, offset: await this.#begin(input, deadline), metadata: "", mustBeCommitted: true };
+      }),
+    );
     return starts.map((start) => this.#behindDoneWork(start));
   }
 
@@ -77,21 +94,33 @@ export class StartOffsets {
     const work = this.#doneWork.get(nameOf(start));
     this.#doneWork.delete(nameOf(start));
     const isNext = work !== undefined && work.from === (start.mustBeCommitted ? undefined : start.offset);
-    return isNext ? { metadata: "", ...work.done, mustBeCommitted: true } : start;
+    return isNext ? { metadata: "", ...work.done, topicId: start.topicId, mustBeCommitted: true } : start;
+  }
+
+  /** Also updates the client's metadata, because the reader compares the id with it. */
+  async #fetchTopicId(topic: string, deadline: Deadline, signal: AbortSignal): Promise<string> {
+    const { cluster } = this.#kafka;
+    for (;;) {
+      const { id } = await cluster.topic(topic, deadline);
+      const [found] = await this.#kafka.admin().topics.describe([topic], { timeoutMs: taskOpenTimeoutMs, signal });
+      if (found === undefined || found.error !== undefined || found.id === id) return id;
+      await cluster.refresh(deadline);
+    }
   }
 
   /**
-   * The next records have already been deleted, for example after a long stop. Continues with the first one that still
-   * exists, unless the task still waits for its first offset.
+   * Continues with the first record if the next ones were deleted, or if the topic was recreated. A position beyond the
+   * end continues at `from`, so that a truncation does not bring the records that the application has excluded.
    */
-  async skipGap(input: ConsumedPartitionState): Promise<void> {
-    const next = input.fetchOffset;
+  async skipGap(input: ConsumedPartitionState, isRecreated: boolean): Promise<void> {
+    const { fetchOffset: next = 0 } = input;
     input.fetchOffset = undefined;
     const deadline = new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs);
-    const isWaiting = next !== undefined && next === this.#givenOffset(input) && !this.#options.isFromInPast;
-    const offset = Math.max(await this.#listOffset(input, "earliest", deadline), isWaiting ? next : 0);
+    let offset = await this.#listOffset(input, "earliest", deadline);
+    if (!isRecreated && next > offset) offset = await this.#firstOffset(input, deadline);
     if (input.isGone) return;
-    if (next !== undefined) this.#reportGap(input, next, offset);
+    if (isRecreated) this.#reportRecreated(input);
+    else this.#reportGap(input, next, offset);
     input.seek(offset);
   }
 
@@ -102,16 +131,35 @@ export class StartOffsets {
     this.#options.onDeleted?.({ topic, partition, offset, nextOffset });
   }
 
-  async #begin(input: TopicPartition, deadline: Deadline): Promise<StartOffset> {
-    const start = this.#late.get(input.topic);
-    let offset = await this.#listOffset(input, start === "latest" ? "latest" : "earliest", deadline);
+  #reportRecreated({ topic, partition }: TopicPartition): void {
+    this.#logger.warn(`${topic} was deleted and created again: reading partition ${partition} from its first record`);
+    this.#options.onRecreated?.(topic);
+  }
+
+  async #begin(input: Input, deadline: Deadline): Promise<number> {
+    const offset = await this.#firstOffset(input, deadline);
     const given = this.#givenOffset(input) ?? offset;
-    const isChecked = given > offset && this.#options.isFromInPast === true;
-    const isRecreated = isChecked && given > (await this.#listOffset(input, "latest", deadline, false));
-    if (!isRecreated) offset = Math.max(offset, given);
-    // Its record was deleted, or the topic was created again.
-    if (given !== offset) this.#reportGap(input, given, offset);
-    return { ...input, offset, metadata: "", mustBeCommitted: true };
+    if (!this.#isFirstTopic(input)) this.#reportRecreated(input);
+    else if (given !== offset) this.#reportGap(input, given, offset);
+    return offset;
+  }
+
+  /** The offset that `from` selects now. */
+  async #firstOffset(input: Input, deadline: Deadline): Promise<number> {
+    if (!this.#isFirstTopic(input)) return this.#listOffset(input, "earliest", deadline);
+    if (this.#late.get(input.topic) === "latest") return this.#listOffset(input, "latest", deadline);
+    const earliest = await this.#listOffset(input, "earliest", deadline);
+    const given = this.#givenOffset(input) ?? earliest;
+    if (given <= earliest) return earliest;
+    if (this.#options.isFromInPast !== true) return given;
+    const end = await this.#listOffset(input, "latest", deadline, false);
+    if (given <= end) return given;
+    // Without its id, a shorter topic is more likely recreated than truncated.
+    return this.#options.topicIds?.has(input.topic) ? end : earliest;
+  }
+
+  #isFirstTopic({ topic, topicId }: Input): boolean {
+    return this.#firstTopicIds.get(topic) === topicId;
   }
 
   #givenOffset({ topic, partition }: TopicPartition): number | undefined {

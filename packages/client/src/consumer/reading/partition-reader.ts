@@ -17,7 +17,7 @@ export interface PartitionReaderOptions {
   /** Called when records have arrived. */
   readonly arrived: () => void;
   /** Called when the position is not in the log. The owner must then `seek`. */
-  readonly outOfRange: (partition: ConsumedPartitionState) => void;
+  readonly outOfRange: (partition: ConsumedPartitionState, isRecreated?: boolean) => void;
   /**
    * Called when the last records that were read have been replaced by others in the log. Without this function the
    * reader continues with the others.
@@ -40,7 +40,7 @@ export class PartitionReader {
       this.#partitions.delete(partition);
       options.failed(error);
     };
-    const recreated = options.outOfRange;
+    const recreated = (partition: ConsumedPartitionState): void => options.outOfRange(partition, true);
     const truncated =
       options.truncated ??
       ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) =>

@@ -9,6 +9,7 @@ import {
   waitUntil,
 } from "../../../tools/node-fixture.ts";
 import { openSqlService } from "../../service/open-service.ts";
+import type { SqlService } from "../../service/sql-service.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 const open = () => openSqlService({ brokers, stateDirectory: directory, logger: silentLogger });
@@ -76,4 +77,64 @@ test("SHOW QUERIES reports a query whose offsets were lost while the server was 
   const status = JSON.stringify(await service.execute("SHOW QUERIES;", fromBeginningSession));
   assert.match(status, /In CSAS_EXPIRED[^"]*no committed offsets/);
   assert.equal(status.match(/no committed offsets/g)?.length, 1);
+});
+
+async function recreate(name: string): Promise<void> {
+  await kafka.admin().topics.delete([name]);
+  await kafka.admin().topics.create([{ name, partitions: 1 }]);
+}
+
+const waitForReport = (service: SqlService, report: RegExp) =>
+  waitUntil(async () => report.test(JSON.stringify(await service.execute("SHOW QUERIES;", fromBeginningSession))));
+
+test("a query that began at the end of a topic reads all records of the recreated topic, also after CREATE OR REPLACE", async () => {
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE STREAM clicks (n INT) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON', PARTITIONS=1);
+       INSERT INTO clicks VALUES (0);
+       CREATE STREAM later AS SELECT * FROM clicks;
+       CREATE OR REPLACE STREAM later AS SELECT * FROM clicks WHERE n >= 0;`,
+      { ...fromBeginningSession, properties: new Map([["auto.offset.reset", "latest"]]) },
+    );
+  }
+  await recreate("clicks");
+  const producer = kafka.producer();
+  for (const n of [1, 2]) await producer.send("clicks", { value: JSON.stringify({ n }) });
+  await using service = await open();
+  await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM later;")).length === 2);
+  await waitForReport(service, /In CSAS_LATER[^"]*clicks was deleted and created again/);
+});
+
+test("SHOW QUERIES reports a source table whose topic was recreated and is still empty", async () => {
+  {
+    await using service = await open();
+    await service.execute(
+      "CREATE SOURCE TABLE prices (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='prices', VALUE_FORMAT='JSON', PARTITIONS=1);",
+      fromBeginningSession,
+    );
+  }
+  await recreate("prices");
+  await using service = await open();
+  await waitForReport(service, /In CST_PRICES[^"]*prices was deleted and created again/);
+});
+
+test("SHOW QUERIES reports lost offsets of a query that has written no row", async () => {
+  const { groups } = kafka.admin();
+  const groupIds = async () => (await groups.list()).map(({ groupId }) => groupId).filter((id) => id.includes("RARE"));
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE STREAM levels (n INT) WITH (KAFKA_TOPIC='levels', VALUE_FORMAT='JSON', PARTITIONS=1);
+       INSERT INTO levels VALUES (1);
+       CREATE STREAM rare AS SELECT * FROM levels WHERE n > 1;`,
+      fromBeginningSession,
+    );
+    await waitUntil(
+      async () => (await Promise.all((await groupIds()).map((id) => groups.offsets(id)))).flat().length > 0,
+    );
+  }
+  await groups.delete(await groupIds());
+  await using service = await open();
+  await waitForReport(service, /In CSAS_RARE[^"]*no committed offsets/);
 });

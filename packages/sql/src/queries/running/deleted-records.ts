@@ -7,20 +7,27 @@ export const deletedRecordsError = ({ topic, partition, offset, nextOffset }: De
   reason: `${topic}-${partition} no longer has offset ${offset}, so the query continues at ${nextOffset}. Its result may lack rows or keep outdated ones.`,
 });
 
+export const recreatedTopicError = (topic: string): ProcessingError => ({
+  doing: `fetching ${topic}`,
+  reason: `${topic} was deleted and created again, so the query reads it from its first record. Its result may lack rows or keep outdated ones.`,
+});
+
 export const lostOffsetsError = (topic: string): ProcessingError => ({
   doing: `starting to read ${topic}`,
   reason:
-    "The query has no committed offsets, so it starts over. If they have expired or the topic was created again, its result may have rows twice or lack some.",
+    "The query has no committed offsets, so it starts over. If it has run before, they have expired or were deleted, and its result may have rows twice or lack some.",
 });
 
+/** Whether one of these topics, or an internal topic of the application, has ever had a record. */
 export async function hasHadRecords(
   kafka: Kafka,
-  topic: string,
+  applicationId: string,
+  names: readonly string[],
   options: { readonly timeoutMs: number },
 ): Promise<boolean> {
-  const [found] = await kafka.admin().topics.describe([topic], options);
-  if (found === undefined || found.error !== undefined) return false;
-  const partitions = found.partitions.map((_, partition) => ({ topic, partition }));
+  const partitions = (await kafka.admin().topics.list(options))
+    .filter(({ name }) => names.includes(name) || name.startsWith(`${applicationId}-`))
+    .flatMap((topic) => topic.partitions.map((_, partition) => ({ topic: topic.name, partition })));
   const ends = await kafka.admin().records.offsets(partitions, "latest", options);
   return ends.some((end) => end.error !== undefined || end.offset > 0);
 }

@@ -14,7 +14,7 @@ import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
-import { deletedRecordsError, hasHadRecords, lostOffsetsError } from "./deleted-records.ts";
+import { deletedRecordsError, hasHadRecords, lostOffsetsError, recreatedTopicError } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
@@ -192,7 +192,7 @@ export class RunningQuery {
       if (!this.expectsOffsets) return;
       for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {
         if (this.#committed.some((each) => each.topic === topic)) continue;
-        if ((await hasHadRecords(admin, topic, options)) && (await hasHadRecords(admin, this.target.topic, options)))
+        if (await hasHadRecords(admin, group, [topic, this.target.topic], options))
           this.problems.note(lostOffsetsError(topic));
       }
     } catch (error) {
@@ -251,6 +251,8 @@ export class RunningQuery {
       const application = await runWithStateStorage(this.graph.builder, {
         ...options,
         isFromInPast: true,
+        topicIds: this.#query.topicIds,
+        onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
         onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
       });
       this.#application = application;
@@ -258,6 +260,12 @@ export class RunningQuery {
       this.#failure = undefined;
       if (this.#query.isPaused) application.pause();
       if (!this.#isClosed) void this.#sampleJoinedTables();
+      application.running().then(
+        () => {
+          this.expectsOffsets = true;
+        },
+        () => {},
+      );
       application.ended.then(
         () => {},
         (error: unknown) => {
@@ -304,10 +312,7 @@ export class RunningQuery {
     const { world, logger } = this.#environment;
     const { clock } = world;
     // After a long run without failures, the restart delay starts again at its minimum.
-    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) {
-      this.#restarts = 0;
-      this.expectsOffsets = true;
-    }
+    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
     const delayMs = backoffMs(restartMs, this.#restarts++);
     this.#application = undefined;
     const reason = messageOf(error);

@@ -26,6 +26,8 @@ export interface StatementToLog {
   readonly properties: Readonly<Record<string, string>>;
   /** For a new query that only reads new rows: the end offsets of each topic, by partition. */
   readonly starts?: Readonly<Record<string, readonly number[]>>;
+  /** For a new query: the id of each topic that it reads. */
+  readonly topicIds?: Readonly<Record<string, string>>;
   /** The user-defined overloads of built-in functions that the statement calls, such as `SQRT(INTEGER)`. */
   readonly overloads?: readonly string[];
   /** The authenticated user. */

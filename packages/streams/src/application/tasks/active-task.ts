@@ -59,7 +59,9 @@ export class ActiveTask {
       // The metadata of each topic's offset has these times, and some may be from an earlier commit.
       const known = parts.task.processorTimesMs;
       for (const [store, timeMs] of processorTimesMs) known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
-      return parts.reader.add(committed);
+      const input = parts.reader.add(committed);
+      input.topicId = committed.topicId;
+      return input;
     });
   }
 
