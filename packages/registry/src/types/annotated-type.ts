@@ -67,6 +67,8 @@ export interface AnnotatedField extends Field {
   readonly hasPresence?: boolean | undefined;
   /** The field number of Protobuf. */
   readonly number?: number | undefined;
+  /** The Protobuf type of its values if their kind does not show their encoding, such as `sint32` or `enum`. */
+  readonly encodedAs?: string | undefined;
   /** A plain value. */
   readonly default?: unknown;
   readonly doc?: string | undefined;

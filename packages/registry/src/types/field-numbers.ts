@@ -57,13 +57,21 @@ export function findRetypedFields(
   const [before] = earlier;
   if (before === undefined) return [];
   if (type.kind === "list" && before.kind === "list") return findRetypedFields(type.items, itemsOf(earlier), path);
-  if (type.kind === "map" && before.kind === "map") return findRetypedFields(type.values, valuesOf(earlier), path);
+  if (type.kind === "map" && before.kind === "map")
+    return [
+      ...findRetypedFields(type.keys, [before.keys], path),
+      ...findRetypedFields(type.values, valuesOf(earlier), path),
+    ];
   if (type.kind === "struct" && before.kind === "struct") {
     const fields = earlier.flatMap((each) => (each.kind === "struct" ? each.fields : []));
     const known = Map.groupBy(fields, ({ number }) => number);
-    return type.fields.flatMap(({ name, number, type: own }) => {
-      const types = known.get(number)?.map((each) => each.type) ?? [];
-      return findRetypedFields(own, types, path === "" ? name : `${path}.${name}`);
+    return type.fields.flatMap((field): [string, string][] => {
+      const others = known.get(field.number) ?? [];
+      const [last = field] = others;
+      const fieldPath = path === "" ? field.name : `${path}.${field.name}`;
+      if (last.encodedAs !== field.encodedAs) return [[fieldPath, `from ${encodingOf(last)} to ${encodingOf(field)}`]];
+      const types = others.map((each) => each.type);
+      return findRetypedFields(field.type, types, fieldPath);
     });
   }
   // Protobuf has no smaller integers.
@@ -71,14 +79,19 @@ export function findRetypedFields(
   return from === to || from === "json" ? [] : [[path, `from ${from} to ${to}`]];
 }
 
+const encodingOf = ({ encodedAs, type }: AnnotatedField): string =>
+  encodedAs ?? (type.kind === "list" ? type.items : type.kind === "map" ? type.values : type).kind;
+
 /** Whether the versions have two numbers for one name, or two names for one number. */
-export function hasOtherNumbers(a: AnnotatedType, b: AnnotatedType): boolean {
-  if (a.kind === "list" && b.kind === "list") return hasOtherNumbers(a.items, b.items);
-  if (a.kind === "map" && b.kind === "map") return hasOtherNumbers(a.values, b.values);
+export function hasOtherNumbers(a: AnnotatedType, b: AnnotatedType, ignoresCase = false): boolean {
+  if (a.kind === "list" && b.kind === "list") return hasOtherNumbers(a.items, b.items, ignoresCase);
+  if (a.kind === "map" && b.kind === "map") return hasOtherNumbers(a.values, b.values, ignoresCase);
   if (a.kind !== "struct" || b.kind !== "struct") return false;
   return a.fields.some(({ name, number, type }) =>
-    b.fields.some((other) =>
-      other.name === name ? other.number !== number || hasOtherNumbers(type, other.type) : other.number === number,
-    ),
+    b.fields.some((other) => {
+      if (other.number !== number) return other.name === name;
+      const isSameName = ignoresCase ? other.name.toUpperCase() === name.toUpperCase() : other.name === name;
+      return !isSameName || hasOtherNumbers(type, other.type, ignoresCase);
+    }),
   );
 }

@@ -96,10 +96,12 @@ export function isRecursiveMessage(message: Type, finite = new Set<Type>(), dept
 function fieldOf(field: Field, graph: Graph): AnnotatedField {
   const isMessage = field.resolvedType !== null && "fieldsArray" in field.resolvedType;
   const hasPresence = !field.repeated && !field.map && (isMessage || field.hasPresence);
+  const declared = field.resolvedType === null ? field.type : "enum";
   return {
     name: protoFieldNameOf(field),
     property: field.name,
     number: field.id,
+    ...(!isMessage && /^(enum|sint|s?fixed)/.test(declared) ? { encodedAs: declared } : {}),
     type: typeOfField(field, graph),
     isRequired: field.required,
     isNullable: !field.required,

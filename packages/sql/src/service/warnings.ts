@@ -5,6 +5,7 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Statement } from "../parser/statement.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
+import { isSameType } from "../values/sql-type.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";
 
@@ -26,13 +27,16 @@ export async function findStatementWarnings(
   const isNew = statement.type === "create source" && !before.sources.has(source.name);
   const ofColumns = writers.every(({ isKeeper }) => isKeeper)
     ? await warningsOfColumns(source, context, isNew)
-    : isChanged
+    : isChanged && !hasSameColumns(source, before.sources.get(source.name))
       ? await findFieldNumberWarnings(source).catch(failedComparisonWarnings)
       : [];
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
 }
+
+const hasSameColumns = ({ columns }: DataSource, old: DataSource | undefined): boolean =>
+  old !== undefined && isSameType({ kind: "STRUCT", fields: columns }, { kind: "STRUCT", fields: old.columns });
 
 /** The statement has succeeded already, so this does not fail. */
 async function warningsOfColumns(

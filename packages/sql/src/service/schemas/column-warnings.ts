@@ -48,7 +48,7 @@ export async function findFieldNumberWarnings({ keyFormat, valueFormat }: DataSo
       .flatMap(({ source }) => (source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : []))
       .reverse();
     if (newest === undefined) continue;
-    if (earlier.some((each) => hasOtherNumbers(newest, each) || findRetypedFields(newest, [each]).length > 0))
+    if (earlier.some((each) => hasOtherNumbers(newest, each, true) || findRetypedFields(newest, [each]).length > 0))
       warnings.push(
         `The versions of ${subject.name} give field numbers to different columns or types. Programs that read the topic with one version can get wrong values. Write the result to a new topic.`,
       );

@@ -388,3 +388,16 @@ test("CREATE warns if a result gives the Protobuf field numbers of its topic to 
     assert.deepEqual(counts, [0, index === 0 ? 0 : 1], columns);
   }
 });
+
+test("CREATE does not warn of Protobuf field numbers if names differ only in case, or if a result keeps its columns", async () => {
+  await db.run`CREATE STREAM twins (a BIGINT, b BIGINT) WITH (KAFKA_TOPIC='twins', PARTITIONS=1, VALUE_FORMAT='PROTOBUF');`;
+  const statements = [
+    ["capitals", "a, b"],
+    ["lowered", "a AS `a`, b AS `b`"],
+    ["swapped", "b, a"],
+    ["swapped", "b, a"],
+  ].map(([name, list]) => `CREATE OR REPLACE STREAM ${name} WITH (KAFKA_TOPIC='copies') AS SELECT ${list} FROM twins;`);
+  const results = await db.run([statements.join("")] as never);
+  const warned = results.map(({ warnings }) => warnings.some(({ message }) => /field numbers/.test(message)));
+  assert.deepEqual(warned, [false, false, true, false]);
+});
