@@ -17,6 +17,7 @@ import {
   plainConverter,
   simpleHeaderConverter,
 } from "../converters/index.ts";
+import type { RegistrationQueue } from "../converters/registration-queue.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
 import {
@@ -81,13 +82,14 @@ export interface ConnectorConfigContext {
   readonly defaults: StringMap;
   /** The settings of converters for the worker's own registry. They apply where `schema.registry.url` is not set. */
   readonly registry?: StringMap | undefined;
+  readonly registrations?: RegistrationQueue | undefined;
   readonly world: World;
 }
 
 /** Rejects with ConnectError if there is no such connector. */
 export async function readConnectorConfiguration(
   stored: StringMap,
-  { plugins, secrets, defaults: defaultValue, registry, world }: ConnectorConfigContext,
+  { plugins, secrets, defaults: defaultValue, registry, registrations, world }: ConnectorConfigContext,
 ): Promise<ConnectorConfiguration> {
   const { plugin, connector } = await loadConnector(plugins, stored["connector.class"] ?? "");
   const written = withSamsaDefaults(stored, plugin, connector.config);
@@ -109,7 +111,7 @@ export async function readConnectorConfiguration(
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
   const hasCustomCode = !plugin.isBuiltIn || chain.hasCustomTransform;
   const converter = (setting: string, available: readonly ConverterPlugin[], defaultValue: Converter): Converter => {
-    const found = converterIn(setting, available, given, { defaults, registry, world }, hasCustomCode);
+    const found = converterIn(setting, available, given, { defaults, registry, registrations, world }, hasCustomCode);
     if (found === undefined) return defaultValue;
     for (const [name, definition] of Object.entries(found.definitions)) used[`${setting}.${name}`] = definition;
     rules.push(rulesBehind(`${setting}.`, found.rules));
@@ -190,7 +192,7 @@ function converterIn(
   setting: string,
   available: readonly ConverterPlugin[],
   given: RawSettings,
-  { defaults, registry, world }: Pick<ConnectorConfigContext, "defaults" | "registry" | "world">,
+  { defaults, registry, registrations, world }: Omit<ConnectorConfigContext, "plugins" | "secrets">,
   hasCustomCode: boolean,
 ): FoundConverter | undefined {
   const isOwn = given.texts[setting] !== undefined;
@@ -216,7 +218,12 @@ function converterIn(
   const found = isOwn ? { definitions: plugin.config, rules: plugin.rules } : { definitions: {} };
   if (errors.length > 0) return { ...found, converter: undefined, errors };
   try {
-    const converter = plugin.create(values, { isKey: setting === "key.converter", world, hasCustomCode });
+    const converter = plugin.create(values, {
+      isKey: setting === "key.converter",
+      world,
+      registrations,
+      hasCustomCode,
+    });
     return { ...found, converter, errors };
   } catch (error) {
     return { ...found, converter: undefined, errors: [{ setting, message: messageWithCauses(error) }] };

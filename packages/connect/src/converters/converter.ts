@@ -3,6 +3,7 @@ import type { RecordOrigin } from "@samsa/client";
 import type { World } from "@samsa/env";
 import type { DecimalEncoding } from "@samsa/values";
 import type { Data, SettingDefinitions, SettingRules, Settings } from "../connector/index.ts";
+import type { RegistrationQueue } from "./registration-queue.ts";
 
 export interface Converter {
   /** How it writes structs; undefined if it cannot. */
@@ -21,6 +22,8 @@ export interface Converter {
 export interface ConverterContext {
   readonly isKey: boolean;
   readonly world: World;
+  /** Shared by the converters of a worker. */
+  readonly registrations?: RegistrationQueue | undefined;
   /** A custom connector or transform can have made the values, so a number need not stand for the digits of JSON. */
   readonly hasCustomCode?: boolean;
 }

@@ -12,6 +12,7 @@ import type { PluginRegistry } from "../configuration/plugins.ts";
 import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
 import type { MachineAccess, SettingError } from "../connector/index.ts";
+import { RegistrationQueue } from "../converters/registration-queue.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
 import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
 import {
@@ -100,7 +101,8 @@ export class Worker {
       requireLeader: () => this.group.requireLeader(),
     });
     const { storage, group } = this;
-    this.#setup = { ...options, world, kafka: this.#kafka, logger, storage, group };
+    const registrations = new RegistrationQueue();
+    this.#setup = { ...options, world, registrations, kafka: this.#kafka, logger, storage, group };
     this.#leading = new WorkerLeader(this.#setup);
     this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));
   }

@@ -11,6 +11,8 @@ import { mapEntriesOf, namedEntriesOf } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
+/** Names with an ASCII letter, numbers and dates. */
+const recognizableName = /[a-z]|^\d+([-./:_ ]\d+)*$/i;
 
 /** Returns `known` itself if the plain value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
 export function widenSchema(known: Schema | undefined, value: unknown, isSanitized: boolean, depth = 0): Schema {
@@ -80,7 +82,7 @@ function knownNameOf(
 ): string {
   const sanitized = sanitizeName(given);
   const name = sanitized === given ? [...fields.keys()].find((each) => sanitizeName(each) === given) : sanitized;
-  if (name === undefined || !/[a-z]|^\d+$/i.test(given)) return given;
+  if (name === undefined || !recognizableName.test(given)) return given;
   return fields.get(name)?.field === name && !entries.some(([key]) => key === name) ? name : given;
 }
 
@@ -88,8 +90,22 @@ function named(known: Schema | undefined): Pick<Schema, "name"> {
   return known?.type === "struct" && known.name !== undefined ? { name: known.name } : {};
 }
 
-/** Whether a registered schema has a sanitized name in which `knownNameOf` cannot recognize the original. */
+/** Whether `widenSchema` has changed at most the spelling of names. */
+export function hasSameTypes(known: Schema | undefined, widened: Schema | undefined): boolean {
+  if (known === widened) return true;
+  if (known?.type !== widened?.type || known?.fields?.length !== widened?.fields?.length) return false;
+  return (
+    hasSameTypes(known?.items, widened?.items) &&
+    hasSameTypes(known?.values, widened?.values) &&
+    (known?.fields ?? []).every((field, index) => {
+      const other = widened?.fields?.[index];
+      return sanitizeName(field.field) === sanitizeName(other?.field ?? "") && hasSameTypes(field, other);
+    })
+  );
+}
+
+/** Whether a schema has a name, original or sanitized, that `knownNameOf` cannot match with its other form. */
 export function hasAmbiguousName({ fields = [], items, values }: Schema): boolean {
-  if (fields.some(({ field }) => /^_[\d_]*$/.test(field) && !/^_\d+$/.test(field))) return true;
+  if (fields.some(({ field }) => !recognizableName.test(field.replace(/^_/, "")))) return true;
   return [...fields, items, values].some((each) => each !== undefined && hasAmbiguousName(each));
 }

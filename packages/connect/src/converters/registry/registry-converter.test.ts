@@ -9,18 +9,20 @@ import { sinkRecordTypesOf } from "../../connector/types.ts";
 import { DeclaredTypesReader, TypesHeaderCache } from "../../tasks/types-header.ts";
 import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { plainConverter } from "../plain-converter.ts";
+import { RegistrationQueue } from "../registration-queue.ts";
 import { registryConverters } from "./index.ts";
 
 const registry = new FakeRegistry();
 const warnings: string[] = [];
 const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+const queue = new RegistrationQueue();
 let port = 0;
 before(async () => {
   port = await registry.listen(world);
 });
 after(() => registry.close());
 
-function converterNamed(name: string, more: Readonly<Record<string, unknown>> = {}, own = world): Converter {
+function converterNamed(name: string, more: Readonly<Record<string, unknown>> = {}, registrations = queue): Converter {
   const plugin = registryConverters.find(({ names }) => names[0] === name);
   assert.ok(plugin);
   const defaultValue = Object.entries(plugin.config).map(([setting, definition]) => [
@@ -28,7 +30,7 @@ function converterNamed(name: string, more: Readonly<Record<string, unknown>> = 
     typeof definition === "string" ? undefined : definition.default,
   ]);
   const config = { ...Object.fromEntries(defaultValue), "schema.registry.url": `http://127.0.0.1:${port}`, ...more };
-  return plugin.create(config as Settings<SettingDefinitions>, { isKey: false, world: own });
+  return plugin.create(config as Settings<SettingDefinitions>, { isKey: false, world, registrations });
 }
 
 const connect = "org.apache.kafka.connect.data.";
@@ -843,7 +845,7 @@ test("Protobuf converters of one worker give a field the same number if they reg
 
 test("the Protobuf converter warns if a version of another worker gives its field numbers to other fields", async () => {
   const write = (names: string) => {
-    const other = { ...world, clock: Object.create(world.clock) };
+    const other = new RegistrationQueue();
     return converterNamed("protobuf", {}, other).toBytes("raced", { schema: structOfIntegers(names), value: {} });
   };
   await Promise.all(["ab", "ba"].map(write));

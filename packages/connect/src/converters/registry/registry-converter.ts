@@ -15,6 +15,7 @@ import { parseLosslessJson } from "@samsa/values";
 import type { Data } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import type { Converter, ConverterContext } from "../converter.ts";
+import { RegistrationQueue } from "../registration-queue.ts";
 import { withCodecForms, withDeclaredFieldNames } from "./protobuf-names.ts";
 import { createConversionLossCheck } from "./read-losses.ts";
 import { registryValueReader } from "./read-values.ts";
@@ -36,8 +37,8 @@ export class RegistryConverter implements Converter {
   #hasUnknownField = false;
 
   constructor(
-    options: Omit<SchemaWriterCacheOptions, "isKey" | "schemas" | "warn">,
-    { isKey, world }: ConverterContext,
+    options: Omit<SchemaWriterCacheOptions, "isKey" | "schemas" | "warn" | "registrations">,
+    { isKey, world, registrations = new RegistrationQueue() }: ConverterContext,
   ) {
     const logger = loggerFromOptions({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
@@ -51,7 +52,7 @@ export class RegistryConverter implements Converter {
     };
     this.#values = createRegistryValueType({ schemas: this.#schemas, reader: undefined, onSkipped }, undefined);
     const warn = (message: string): void => world.logger.warn(message);
-    this.#writers = new SchemaWriterCache({ ...options, registry, isKey, warn, schemas: this.#schemas });
+    this.#writers = new SchemaWriterCache({ ...options, registry, registrations, isKey, warn, schemas: this.#schemas });
   }
 
   toBytes(topic: string, { schema, value }: Data): Buffer | null | Promise<Buffer> {

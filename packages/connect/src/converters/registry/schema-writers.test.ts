@@ -4,12 +4,14 @@ import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import type { Schema } from "../../connector/index.ts";
+import { RegistrationQueue } from "../registration-queue.ts";
 import { RegistryConverter } from "./registry-converter.ts";
 import type { RegistryFormat } from "./schema-writers.ts";
 
 const registry = new FakeRegistry();
 const warnings: string[] = [];
 const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+const registrations = new RegistrationQueue();
 let port = 0;
 before(async () => {
   port = await registry.listen(world);
@@ -17,7 +19,7 @@ before(async () => {
 after(() => registry.close());
 
 /** Returns a function that writes a value and reads it again. */
-function createTask(type: RegistryFormat["type"], topic: string, registryPort = port) {
+function createTask(type: RegistryFormat["type"], topic: string, { registryPort = port, isKey = false } = {}) {
   const converter = new RegistryConverter(
     {
       registry: { url: `http://127.0.0.1:${registryPort}` },
@@ -27,7 +29,7 @@ function createTask(type: RegistryFormat["type"], topic: string, registryPort = 
       normalizes: false,
       strategy: "TopicNameStrategy",
     },
-    { isKey: false, world },
+    { isKey, world, registrations },
   );
   return async (value: object, schema?: Schema): Promise<unknown> =>
     (await converter.fromBytes(topic, await converter.toBytes(topic, { schema, value }))).value;
@@ -77,7 +79,7 @@ test("a task whose registry is unavailable does not delay another task with the 
   context.after(() => other.close());
   other.intercept = () => [503, ""];
   const schema = structOf("a", "string");
-  const waiting = createTask("PROTOBUF", "outage", await other.listen(world))({ a: "1" }, schema);
+  const waiting = createTask("PROTOBUF", "outage", { registryPort: await other.listen(world) })({ a: "1" }, schema);
   assert.deepEqual(await Promise.race([waiting, createTask("PROTOBUF", "outage")({ a: "2" }, schema)]), { a: "2" });
   other.intercept = () => undefined;
   assert.deepEqual(await waiting, { a: "1" });
@@ -89,4 +91,77 @@ test("the Protobuf converter warns if a field that the newest version lacks retu
   await write({ b: 7 }, structOf("b", "int64"));
   await write({ a: true }, structOf("a", "boolean"));
   assert.match(warnings.join(), /field a of returned-value changes from int64 to bool/);
+});
+
+const versionCountOf = (name: string): number => registry.versions.filter(({ subject }) => subject === name).length;
+const warningsAbout = (subject: string): string[] => warnings.filter((message) => message.includes(subject));
+
+for (const type of ["AVRO", "PROTOBUF"] as const)
+  for (const name of ["order-id", "2024-01"])
+    test(`a nested ${type} key with the field ${name} keeps its schema version after a restart`, async () => {
+      const write = () => createTask(type, type + name, { isKey: true })({ [name]: 1, shop: { [name]: 2 } });
+      assert.deepEqual(await write(), await write());
+      assert.equal(versionCountOf(`${type}${name}-key`), 1);
+      assert.deepEqual(warningsAbout(`${type}${name}-key`), []);
+    });
+
+test("a value is written with another producer's version if only its field names need sanitizing", async () => {
+  const fields = [{ name: "order_id", type: "string" }];
+  registry.add("foreign-value", JSON.stringify({ type: "record", name: "Row", fields }));
+  const write = createTask("AVRO", "foreign");
+  for (const name of ["order-id", "order_id"]) assert.deepEqual(await write({ [name]: "1" }), { order_id: "1" });
+  assert.equal(versionCountOf("foreign-value"), 1);
+});
+
+test("a task still writes the field +1 after another task has added a field", async () => {
+  const write = createTask("AVRO", "votes");
+  await write({ "+1": "1" });
+  await createTask("AVRO", "votes")({ a: "2" });
+  await write({ a: "3" });
+  assert.deepEqual(await write({ "+1": "4" }), { _1: "4", a: null });
+});
+
+test("a task warns if it extends the inferred schema of keys", async () => {
+  const write = createTask("AVRO", "regions", { isKey: true });
+  await write({ id: 1, region: null });
+  assert.deepEqual(warningsAbout("regions-key"), []);
+  await write({ id: 2, region: "north" });
+  assert.match(warningsAbout("regions-key").join(), /other bytes/);
+});
+
+for (const [declared, change] of [
+  ["sint32", "sint32 to int32"],
+  ["repeated sfixed64", "sfixed64 to int64"],
+  ["Size", "enum to string"],
+  ["map<int32, string>", "int32 to string"],
+] as const)
+  test(`the Protobuf converter warns if an extended schema changes the encoding of a field of the type ${declared}`, async () => {
+    const topic = declared.replaceAll(/\W/g, "");
+    const schema = `syntax = "proto3"; message Row { ${declared} a = 1; } enum Size { SMALL = 0; }`;
+    registry.add(`${topic}-value`, schema, { schemaType: "PROTOBUF" });
+    await createTask("PROTOBUF", topic)({ b: 1 });
+    assert.match(warningsAbout(`${topic}-value`).join(), new RegExp(`changes from ${change}`));
+  });
+
+test("a Protobuf schema that is refused again needs two requests and no second warning", async () => {
+  const write = createTask("PROTOBUF", "refused");
+  for (const name of ["a", "b", "c"]) await write({ [name]: 1 });
+  let requests = 0;
+  registry.intercept = ({ method }) => {
+    requests++;
+    return method === "POST" ? [409, { error_code: 409, message: "incompatible" }] : undefined;
+  };
+  await assert.rejects(write({ a: "1" }), /incompatible/);
+  requests = 0;
+  await assert.rejects(write({ a: "2" }), /incompatible/);
+  registry.intercept = () => undefined;
+  assert.deepEqual([requests, warningsAbout("refused-value").length], [2, 1]);
+  assert.deepEqual(await write({ a: "3" }), { a: "3", b: null, c: null });
+});
+
+test("a refused list of mixed types does not rename the fields of later values", async () => {
+  const write = createTask("AVRO", "mixed");
+  await write({ items: [{ a: 1 }] });
+  await assert.rejects(write({ items: ["text", { b: 2 }] }), /not an object/);
+  assert.match(JSON.stringify(await write({ items: [{ b: 3 }] })), /"b":3/);
 });

@@ -26,10 +26,10 @@ import {
 import type { Type } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
-import { memoize } from "../../connector/memoize.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { toPlainValue } from "../plain-forms.ts";
-import { hasAmbiguousName, widenSchema } from "./inferred-schema.ts";
+import type { RegistrationQueue } from "../registration-queue.ts";
+import { hasAmbiguousName, hasSameTypes, widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { connectSchemaToRegistryType, registryTypeToConnectSchema } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
@@ -44,6 +44,7 @@ export interface RegistryFormat {
 export interface SchemaWriterCacheOptions {
   readonly registry: RegistryOptions;
   readonly schemas: SchemaStore;
+  readonly registrations: RegistrationQueue;
   readonly format: RegistryFormat;
   /** Whether a field that is null gets its default, as those that are missing. */
   readonly replacesNull: boolean;
@@ -56,9 +57,21 @@ export interface SchemaWriterCacheOptions {
 
 type Write = (value: unknown) => Buffer;
 
+interface RegisteredText {
+  readonly text: string;
+  readonly valueType: ValueType<unknown>;
+}
+
+interface VersionWriter {
+  readonly write: Write;
+  readonly type: ValueType<unknown>;
+  /** Also works for a schema that spells the names of the version differently. */
+  readonly mapperOf: (schema: Schema) => (value: unknown) => unknown;
+}
+
 const numberedTextsMax = 1000;
-/** The last pending registration of each subject, by the clock that the tasks of a worker share. */
-const registrations = new WeakMap<object, Map<string, Promise<unknown>>>();
+const cachedSubjectsMax = 100;
+const loggedWarningsMax = 1000;
 
 /** The types that Connect lacks, and that a registered schema keeps when it is extended. */
 const keptTypes: Partial<Record<RegistryFormat["type"], (type: Type) => boolean>> = {
@@ -69,7 +82,7 @@ const keptTypes: Partial<Record<RegistryFormat["type"], (type: Type) => boolean>
 export class SchemaWriterCache {
   readonly #options: SchemaWriterCacheOptions;
   readonly #registry: Registry;
-  readonly #writers = new WeakMap<Schema, Map<string, Write>>();
+  readonly #writers = new WeakMap<Schema, Map<string, VersionWriter>>();
   /** The schemas of values that come without one, by topic. */
   readonly #inferred = new Map<string, Schema | undefined>();
   /** The topics and ids of the versions from which those schemas have grown. */
@@ -77,7 +90,10 @@ export class SchemaWriterCache {
   /** The topics whose Protobuf schema cannot be extended, because Connect has no type for a part of it. */
   readonly #unextendable = new Set<string>();
   /** Protobuf schemas by subject and text without their numbers. Each record may come with its own copy of a schema. */
-  readonly #numberedTexts = new BoundedMap<string, string>(numberedTextsMax);
+  readonly #numberedTexts = new BoundedMap<string, RegisteredText>(numberedTextsMax);
+  /** The versions of Protobuf subjects, until another one is the newest. Each version needs a request. */
+  readonly #versions = new BoundedMap<string, readonly StoredSchema[]>(cachedSubjectsMax);
+  readonly #loggedWarnings = new BoundedMap<string, true>(loggedWarningsMax);
 
   constructor(options: SchemaWriterCacheOptions) {
     this.#options = options;
@@ -92,20 +108,36 @@ export class SchemaWriterCache {
     const value = toPlainValue(given, known);
     const fitting = widenSchema(known, value, this.#options.format.type !== "JSON");
     if (fitting === known) return this.#write(topic, fitting, value, true);
+    if (this.#reuseVersion(topic, known, fitting)) {
+      // The writer exists, so a refused value throws before its schema is kept.
+      const bytes = this.#write(topic, fitting, value, true);
+      this.#inferred.set(topic, fitting);
+      return bytes;
+    }
     if (this.#unextendable.has(topic))
       throw new Error(
         `The value needs a new version of the schema ${this.#subjectOf(topic, undefined)}, whose fields would get other numbers. Register that version, and restart the connector.`,
       );
-    return this.#inTurn(this.#subjectOf(topic, undefined), () => this.#extend(topic, given));
+    return this.#inTurn(this.#subjectOf(topic, undefined), (stored) => this.#extend(topic, given, stored));
+  }
+
+  /** Returns whether the version of `known` also writes `fitting`. A new version would change the bytes of keys. */
+  #reuseVersion(topic: string, known: Schema | undefined, fitting: Schema): boolean {
+    const writer = known && this.#writers.get(known)?.get(topic);
+    if (writer === undefined || !hasSameTypes(known, fitting)) return false;
+    this.#keep(topic, fitting, writer.mapperOf, writer.type);
+    return true;
   }
 
   /** Other tasks may have added fields, which the next version must keep. */
-  async #extend(topic: string, given: unknown): Promise<Buffer> {
-    const stored = await this.#newestVersion(this.#subjectOf(topic, undefined));
+  async #extend(topic: string, given: unknown, stored: StoredSchema | undefined): Promise<Buffer> {
+    const own = this.#inferred.get(topic);
+    const losesName = (schema: Schema | undefined): boolean =>
+      this.#options.format.type !== "JSON" && schema !== undefined && hasAmbiguousName(schema);
     if (stored?.source.schemaType === this.#options.format.type && !this.#usedVersions.has(`${topic} ${stored.id}`)) {
       try {
         const newest = await this.#keepVersion(topic, stored);
-        if (newest !== undefined && !hasAmbiguousName(newest)) {
+        if (newest !== undefined && !losesName(newest) && !losesName(own)) {
           const bytes = await this.#writeWidened(topic, newest, given);
           this.#usedVersions.add(`${topic} ${stored.id}`);
           return bytes;
@@ -115,13 +147,18 @@ export class SchemaWriterCache {
         if (error instanceof ConverterUnavailableError) throw error;
       }
     }
-    return this.#writeWidened(topic, this.#inferred.get(topic), given);
+    return this.#writeWidened(topic, own, given);
   }
 
   async #writeWidened(topic: string, known: Schema | undefined, given: unknown): Promise<Buffer> {
     const value = toPlainValue(given, known);
     const fitting = widenSchema(known, value, this.#options.format.type !== "JSON");
+    this.#reuseVersion(topic, known, fitting);
     const bytes = await this.#write(topic, fitting, value, true);
+    if (this.#options.isKey && !hasSameTypes(this.#inferred.get(topic) ?? known ?? fitting, fitting))
+      this.#warnOnce(
+        `A key needs a new version of ${this.#subjectOf(topic, undefined)}. Keys that are written again get other bytes, so they can change their partition and do not replace their earlier records. Register a schema with all fields first.`,
+      );
     // Later values must not inherit the fields of a refused one.
     this.#inferred.set(topic, fitting);
     this.#usedVersions.add(`${topic} ${readSchemaPrefix(bytes, undefined).key}`);
@@ -129,76 +166,76 @@ export class SchemaWriterCache {
   }
 
   #write(topic: string, schema: Schema, value: unknown, isInferred: boolean): Buffer | Promise<Buffer> {
-    const known = this.#writers.get(schema)?.get(topic);
+    const known = this.#writers.get(schema)?.get(topic)?.write;
     return known === undefined ? this.#register(topic, schema, isInferred).then((write) => write(value)) : known(value);
   }
 
-  /** Inferred fields and field numbers depend on the earlier versions, so the tasks of a worker register one after the other. */
-  async #inTurn<Result>(subject: string, register: () => Promise<Result>): Promise<Result> {
-    // A task that cannot reach its registry must not delay the others.
-    await this.#newestVersion(subject);
-    const worker = this.#options.registry.world?.clock ?? this;
-    const pending = memoize(registrations, worker, () => new Map<string, Promise<unknown>>());
-    const own = pending.get(subject)?.then(register, register) ?? register();
-    pending.set(subject, own);
-    return own.finally(() => {
-      if (pending.get(subject) === own) pending.delete(subject);
+  #inTurn<Result>(subject: string, register: (newest: StoredSchema | undefined) => Promise<Result>): Promise<Result> {
+    const lookUp = (): Promise<StoredSchema | undefined> => this.#newestVersion(subject);
+    return this.#options.registrations.run(subject, lookUp, (newest) => {
+      if (this.#versions.get(subject)?.at(-1)?.id !== newest?.id) this.#versions.delete(subject);
+      return register(newest);
     });
+  }
+
+  #warnOnce(message: string): void {
+    if (!this.#loggedWarnings.has(message)) this.#options.warn(message);
+    this.#loggedWarnings.set(message, true);
   }
 
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
     const type = connectSchemaToRegistryType(schema, format.decimals, isInferred ? keptTypes[format.type] : undefined);
+    const numbered = format.type === "PROTOBUF" ? await this.#protobufText(subject, type, isInferred) : undefined;
     const text =
-      format.type === "PROTOBUF"
-        ? await this.#protobufText(subject, type, isInferred)
-        : generateSchemaText(format.type, type, {
-            dialect: "connect",
-            isNullable: format.type === "JSON" && schema.optional === true,
-            // Only closed objects can get more fields later.
-            isClosed: !format.isOpen || isInferred,
-          });
-    const change = this.#valueWriter(topic, schema, typeOfText(format.type, text), isInferred);
-    return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
+      numbered?.text ??
+      generateSchemaText(format.type, type, {
+        dialect: "connect",
+        isNullable: format.type === "JSON" && schema.optional === true,
+        // Only closed objects can get more fields later.
+        isClosed: !format.isOpen || isInferred,
+      });
+    const written = typeOfText(format.type, text);
+    const valueType = numbered?.valueType ?? (await this.#typeOf(subject, text));
+    return this.#keep(topic, schema, (each) => this.#valueWriter(topic, each, written, isInferred), valueType);
   }
 
-  async #protobufText(subject: string, type: AnnotatedType, hasTurn: boolean): Promise<string> {
+  async #protobufText(subject: string, type: AnnotatedType, hasTurn: boolean): Promise<RegisteredText> {
     const key = `${subject} ${protobufTextOf(type)}`;
     const known = this.#numberedTexts.get(key);
     if (known !== undefined) return known;
-    const register = (): Promise<string> => this.#registerNumbered(subject, type);
-    const text = await (hasTurn ? register() : this.#inTurn(subject, register));
-    this.#numberedTexts.set(key, text);
-    return text;
+    const register = (): Promise<RegisteredText> => this.#registerNumbered(subject, type);
+    const registered = await (hasTurn ? register() : this.#inTurn(subject, register));
+    this.#numberedTexts.set(key, registered);
+    return registered;
   }
 
-  async #registerNumbered(subject: string, type: AnnotatedType): Promise<string> {
+  async #registerNumbered(subject: string, type: AnnotatedType): Promise<RegisteredText> {
     const versions = (await this.#protobufVersions(subject)).toReversed();
     const text = protobufTextOf(withFieldNumbers(type, versions));
     const own = typeOfText("PROTOBUF", text);
     // The registry allows changes such as that from int64 to bool.
     for (const [field, change] of findRetypedFields(own, versions))
-      this.#options.warn(
+      this.#warnOnce(
         `The field ${field} of ${subject} changes ${change}. If the registry accepts that, readers with another version of the schema can get wrong values.`,
       );
     // Until they are registered, another task can take the numbers.
-    await this.#typeOf(subject, text);
+    const valueType = await this.#typeOf(subject, text);
+    this.#versions.delete(subject);
     const added = (await this.#protobufVersions(subject)).slice(versions.length);
     if (added.some((other) => hasOtherNumbers(own, other)))
       this.#options.warn(
         `Two versions of ${subject} were registered at the same time with different field numbers, so readers with one version get wrong values. Register a schema with all fields first.`,
       );
-    return text;
+    return { text, valueType };
   }
 
   async #protobufVersions(subject: string): Promise<AnnotatedType[]> {
-    const stored = await withRegistryOutageAsError(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
-      notThere,
-    );
-    return (stored ?? []).flatMap(({ source }) =>
-      source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : [],
-    );
+    const load = () => withRegistryOutageAsError(this.#options.schemas.versions(subject, registryRetryOptions));
+    const stored = this.#versions.get(subject) ?? (await load().catch(notThere)) ?? [];
+    this.#versions.set(subject, stored);
+    return stored.flatMap(({ source }) => (source.schemaType === "PROTOBUF" ? [schemaToAnnotatedType(source)] : []));
   }
 
   #newestVersion(subject: string): Promise<StoredSchema | undefined> {
@@ -219,9 +256,12 @@ export class SchemaWriterCache {
     const type = schemaToAnnotatedType(stored.source);
     const schema = registryTypeToConnectSchema(type);
     if (schema === undefined) return undefined;
-    const [change, omit] = [this.#valueWriter(topic, schema, type, true), createNullFieldRemover(type)];
+    const mapperOf: VersionWriter["mapperOf"] = (each) => {
+      const [change, omit] = [this.#valueWriter(topic, each, type, true), createNullFieldRemover(type)];
+      return (value) => omit(change(value));
+    };
     const valueType = await withRegistryOutageAsError(this.#typeOfVersion(this.#subjectOf(topic, undefined), stored));
-    this.#keep(topic, schema, (value) => omit(change(value)), valueType);
+    this.#keep(topic, schema, mapperOf, valueType);
     return schema;
   }
 
@@ -249,10 +289,11 @@ export class SchemaWriterCache {
     return withRegistryOutageAsError(this.#registry.protobuf(subject, text, how));
   }
 
-  #keep(topic: string, schema: Schema, change: (value: unknown) => unknown, type: ValueType<unknown>): Write {
+  #keep(topic: string, schema: Schema, mapperOf: VersionWriter["mapperOf"], type: ValueType<unknown>): Write {
+    const change = mapperOf(schema);
     const write: Write = (value) => type.encode(change(value)) as Buffer;
-    const ofSchema = this.#writers.get(schema) ?? new Map<string, Write>();
-    this.#writers.set(schema, ofSchema.set(topic, write));
+    const ofSchema = this.#writers.get(schema) ?? new Map<string, VersionWriter>();
+    this.#writers.set(schema, ofSchema.set(topic, { write, type, mapperOf }));
     return write;
   }
 
