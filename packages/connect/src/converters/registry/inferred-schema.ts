@@ -106,6 +106,7 @@ export function hasSameTypes(known: Schema | undefined, widened: Schema | undefi
 
 /** Whether a schema has a name, original or sanitized, that `knownNameOf` cannot match with its other form. */
 export function hasAmbiguousName({ fields = [], items, values }: Schema): boolean {
-  if (fields.some(({ field }) => !recognizableName.test(field.replace(/^_/, "")))) return true;
+  // `_1` can stand for `1`, but also for `+1`.
+  if (fields.some(({ field }) => !recognizableName.test(field))) return true;
   return [...fields, items, values].some((each) => each !== undefined && hasAmbiguousName(each));
 }

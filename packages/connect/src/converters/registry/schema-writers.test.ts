@@ -121,6 +121,15 @@ test("a task still writes the field +1 after another task has added a field", as
   assert.deepEqual(await write({ "+1": "4" }), { _1: "4", a: null });
 });
 
+test("a task writes the field +1 that another task has registered first, and warns that it extends its own schema", async () => {
+  const write = createTask("AVRO", "reactions");
+  await write({ a: "1" });
+  await createTask("AVRO", "reactions")({ "+1": "2" });
+  await write({ b: "3" });
+  assert.deepEqual(await write({ "+1": "4" }), { _1: "4", a: null, b: null });
+  assert.match(warningsAbout("reactions-value").join(), /can lack fields/);
+});
+
 test("a task warns if it extends the inferred schema of keys", async () => {
   const write = createTask("AVRO", "regions", { isKey: true });
   await write({ id: 1, region: null });

@@ -134,20 +134,25 @@ export class SchemaWriterCache {
     const own = this.#inferred.get(topic);
     const losesName = (schema: Schema | undefined): boolean =>
       this.#options.format.type !== "JSON" && schema !== undefined && hasAmbiguousName(schema);
-    if (stored?.source.schemaType === this.#options.format.type && !this.#usedVersions.has(`${topic} ${stored.id}`)) {
-      try {
-        const newest = await this.#keepVersion(topic, stored);
-        if (newest !== undefined && !losesName(newest) && !losesName(own)) {
-          const bytes = await this.#writeWidened(topic, newest, given);
-          this.#usedVersions.add(`${topic} ${stored.id}`);
-          return bytes;
-        }
-      } catch (error) {
-        // A refused value may still fit the task's own schema.
-        if (error instanceof ConverterUnavailableError) throw error;
+    if (stored?.source.schemaType !== this.#options.format.type || this.#usedVersions.has(`${topic} ${stored.id}`))
+      return this.#writeWidened(topic, own, given);
+    try {
+      const newest = await this.#keepVersion(topic, stored);
+      if (newest !== undefined && !losesName(newest) && !losesName(own)) {
+        const bytes = await this.#writeWidened(topic, newest, given);
+        this.#usedVersions.add(`${topic} ${stored.id}`);
+        return bytes;
       }
+    } catch (error) {
+      // A refused value may still fit the task's own schema.
+      if (error instanceof ConverterUnavailableError) throw error;
     }
-    return this.#writeWidened(topic, own, given);
+    const bytes = await this.#writeWidened(topic, own, given);
+    if (!this.#usedVersions.has(`${topic} ${stored.id}`))
+      this.#warnOnce(
+        `A task could not extend another writer's version of ${this.#subjectOf(topic, undefined)}, so the newest version can lack fields that records have. Register a schema with all fields first.`,
+      );
+    return bytes;
   }
 
   async #writeWidened(topic: string, known: Schema | undefined, given: unknown): Promise<Buffer> {
