@@ -1,20 +1,45 @@
 /** Protobuf's field numbers. Generated classes find fields by number, so a number must never pass to another field. */
-import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "./annotated-type.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedStruct,
+  type AnnotatedType,
+  withoutDebeziumLogicalType,
+} from "./annotated-type.ts";
 import { sanitizeName } from "./text/names.ts";
 
 /** Fields keep the numbers that they have in `versions`, of which the newest is the first. Others get unused numbers. */
 export function withFieldNumbers(type: AnnotatedType, versions: readonly AnnotatedType[]): AnnotatedType {
+  return numbered(type, versions, versions.flatMap(structsIn));
+}
+
+function structsIn(given: AnnotatedType): AnnotatedStruct[] {
+  const type = withoutDebeziumLogicalType(given);
+  if (type.kind === "list") return structsIn(type.items);
+  if (type.kind === "map") return structsIn(type.values);
+  return type.kind === "struct" ? [type, ...type.fields.flatMap((field) => structsIn(field.type))] : [];
+}
+
+/** `versions` has the earlier types at the same path, and `all` the earlier messages at any path. */
+function numbered(
+  type: AnnotatedType,
+  versions: readonly AnnotatedType[],
+  all: readonly AnnotatedStruct[],
+): AnnotatedType {
   const earlier = versions.map(withoutDebeziumLogicalType);
-  if (type.kind === "list") return { ...type, items: withFieldNumbers(type.items, itemsOf(earlier)) };
-  if (type.kind === "map") return { ...type, values: withFieldNumbers(type.values, valuesOf(earlier)) };
+  if (type.kind === "list") return { ...type, items: numbered(type.items, itemsOf(earlier), all) };
+  if (type.kind === "map") return { ...type, values: numbered(type.values, valuesOf(earlier), all) };
   if (type.kind !== "struct") return type;
   const messages = earlier.flatMap((each) => (each.kind === "struct" ? [each.fields] : []));
   const known = Map.groupBy(messages.flat(), ({ name }) => name);
   // Other writers may have renumbered fields. Then a version with the same fields has precedence.
   const names = namesOf(type.fields);
-  const numbers = numbersByName([messages.find((fields) => namesOf(fields) === names) ?? [], ...messages].flat());
-  let highest = messages.flat().reduce((max, { number = 0 }) => Math.max(max, number), 0);
-  const reserved = earlier.flatMap((each) => (each.kind === "struct" ? (each.reserved ?? []) : []));
+  const preferred = messages.find((fields) => namesOf(fields) === names) ?? [];
+  // Several fields can use one message, which would be split if its numbers differed between them.
+  const shared = all.filter(({ connect }) => connect?.name !== undefined && connect.name === type.connect?.name);
+  const used = [preferred, ...messages, ...shared.map((each) => each.fields)].flat();
+  const numbers = numbersByName(used);
+  let highest = used.reduce((max, { number = 0 }) => Math.max(max, number), 0);
+  const reserved = [...earlier, ...shared].flatMap((each) => (each.kind === "struct" ? (each.reserved ?? []) : []));
   const unusedAfter = (number: number): number => {
     const [, last] = reserved.find(([first = 0, last = 0]) => first <= number + 1 && number < last) ?? [];
     return last === undefined ? number + 1 : unusedAfter(last);
@@ -24,7 +49,7 @@ export function withFieldNumbers(type: AnnotatedType, versions: readonly Annotat
     const types = known.get(name)?.map((each) => each.type) ?? [];
     const number = numbers.get(name) ?? unusedAfter(highest);
     highest = Math.max(highest, number);
-    return { ...field, number, type: withFieldNumbers(field.type, types) };
+    return { ...field, number, type: numbered(field.type, types, all) };
   });
   return { ...type, fields };
 }
