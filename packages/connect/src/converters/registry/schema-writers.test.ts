@@ -174,3 +174,26 @@ test("a refused list of mixed types does not rename the fields of later values",
   await assert.rejects(write({ items: ["text", { b: 2 }] }), /not an object/);
   assert.match(JSON.stringify(await write({ items: [{ b: 3 }] })), /"b":3/);
 });
+
+for (const type of ["AVRO", "PROTOBUF"] as const)
+  test(`an inferred ${type} schema keeps the fields of other tasks if the values have the field 2024-01`, async () => {
+    const write = createTask(type, `months${type}`);
+    await write({ "2024-01": 1 });
+    await createTask(type, `months${type}`)({ "2024-01": 2, a: 2 });
+    assert.deepEqual(await write({ "2024-01": 3, b: 3 }), { _2024_01: 3, a: null, b: 3 });
+  });
+
+test("a Protobuf message that has lost a field keeps its name and numbers when a second field uses it", async () => {
+  const write = createTask("PROTOBUF", "shared");
+  const writeAddresses = (uses: string[], ...names: string[]) => {
+    const fields = names.map((field) => ({ field, type: "string" as const }));
+    const address: Schema = { type: "struct", name: "Address", optional: true, fields };
+    return write({}, { type: "struct", fields: uses.map((field) => ({ ...address, field })) });
+  };
+  await writeAddresses(["home"], "street", "city", "fax");
+  await writeAddresses(["home"], "city");
+  await writeAddresses(["work", "home"], "city");
+  await writeAddresses(["work", "home"], "city", "zip");
+  const text = registry.versions.findLast(({ subject }) => subject === "shared-value")?.schema ?? "";
+  assert.deepEqual(text.match(/(city|zip) = \d+/g), ["city = 2", "zip = 4"]);
+});

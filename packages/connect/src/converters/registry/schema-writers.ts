@@ -133,7 +133,11 @@ export class SchemaWriterCache {
   async #extend(topic: string, given: unknown, stored: StoredSchema | undefined): Promise<Buffer> {
     const own = this.#inferred.get(topic);
     const losesName = (schema: Schema | undefined): boolean =>
-      this.#options.format.type !== "JSON" && schema !== undefined && hasAmbiguousName(schema);
+      this.#options.format.type !== "JSON" &&
+      schema !== undefined &&
+      hasAmbiguousName(schema) &&
+      // The value can show what a name such as `_2024` stands for.
+      hasAmbiguousName(widenSchema(schema, toPlainValue(given, schema), true));
     if (stored?.source.schemaType !== this.#options.format.type || this.#usedVersions.has(`${topic} ${stored.id}`))
       return this.#writeWidened(topic, own, given);
     try {
