@@ -56,7 +56,7 @@ function jsonFormatWithTypeChanges(
   options: FormatReadOptions,
 ): RowFormat {
   const format = jsonFormat(columns, isWrapped, options);
-  const changes = createTypeChangeDetector(columns, isWrapped, options.firstMeanings)(options.written);
+  const changes = createTypeChangeDetector(columns, isWrapped, options.firstMeanings)(options.written, true);
   if (changes.length === 0) return format;
   return {
     ...format,

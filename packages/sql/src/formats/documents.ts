@@ -58,16 +58,16 @@ export function createTypeChangeReporter(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
   { written, report, firstMeanings }: FormatReadOptions,
-): (type: Type | undefined) => void {
+): (type: Type | undefined, isJson: boolean) => void {
   const detect = createTypeChangeDetector(columns, isWrapped, firstMeanings);
-  const changesOf = memoizeByType((type) =>
-    detect(withHeaderTypes(withColumnEncodings(type, columns, isWrapped), written)),
-  );
+  const memoized = (isJson: boolean) =>
+    memoizeByType((type) => detect(withHeaderTypes(withColumnEncodings(type, columns, isWrapped), written), isJson));
+  const [ofJson, ofSchema] = [memoized(true), memoized(false)];
   let ofHeader: readonly string[] | undefined;
-  return (type) => {
+  return (type, isJson) => {
     if (report === undefined) return;
-    if (type === undefined) ofHeader ??= detect(written);
-    const changes = type === undefined ? ofHeader : changesOf(type);
+    if (type === undefined) ofHeader ??= detect(written, isJson);
+    const changes = type === undefined ? ofHeader : (isJson ? ofJson : ofSchema)(type);
     if (changes?.length) for (const change of changes) report(change);
   };
 }
@@ -112,7 +112,7 @@ export function createDocumentRowReader(
   });
   const reportChanges = createTypeChangeReporter(columns, isWrapped, options);
   return ({ plain, type, isJson, replacedText }, row, from) => {
-    reportChanges(type);
+    reportChanges(type, isJson);
     if (replacedText !== undefined) options.report?.(invalidUtf8Warning(replacedText));
     (isJson ? ofJson : ofSchema)(type)(plain, row, from);
   };

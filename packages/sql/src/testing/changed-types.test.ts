@@ -22,6 +22,12 @@ const uuid: Version = [{ type: "string", logicalType: "uuid" }, "00000000-0000-0
 const decimal: Version = [{ type: "bytes", logicalType: "decimal", precision: 4, scale: 2 }, Buffer.of(1)];
 const timestamp = (unit: string): Version => [{ type: "long", logicalType: `timestamp-${unit}` }, 0];
 const integer = (title?: string): Version => [{ type: "integer", title }, 1000];
+const jsonText: Version = [{ type: "string" }, "abcd"];
+const jsonDecimal = (type: string, plain: unknown, scale = "2"): Version => [
+  { type, title: "org.apache.kafka.connect.data.Decimal", "connect.type": "bytes", "connect.parameters": { scale } },
+  plain,
+];
+const base64Decimal = (scale: string): Version => jsonDecimal("string", "BM4=", scale);
 const nested = ([values, k]: Version): Version => [avroRecordSchema({ m: { type: "map", values } }), { m: { k } }];
 const repeated = ([type, plain]: Version): Version => [`repeated ${type}`, [plain]];
 
@@ -35,6 +41,17 @@ const changes: [format: keyof typeof schemas, column: string, change: string, Ve
   ["AVRO", "TIMESTAMP", "long to microseconds", [long, timestamp("micros")], true],
   ["AVRO", "BIGINT", "milliseconds to microseconds", ["millis", "micros"].map(timestamp), true],
   ["JSON_SR", "TIMESTAMP", "microseconds to integer", [integer("io.debezium.time.MicroTimestamp"), integer()], true],
+  ["JSON_SR", "VARCHAR", "a decimal in base64 to string", [base64Decimal("2"), jsonText], true],
+  ["JSON_SR", "VARCHAR", "a decimal in base64 to another scale", ["2", "3"].map(base64Decimal), true],
+  ["JSON_SR", "VARCHAR", "date to string", [integer("io.debezium.time.Date"), jsonText], true],
+  [
+    "JSON_SR",
+    "VARCHAR",
+    "a decimal number and integer to string",
+    [jsonDecimal("number", 1.5), integer(), jsonText],
+    false,
+  ],
+  ["AVRO", "VARCHAR", "date to string", [date, text], false],
   ["AVRO", "VARCHAR", "uuid to bytes", [uuid, bytes], true],
   ["AVRO", "VARCHAR", "decimal to bytes", [decimal, bytes], true],
   ["AVRO", "TIMESTAMP", "date to long", [date, long], true],

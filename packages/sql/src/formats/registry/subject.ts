@@ -131,7 +131,7 @@ export class RegistrySubject {
     return (bytes, row, from, origin) => {
       const { key, rest, data } = readSchemaPrefix(bytes, origin);
       const type = typeOf(key);
-      reportChanges(type);
+      reportChanges(type, true);
       formatFor(type).decode(data ?? rest, row, from);
     };
   }

@@ -15,11 +15,15 @@ export function createTypeChangeDetector(
   columns: readonly StructField[],
   isWrapped: boolean,
   firstMeanings: FieldMeanings = new Map(),
-): (written: AnnotatedType | undefined) => readonly string[] {
+): (written: AnnotatedType | undefined, isJson: boolean) => readonly string[] {
   const single = isWrapped ? undefined : columns[0];
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
-  return (written) => {
-    const meanings = meaningsByPath(written, whole, single ? joinFieldPath("", single.name) : "");
+  return (written, isJson) => {
+    const fields = pairFieldsWithColumns(written, whole, single ? joinFieldPath("", single.name) : "");
+    const meanings = fields.flatMap(({ path, type, column }) => {
+      const meaning = isJson && column.kind === "VARCHAR" ? meaningOfJsonText(type, column) : meaningOf(type, column);
+      return meaning === undefined ? [] : [[path, meaning] as const];
+    });
     return [...Map.groupBy(meanings, ([path]) => path)].flatMap(([path, branches]) => {
       const meaning = [...new Set(branches.map(([, each]) => each))].sort().join(" or ");
       const first = firstMeanings.get(path) ?? meaning;
@@ -29,20 +33,27 @@ export function createTypeChangeDetector(
   };
 }
 
-function meaningsByPath(type: AnnotatedType | undefined, column: SqlType, path: string): [string, string][] {
+interface FieldOfColumn {
+  readonly path: string;
+  readonly type: AnnotatedType;
+  readonly column: SqlType;
+}
+
+function pairFieldsWithColumns(type: AnnotatedType | undefined, column: SqlType, path: string): FieldOfColumn[] {
   if (type === undefined) return [];
   if (type.kind === "union" && !namesBranches(column, type))
-    return type.branches.flatMap((branch) => meaningsByPath(branch.type, column, path));
-  if (type.kind === "list" && column.kind === "ARRAY") return meaningsByPath(type.items, column.items, `${path}[]`);
-  if (type.kind === "map" && column.kind === "MAP") return meaningsByPath(type.values, column.values, `${path}[]`);
+    return type.branches.flatMap((branch) => pairFieldsWithColumns(branch.type, column, path));
+  if (type.kind === "list" && column.kind === "ARRAY")
+    return pairFieldsWithColumns(type.items, column.items, `${path}[]`);
+  if (type.kind === "map" && column.kind === "MAP")
+    return pairFieldsWithColumns(type.values, column.values, `${path}[]`);
   if ((type.kind === "struct" || type.kind === "union") && column.kind === "STRUCT") {
     const fields = matchFieldsToColumns(type.kind === "struct" ? type.fields : type.branches, column.fields);
     return column.fields.flatMap((own, at) =>
-      meaningsByPath(fields[at]?.type, own.type, joinFieldPath(path, own.name)),
+      pairFieldsWithColumns(fields[at]?.type, own.type, joinFieldPath(path, own.name)),
     );
   }
-  const meaning = meaningOf(type, column);
-  return meaning === undefined ? [] : [[path, meaning]];
+  return [{ path, type, column }];
 }
 
 const units = { 3: "milliseconds", 6: "microseconds", 9: "nanoseconds" } as const;
@@ -59,6 +70,17 @@ function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   const ownUnit = kind === "DATE" ? "days" : "milliseconds";
   if (/int|float|json/.test(type.kind)) return `a number (read as ${ownUnit})`;
   return unit === undefined || unit === ownUnit ? undefined : `a time that is not in ${ownUnit}`;
+}
+
+/** A VARCHAR gets the text of a JSON value, which is not decoded. */
+function meaningOfJsonText(type: AnnotatedType, column: SqlType): string | undefined {
+  const encoding = "encoding" in type ? type.encoding : undefined;
+  if (type.kind === "decimal" && encoding === "bytes") return `a decimal with scale ${type.scale} (read as base64)`;
+  if (encoding === "message") return `a ${type.kind} (read as JSON)`;
+  if (encoding === "hex" || encoding === "base64url") return `bytes (read as ${encoding})`;
+  if (encoding === "text") return "a string";
+  const unit = encoding === "ambiguous" ? undefined : unitOf(type);
+  return unit === undefined ? meaningOf(type, column) : `a number of ${unit}`;
 }
 
 function unitOf(type: AnnotatedType): string | undefined {

@@ -51,7 +51,7 @@ export async function findChangesInSubjects(source: DataSource): Promise<string[
         const whole = subject.typeOf(stored);
         const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
         const isWrapped = source.envelope ? type?.kind === "struct" : hasWrappedColumns(format, columns, part);
-        createTypeChangeReporter(columns, isWrapped, { firstMeanings, report })(type);
+        createTypeChangeReporter(columns, isWrapped, { firstMeanings, report })(type, format.name === "JSON_SR");
       } catch {
         // This version lacks the message of VALUE_SCHEMA_FULL_NAME.
       }
