@@ -21,6 +21,8 @@ export interface QueryTopology {
   readonly rows: MaterializedRows | undefined;
   /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
   readonly hashedTopics: Map<string, number | undefined>;
+  /** See `TopologyContext`. The query removes a topic that was recreated. */
+  readonly firstOffsets: Map<string, readonly number[]>;
   /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
   readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
 }
@@ -73,6 +75,7 @@ export function buildQueryTopology(
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return {
     builder,
+    firstOffsets,
     hashedTopics,
     partitionSamples,
     rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined,

@@ -61,14 +61,14 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
 function checkedChanges(source: DataSource, changes: SourceChangeDecoder, context: TopologyContext): ChangeOf {
   const { log } = context;
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
-  const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
+  const firstOffsets = source.kind === "STREAM" ? context.firstOffsets : undefined;
   const sample = context.partitionSamples?.get(source.topic);
   const { firstMeanings } = changes;
   let { onFirstTypes } = context;
   return (record, origin, previous) => {
     const partition = origin?.partition ?? 0;
     const offset = origin?.offset ?? 0;
-    if (offset < (firstOffsets?.[partition] ?? 0)) return undefined;
+    if (offset < (firstOffsets?.get(source.topic)?.[partition] ?? 0)) return undefined;
     if (record.timestamp < 0)
       log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
     const change = changes.changeOf(record, origin, previous);

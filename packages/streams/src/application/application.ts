@@ -95,7 +95,10 @@ export class Application implements AsyncDisposable {
       : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
-      void startOffsets.skipGap(input, isRecreated).then(() => this.#reader.wake(), failed);
+      void startOffsets.skipGap(input, isRecreated).then(() => {
+        this.#reader.wake();
+        wake();
+      }, failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));

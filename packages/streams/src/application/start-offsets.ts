@@ -50,6 +50,8 @@ export class StartOffsets {
   readonly #doneWork = new Map<string, UncommittedProgress>();
   /** The topics that `from` refers to: those in the options, or else the first ones seen. */
   readonly #firstTopicIds: Map<string, string>;
+  /** The id of the last recreated topic that was reported, by topic and partition. */
+  readonly #reportedTopicIds = new Map<string, string | undefined>();
 
   constructor(kafka: Kafka, logger: Logger, topology: Topology, options: InternalRunOptions) {
     this.#kafka = kafka;
@@ -78,6 +80,7 @@ export class StartOffsets {
     );
     for (const { topic, topicId } of inputs)
       if (!this.#firstTopicIds.has(topic)) this.#firstTopicIds.set(topic, topicId);
+    for (const input of inputs) if (!this.#isFirstTopic(input)) this.#options.onFromObsolete?.(input.topic);
     const partitions = topics.map((topic) => ({ topic, partition }));
     const committed = await fetchCommittedOffsets(cluster, group, partitions, deadline);
     const starts = await Promise.all(
@@ -119,9 +122,19 @@ export class StartOffsets {
     let offset = await this.#listOffset(input, "earliest", deadline);
     if (!isRecreated && next > offset) offset = await this.#firstOffset(input, deadline);
     if (input.isGone) return;
-    if (isRecreated) this.#reportRecreated(input);
-    else this.#reportGap(input, next, offset);
+    if (isRecreated) {
+      this.#options.onFromObsolete?.(input.topic);
+      this.#reportRecreated(input);
+    } else this.#reportGap(input, next, offset);
     input.seek(offset);
+  }
+
+  /** Reports it and returns true if the client's metadata has another topic with this name. */
+  checkRecreated(input: Input): boolean {
+    const topicId = this.#kafka.cluster.metadata.topics.get(input.topic)?.id;
+    if (topicId === undefined || topicId === input.topicId) return false;
+    this.#reportRecreated({ ...input, topicId });
+    return true;
   }
 
   #reportGap({ topic, partition }: TopicPartition, offset: number, nextOffset: number): void {
@@ -131,7 +144,10 @@ export class StartOffsets {
     this.#options.onDeleted?.({ topic, partition, offset, nextOffset });
   }
 
-  #reportRecreated({ topic, partition }: TopicPartition): void {
+  #reportRecreated(input: Input): void {
+    const { topic, partition, topicId } = input;
+    if (this.#reportedTopicIds.get(nameOf(input)) === topicId) return;
+    this.#reportedTopicIds.set(nameOf(input), topicId);
     this.#logger.warn(`${topic} was deleted and created again: reading partition ${partition} from its first record`);
     this.#options.onRecreated?.(topic);
   }

@@ -62,6 +62,14 @@ export class TaskProgress {
     partition.nextOffset = Math.max(partition.nextOffset ?? 0, offset);
   }
 
+  /** Continues at any offset. Returns false without a change while a record of the topic is held. */
+  seek(topic: string, offset: number): boolean {
+    const partition = this.#partition(topic);
+    if (partition.held.size > 0) return false;
+    partition.nextOffset = offset;
+    return true;
+  }
+
   /** Marks the last taken record, or one that is already held, as unfinished. */
   hold({ topic, offset }: TopicRecord): void {
     const partition = this.#partition(topic);

@@ -201,6 +201,11 @@ export class StreamTask {
     this.#progress.passTo(topic, offset);
   }
 
+  /** Continues at any offset. Returns false without a change while a record of the topic is unfinished. */
+  seek(topic: string, offset: number): boolean {
+    return this.queuedOf(topic) === 0 && this.#progress.seek(topic, offset);
+  }
+
   /** The number of records that were added and are not processed. */
   get waiting(): number {
     return this.#queues.size + this.#progress.heldCount;

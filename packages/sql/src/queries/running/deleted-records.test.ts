@@ -138,3 +138,20 @@ test("SHOW QUERIES reports lost offsets of a query that has written no row", asy
   await using service = await open();
   await waitForReport(service, /In CSAS_RARE[^"]*no committed offsets/);
 });
+
+test("a join of a stream and a table over one topic reads all records of the recreated topic", async () => {
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE STREAM moves (id VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='moves', VALUE_FORMAT='JSON', PARTITIONS=1);
+       CREATE TABLE places (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='moves', VALUE_FORMAT='JSON');
+       INSERT INTO moves VALUES ('old', 0);
+       CREATE STREAM placed AS SELECT m.id, m.n FROM moves m LEFT JOIN places p ON m.id = p.id;`,
+      { ...fromBeginningSession, properties: new Map([["auto.offset.reset", "latest"]]) },
+    );
+  }
+  await recreate("moves");
+  await kafka.producer().send("moves", { key: "new", value: '{"n":1}' });
+  await using service = await open();
+  await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM placed;")).length === 1);
+});

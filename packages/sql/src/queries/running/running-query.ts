@@ -252,6 +252,7 @@ export class RunningQuery {
         ...options,
         isFromInPast: true,
         topicIds: this.#query.topicIds,
+        onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
         onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
         onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
       });

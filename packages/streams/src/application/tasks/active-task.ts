@@ -29,6 +29,8 @@ export interface ActiveTaskDependencies {
   readonly logger: Logger;
   /** Called when there may be more to process. */
   readonly wake: () => void;
+  /** Whether another topic has the name now, as far as the client knows. */
+  readonly checkRecreated: (topic: string, topicId: string | undefined) => boolean;
   /** Undefined if the task waits for no table. */
   readonly barrier: RepartitionedTableBarrierOptions | undefined;
 }
@@ -42,6 +44,8 @@ export class ActiveTask {
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
   readonly #committed = new Map<string, number>();
+  /** What the task's offsets refer to. The reader replaces `progress` when it seeks, also in a recreated topic. */
+  readonly #origins = new Map<ConsumedPartitionState, Pick<ConsumedPartitionState, "topicId" | "progress">>();
   /**
    * True if the starting offset must be committed before the first record, which may take longer than the group waits.
    */
@@ -61,6 +65,7 @@ export class ActiveTask {
       for (const [store, timeMs] of processorTimesMs) known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
       const input = parts.reader.add(committed);
       input.topicId = committed.topicId;
+      this.#origins.set(input, { topicId: input.topicId, progress: input.progress });
       return input;
     });
   }
@@ -85,6 +90,11 @@ export class ActiveTask {
     return lag;
   }
 
+  /** Whether fetched records wait to be processed. */
+  get hasBacklog(): boolean {
+    return this.#parts.task.waiting > 0 || this.#inputs.some((input) => !input.isEmpty);
+  }
+
   /** The offset up to which the topic is processed. */
   #processed(topic: string): number {
     return this.#passHidden().done.get(topic)?.offset ?? this.#committed.get(topic) ?? 0;
@@ -101,7 +111,7 @@ export class ActiveTask {
    * offsets must be committed too.
    */
   get hasWork(): boolean {
-    if (this.#parts.task.hasEnded || this.#mayTake()) return true;
+    if (this.#parts.task.hasEnded || this.#mayTake() || this.isAhead) return true;
     return this.#inputs.some(
       (input) => !this.#preparing.has(input) && input.progress.doneOffset > (this.#committed.get(input.topic) ?? -1),
     );
@@ -128,8 +138,26 @@ export class ActiveTask {
     return hasQueued;
   }
 
+  #hasPendingSeek(input: ConsumedPartitionState): boolean {
+    return this.#origins.get(input)?.progress !== input.progress;
+  }
+
+  /** Moves the task to the reader's new position. Returns false while records from before the seek are unfinished. */
+  #followSeek(input: ConsumedPartitionState): boolean {
+    const { topic, topicId, progress, fetchOffset } = input;
+    if (fetchOffset === undefined || this.#preparing.has(input)) return false;
+    if (!this.#parts.task.seek(topic, progress.doneOffset)) return false;
+    // The group's offsets are deleted with their topic.
+    if (topicId !== this.#origins.get(input)?.topicId) this.#committed.delete(topic);
+    this.#origins.set(input, { topicId, progress });
+    this.#barrier?.reset(topic);
+    this.isAhead = true;
+    return true;
+  }
+
   /** Adds the fetched records. Returns false if there are none. */
   #fill(input: ConsumedPartitionState): boolean {
+    if (this.#hasPendingSeek(input) && !this.#followSeek(input)) return false;
     const { task, reader } = this.#parts;
     const { topic, partition } = input;
     let count = 0;
@@ -199,13 +227,22 @@ export class ActiveTask {
   offsetsToCommit(): OffsetToCommit[] {
     const offsets: OffsetToCommit[] = [];
     const { processorTimesMs, done } = this.#passHidden();
-    for (const [topic, { offset, timeMs }] of done) {
-      // A topic that was deleted and created again starts with lower offsets.
+    for (const input of this.#inputs) {
+      const { topic } = input;
+      const processed = done.get(topic);
+      if (processed === undefined) continue;
+      const offset = this.#restartOffset(input, processed.offset);
       if (offset === this.#committed.get(topic)) continue;
-      const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: timeMs, processorTimesMs });
+      const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });
       offsets.push({ topic, partition: this.#parts.partition, offset, metadata });
     }
     return offsets;
+  }
+
+  /** The task may still process fetched records of a deleted topic or a truncated log, whose offsets are reused. */
+  #restartOffset(input: ConsumedPartitionState, processedOffset: number): number {
+    if (this.#parts.checkRecreated(input.topic, this.#origins.get(input)?.topicId)) return 0;
+    return this.#hasPendingSeek(input) ? Math.min(processedOffset, input.progress.doneOffset) : processedOffset;
   }
 
   /**

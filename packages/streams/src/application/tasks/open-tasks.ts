@@ -67,7 +67,10 @@ export class TaskOpener {
       await copy.finish(kafka, partition, signal);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
-      return new ActiveTask({ name, partition, task, state, output, reader, logger, wake, barrier }, from);
+      const checkRecreated = (topic: string, topicId: string | undefined): boolean =>
+        startOffsets.checkRecreated({ topic, partition, topicId });
+      const parts = { name, partition, task, state, output, reader, logger, wake, barrier, checkRecreated };
+      return new ActiveTask(parts, from);
     } catch (error) {
       await state.close();
       throw error;

@@ -60,7 +60,8 @@ export class RepartitionedTableBarrier {
 
   /** Resolves when the record may be processed. */
   async released(record: Position): Promise<void> {
-    while (this.holds(record)) {
+    // The second round begins after the fetch. A record beyond its ends is of a deleted topic or a truncated log.
+    for (let rounds = 0; rounds < 2 && this.holds(record); rounds++) {
       this.#round ??= this.#runRound().finally(() => {
         this.#round = undefined;
       });
@@ -70,12 +71,17 @@ export class RepartitionedTableBarrier {
     }
   }
 
+  /** Called after a seek, because other records may have the released offsets now. */
+  reset(topic: string): void {
+    this.#released.delete(topic);
+  }
+
   close(): void {
     this.#closing.abort();
   }
 
   async #runRound(): Promise<void> {
-    const { topics, tables, partition } = this.#options;
+    const { kafka, topics, tables, partition } = this.#options;
     const own = topics.map((topic) => ({ topic, partition }));
     const held = await this.#offsets(
       own.filter(({ topic }) => !tables.has(topic)),
@@ -83,7 +89,8 @@ export class RepartitionedTableBarrier {
     );
     // Committed rows may follow the start of an open transaction, so the round also waits for its end.
     const sourceEnds = await this.#offsets(await this.#sourcePartitions(), "latest", false);
-    const reached = sourceEnds.map(({ topic, partition, offset }) => `${topic}-${partition}@${offset}`).join();
+    const idOf = (topic: string) => kafka.cluster.metadata.topics.get(topic)?.id;
+    const reached = sourceEnds.map(({ topic, partition, offset }) => `${idOf(topic)}-${partition}@${offset}`).join();
     if (reached !== this.#reached) {
       await this.#until(() => this.#areCommitted(sourceEnds));
       // A transaction may be committed in the group before its marker has reached the repartition topic.

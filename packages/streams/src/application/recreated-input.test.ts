@@ -1,0 +1,135 @@
+/** The offsets that a running application commits after its position has moved backwards. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { text } from "@samsa/client";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
+import { delayJoinUntilTableCatchesUp } from "../dsl/await-table.ts";
+import { Builder } from "../index.ts";
+import type { InternalRunOptions } from "./options.ts";
+import { runWithStateStorage } from "./run.ts";
+
+// The group must not see that a topic is missing, because it would revoke the tasks.
+const { node, kafka, directory, createTopics } = await startApplicationFixture({
+  "auto.create.topics.enable": "false",
+  "group.streams.heartbeat.interval.ms": "5000",
+});
+
+async function send(topic: string, count: number): Promise<void> {
+  await using producer = kafka.producer();
+  await Promise.all(Array.from({ length: count }, () => producer.send(topic, { key: "key", value: "x".repeat(1000) })));
+}
+
+async function recreate(topic: string): Promise<void> {
+  await kafka.admin().topics.delete([topic]);
+  await createTopics({ [topic]: 1 });
+}
+
+function start(
+  builder: Builder,
+  applicationId: string,
+  options: Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "onRecreated"> = {},
+) {
+  const names = { brokers: node.bootstrapServers, applicationId, stateDirectory: directory };
+  return runWithStateStorage(builder, { ...names, commitIntervalMs: 10, ...options });
+}
+
+function forEachRecord(topic: string, call: () => Promise<void> = async () => {}): Builder {
+  const builder = new Builder();
+  builder.stream(topic, { key: text, value: text }).forEach(call);
+  return builder;
+}
+
+async function waitUntil(isSo: () => boolean | Promise<boolean>): Promise<void> {
+  const signal = AbortSignal.timeout(20_000);
+  while (!(await isSo())) await setTimeout(10, undefined, { signal });
+}
+
+/** Each application is named like its topic. */
+const committedOffset = async (name: string) =>
+  (await kafka.admin().groups.offsets(name)).find(({ topic }) => topic === name)?.offset;
+const waitForOffset = (name: string, offset: number) => waitUntil(async () => (await committedOffset(name)) === offset);
+
+for (const guarantee of ["at-least-once", "exactly-once"] as const)
+  test(`an ${guarantee} application with a backlog does not commit offsets of a deleted topic for the recreated one`, async () => {
+    await createTopics({ [guarantee]: 1 });
+    await send(guarantee, 4000);
+    let count = 0;
+    const builder = forEachRecord(guarantee, async () => {
+      count++;
+      await setTimeout(20);
+    });
+    const reports: string[] = [];
+    const onRecreated = (name: string) => void reports.push(name);
+    await using application = await start(builder, guarantee, { guarantee, commitIntervalMs: 5000, onRecreated });
+    await waitUntil(() => count > 10);
+    await recreate(guarantee);
+    count = 0;
+    await waitUntil(() => count > 10);
+    await application.close();
+    assert.deepEqual([(await committedOffset(guarantee)) ?? 0, reports], [0, [guarantee]]);
+  });
+
+test("an application commits its offset in a recreated topic that is as long as the deleted one", async () => {
+  await createTopics({ same: 1 });
+  await using _application = await start(forEachRecord("same"), "same");
+  await waitForOffset("same", 0);
+  await recreate("same");
+  await waitForOffset("same", 0);
+});
+
+test("an application whose position was beyond the end commits the new one without a record", async () => {
+  await createTopics({ beyond: 1 });
+  await kafka.admin().groups.alterOffsets("beyond", [{ topic: "beyond", partition: 0, offset: 9 }]);
+  await using _application = await start(forEachRecord("beyond"), "beyond");
+  await waitForOffset("beyond", 0);
+});
+
+/** Joins a stream with a slow table that it awaits. Each row of the table is the number of its updates. */
+async function startJoin(topic: string, results: unknown[], onRecreated = () => {}) {
+  await createTopics({ [topic]: 1, [`${topic}-table`]: 1 });
+  const builder = new Builder();
+  let updates = 0;
+  const table = builder
+    .stream(`${topic}-table`, { key: text, value: text })
+    .mapAsync(() => setTimeout(updates * 1000, String(++updates)), { concurrency: 1, value: text })
+    .repartition()
+    .toTable();
+  delayJoinUntilTableCatchesUp(builder, table, `${topic}-table`);
+  builder
+    .stream(topic, { key: text, value: text })
+    .leftJoin(table, (_value, row) => row)
+    .peek((row) => void results.push(row));
+  await send(`${topic}-table`, 1);
+  await send(topic, 1);
+  const application = await start(builder, topic, { onRecreated });
+  await waitForOffset(topic, 1);
+  return application;
+}
+
+for (const side of ["stream", "table"])
+  test(`a join still waits for its table after the topic of the ${side} was recreated`, async () => {
+    const results: unknown[] = [];
+    const noticed = Promise.withResolvers<void>();
+    await using application = await startJoin(side, results, () => noticed.resolve());
+    application.pause();
+    await recreate(side === "stream" ? side : `${side}-table`);
+    await send(`${side}-table`, 1);
+    await noticed.promise;
+    await send(side, 1);
+    application.resume();
+    await waitUntil(() => results.length === 2);
+    assert.deepEqual(results, ["1", "2"]);
+  });
+
+test("a join that waits for its table continues with a fetched record of a deleted topic", async () => {
+  const results: unknown[] = [];
+  await using application = await startJoin("held", results);
+  application.pause();
+  await send("held", 1);
+  await waitUntil(() => application.tasks.some(({ lag }) => lag > 0));
+  await recreate("held");
+  await send("held", 1);
+  application.resume();
+  await waitUntil(() => results.length === 3);
+});
