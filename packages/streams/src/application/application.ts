@@ -129,6 +129,7 @@ export class Application implements AsyncDisposable {
       commitIntervalMs,
       openActive: (task, signal, kept) => opener.openActive(task, signal, kept),
       openStandby: (task, signal) => opener.openStandby(task, signal),
+      inCurrentTopic: (offset) => startOffsets.inCurrentTopic(offset),
       keepDone: (work) => startOffsets.keep(work),
       refused: settings.onBadRecord === "stop" ? undefined : refused,
       handleFailure,

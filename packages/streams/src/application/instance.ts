@@ -12,7 +12,7 @@ import {
   type GroupOffsetCommit,
   type HeartbeatMembership,
   isRetriableGroupError,
-  type OffsetToCommit,
+  type OffsetWithTopicId,
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 import { type AssignedTask, formatTaskId } from "../group/assigned-task.ts";
@@ -54,6 +54,8 @@ export interface ApplicationInstanceOptions {
   readonly openStandby: (task: AssignedTask, signal: AbortSignal) => Promise<StandbyTask>;
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
+  /** Called for each try of a commit, because the broker refuses the id of a deleted topic. */
+  readonly inCurrentTopic: (offset: OffsetWithTopicId) => OffsetWithTopicId;
   /** Undefined: a rejected result ends the application. */
   readonly refused: RejectedOutputRecords | undefined;
   /** Throws if the application must end. */
@@ -321,8 +323,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
       return;
     }
     this.#lastCommitMs = this.#clock.monotonicMs();
-    if (tasks.some((task) => task.hasBacklog)) await this.#refreshTopicIds();
-    let offsets: readonly OffsetToCommit[][];
+    if (isExactlyOnce && tasks.some((task) => task.hasBacklog)) await this.#refreshTopicIds();
+    let offsets: readonly OffsetWithTopicId[][];
     try {
       if (isExactlyOnce) for (const { task } of tasks) await this.#drain(task);
       offsets = tasks.map((task) => task.offsetsToCommit());
@@ -339,7 +341,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     if (!refused.isSeeking) output.sendAlone(false);
   }
 
-  /** A reader whose buffer is full does not fetch, so it cannot notice that its topic was recreated. */
+  /**
+   * Apache Kafka before 4.4 does not compare the topic ids of a transaction's offsets. A reader whose buffer is full does
+   * not fetch, so it cannot notice either that its topic was recreated.
+   */
   async #refreshTopicIds(): Promise<void> {
     const { kafka, logger } = this.#options;
     const nowMs = this.#clock.monotonicMs();
@@ -354,11 +359,11 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
    * Throws if the tasks were lost. The member joins again after that, and its new identity would let the commit
    * through.
    */
-  #commitNow(offsets: readonly OffsetToCommit[]): GroupOffsetCommit {
+  #commitNow(offsets: readonly OffsetWithTopicId[]): GroupOffsetCommit {
     const group = this.#group?.identity;
     if (group === undefined || this.#losses > 0)
       throw new KafkaError("UNKNOWN_MEMBER_ID", "the tasks were reassigned to other instances");
-    return { group, offsets, isAwaited: this.#isRevoking };
+    return { group, offsets: offsets.map(this.#options.inCurrentTopic), isAwaited: this.#isRevoking };
   }
 
   async #drain(task: ActiveTask["task"]): Promise<void> {

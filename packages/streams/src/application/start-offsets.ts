@@ -7,7 +7,7 @@ import {
   fetchCommittedOffsets,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
-  type OffsetToCommit,
+  type OffsetWithTopicId,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
@@ -26,7 +26,7 @@ export interface StartOffset extends CommittedOffset {
 
 /** Processed records whose offsets could not be committed, because the group had already reassigned the task. */
 export interface UncommittedProgress {
-  readonly done: OffsetToCommit;
+  readonly done: OffsetWithTopicId;
   /** The committed offset at which the work began. If the group still has it, no other instance has continued. */
   readonly from: number | undefined;
 }
@@ -96,7 +96,8 @@ export class StartOffsets {
   #behindDoneWork(start: StartOffset): StartOffset {
     const work = this.#doneWork.get(nameOf(start));
     this.#doneWork.delete(nameOf(start));
-    const isNext = work !== undefined && work.from === (start.mustBeCommitted ? undefined : start.offset);
+    const isNext =
+      work?.done.topicId === start.topicId && work.from === (start.mustBeCommitted ? undefined : start.offset);
     return isNext ? { metadata: "", ...work.done, topicId: start.topicId, mustBeCommitted: true } : start;
   }
 
@@ -129,12 +130,12 @@ export class StartOffsets {
     input.seek(offset);
   }
 
-  /** Reports it and returns true if the client's metadata has another topic with this name. */
-  checkRecreated(input: Input): boolean {
-    const topicId = this.#kafka.cluster.metadata.topics.get(input.topic)?.id;
-    if (topicId === undefined || topicId === input.topicId) return false;
-    this.#reportRecreated({ ...input, topicId });
-    return true;
+  /** Replaces an offset in a deleted topic by the start of the recreated one, if the client's metadata has that. */
+  inCurrentTopic(offset: OffsetWithTopicId): OffsetWithTopicId {
+    const topicId = this.#kafka.cluster.metadata.topics.get(offset.topic)?.id;
+    if (topicId === undefined || topicId === offset.topicId) return offset;
+    this.#reportRecreated({ ...offset, topicId });
+    return { ...offset, topicId, offset: 0 };
   }
 
   #reportGap({ topic, partition }: TopicPartition, offset: number, nextOffset: number): void {

@@ -2,7 +2,12 @@
  * A task that processes records. Its stores are restored first; afterwards it reads its topics, and each commit
  * includes its offsets.
  */
-import type { CommittedOffset, ConsumedPartitionState, OffsetToCommit, PartitionReader } from "@samsa/client/internals";
+import type {
+  CommittedOffset,
+  ConsumedPartitionState,
+  OffsetWithTopicId,
+  PartitionReader,
+} from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { decodeOffsetMetadata, type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
@@ -29,8 +34,6 @@ export interface ActiveTaskDependencies {
   readonly logger: Logger;
   /** Called when there may be more to process. */
   readonly wake: () => void;
-  /** Whether another topic has the name now, as far as the client knows. */
-  readonly checkRecreated: (topic: string, topicId: string | undefined) => boolean;
   /** Undefined if the task waits for no table. */
   readonly barrier: RepartitionedTableBarrierOptions | undefined;
 }
@@ -224,25 +227,28 @@ export class ActiveTask {
   }
 
   /** Returns the offsets of processed records that are not committed yet. */
-  offsetsToCommit(): OffsetToCommit[] {
-    const offsets: OffsetToCommit[] = [];
+  offsetsToCommit(): OffsetWithTopicId[] {
+    const offsets: OffsetWithTopicId[] = [];
     const { processorTimesMs, done } = this.#passHidden();
     for (const input of this.#inputs) {
       const { topic } = input;
       const processed = done.get(topic);
       if (processed === undefined) continue;
-      const offset = this.#restartOffset(input, processed.offset);
+      // The task may still process fetched records of a deleted topic or a truncated log, whose offsets are reused.
+      const offset = this.#hasPendingSeek(input)
+        ? Math.min(processed.offset, input.progress.doneOffset)
+        : processed.offset;
       if (offset === this.#committed.get(topic)) continue;
       const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });
-      offsets.push({ topic, partition: this.#parts.partition, offset, metadata });
+      offsets.push({
+        topic,
+        topicId: this.#origins.get(input)?.topicId,
+        partition: this.#parts.partition,
+        offset,
+        metadata,
+      });
     }
     return offsets;
-  }
-
-  /** The task may still process fetched records of a deleted topic or a truncated log, whose offsets are reused. */
-  #restartOffset(input: ConsumedPartitionState, processedOffset: number): number {
-    if (this.#parts.checkRecreated(input.topic, this.#origins.get(input)?.topicId)) return 0;
-    return this.#hasPendingSeek(input) ? Math.min(processedOffset, input.progress.doneOffset) : processedOffset;
   }
 
   /**
@@ -253,7 +259,7 @@ export class ActiveTask {
   }
 
   /** Called when the group has these offsets, and everything written before them was acknowledged. */
-  async committed(offsets: readonly OffsetToCommit[]): Promise<void> {
+  async committed(offsets: readonly OffsetWithTopicId[]): Promise<void> {
     for (const { topic, offset } of offsets) this.#committed.set(topic, offset);
     this.isAhead = false;
     const { state, output } = this.#parts;

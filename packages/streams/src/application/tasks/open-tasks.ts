@@ -67,10 +67,7 @@ export class TaskOpener {
       await copy.finish(kafka, partition, signal);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
-      const checkRecreated = (topic: string, topicId: string | undefined): boolean =>
-        startOffsets.checkRecreated({ topic, partition, topicId });
-      const parts = { name, partition, task, state, output, reader, logger, wake, barrier, checkRecreated };
-      return new ActiveTask(parts, from);
+      return new ActiveTask({ name, partition, task, state, output, reader, logger, wake, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
