@@ -119,7 +119,7 @@ test("SHOW QUERIES reports a source table whose topic was recreated and is still
   await waitForReport(service, /In CST_PRICES[^"]*prices was deleted and created again/);
 });
 
-test("SHOW QUERIES reports lost offsets of a query that has written no row", async () => {
+test("SHOW QUERIES reports lost offsets of a query that has written no row, if records were deleted", async () => {
   const { groups } = kafka.admin();
   const groupIds = async () => (await groups.list()).map(({ groupId }) => groupId).filter((id) => id.includes("RARE"));
   {
@@ -135,6 +135,7 @@ test("SHOW QUERIES reports lost offsets of a query that has written no row", asy
     );
   }
   await groups.delete(await groupIds());
+  await kafka.admin().records.delete([{ topic: "levels", partition: 0, offset: 1 }]);
   await using service = await open();
   await waitForReport(service, /In CSAS_RARE[^"]*no committed offsets/);
 });

@@ -1,5 +1,6 @@
 /** The reports of a query whose next records or offsets were deleted, or whose topic was created again. */
 import type { DeletedRecords, Kafka } from "@samsa/client";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ProcessingError } from "../../graph/graph-context.ts";
 
 export const deletedRecordsError = ({ topic, partition, offset, nextOffset }: DeletedRecords): ProcessingError => ({
@@ -18,16 +19,31 @@ export const lostOffsetsError = (topic: string): ProcessingError => ({
     "The query has no committed offsets, so it starts over. If it has run before, they have expired or were deleted, and its result may have rows twice or lack some.",
 });
 
-/** Whether one of these topics, or an internal topic of the application, has ever had a record. */
-export async function hasHadRecords(
+interface RestartedQuery {
+  readonly applicationId: string;
+  readonly query: PersistentQuery;
+  readonly targetTopic: string;
+}
+
+/** Whether starting over on `source` can change the result. Nothing else shows whether the query has run before. */
+export async function mayRepeatOrSkipRecords(
   kafka: Kafka,
-  applicationId: string,
-  names: readonly string[],
+  { applicationId, query, targetTopic }: RestartedQuery,
+  source: string,
   options: { readonly timeoutMs: number },
 ): Promise<boolean> {
-  const partitions = (await kafka.admin().topics.list(options))
-    .filter(({ name }) => names.includes(name) || name.startsWith(`${applicationId}-`))
-    .flatMap((topic) => topic.partitions.map((_, partition) => ({ topic: topic.name, partition })));
-  const ends = await kafka.admin().records.offsets(partitions, "latest", options);
-  return ends.some((end) => end.error !== undefined || end.offset > 0);
+  const topics = await kafka.admin().topics.list(options);
+  const isAboveZero = async (at: "earliest" | "latest", isSelected: (name: string) => boolean): Promise<boolean> => {
+    const partitions = topics
+      .filter(({ name }) => isSelected(name))
+      .flatMap((topic) => topic.partitions.map((_, partition) => ({ topic: topic.name, partition })));
+    const offsets = await kafka.admin().records.offsets(partitions, at, options);
+    return offsets.some((each) => each.error !== undefined || each.offset > 0);
+  };
+  if (await isAboveZero("latest", (name) => name === targetTopic || name.startsWith(`${applicationId}-`))) return true;
+  const isSource = (name: string): boolean => name === source;
+  if (query.topicIds?.has(source) !== true) return isAboveZero("latest", isSource);
+  // The application itself reports a recreated topic, and deleted records after `starts`.
+  const partitionCount = topics.find(({ name }) => isSource(name))?.partitions.length;
+  return query.starts?.get(source)?.length !== partitionCount && isAboveZero("earliest", isSource);
 }

@@ -14,7 +14,12 @@ import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
-import { deletedRecordsError, hasHadRecords, lostOffsetsError, recreatedTopicError } from "./deleted-records.ts";
+import {
+  deletedRecordsError,
+  lostOffsetsError,
+  mayRepeatOrSkipRecords,
+  recreatedTopicError,
+} from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
@@ -190,10 +195,10 @@ export class RunningQuery {
     try {
       this.#committed = await admin.admin().groups.offsets(group, options);
       if (!this.expectsOffsets) return;
+      const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
       for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {
         if (this.#committed.some((each) => each.topic === topic)) continue;
-        if (await hasHadRecords(admin, group, [topic, this.target.topic], options))
-          this.problems.note(lostOffsetsError(topic));
+        if (await mayRepeatOrSkipRecords(admin, restarted, topic, options)) this.problems.note(lostOffsetsError(topic));
       }
     } catch (error) {
       this.#warnOfFailedCheck(error);
