@@ -117,6 +117,8 @@ export interface RaftClient<T> {
   readonly voterEndpoints: readonly Endpoint[];
   /** The offset after the last committed record; undefined until this epoch has committed one. */
   readonly highWatermark: number | undefined;
+  /** Like `highWatermark`, but also counts the committed records that this replica has yet to fetch. */
+  readonly quorumHighWatermark: number | undefined;
   /** The offset after the last record, including appends that are not written yet. */
   readonly logEndOffset: number;
   /** 0: voters from the configuration; 1: voters from the log (KIP-853). */

@@ -204,6 +204,11 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
     return this.#state.highWatermark;
   }
 
+  get quorumHighWatermark(): number | undefined {
+    const { highWatermark, leaderHighWatermark } = this.#state;
+    return highWatermark === undefined ? undefined : Math.max(highWatermark, leaderHighWatermark);
+  }
+
   get logEndOffset(): number {
     return this.#state.endOffset;
   }

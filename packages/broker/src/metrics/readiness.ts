@@ -6,7 +6,7 @@ export function notReadyReasons({ config, partitions, raft }: NodeServices): str
   const reasons: string[] = [];
   const { cluster, provenance } = partitions.visible;
   if (raft.leader.leaderId < 0) reasons.push("This node knows of no active controller.");
-  const behind = (raft.highWatermark ?? 0) - provenance.lastContainedOffset - 1;
+  const behind = (raft.quorumHighWatermark ?? 0) - provenance.lastContainedOffset - 1;
   if (behind > 0) reasons.push(`This node is ${behind} records behind in the cluster's metadata.`);
   if (!config.roles.includes("broker")) return reasons;
   const broker = cluster.broker(config.nodeId);

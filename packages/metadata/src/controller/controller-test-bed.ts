@@ -89,6 +89,10 @@ export class InMemoryRaftLog implements RaftClient<MetadataRecord> {
   #committed = 0;
   readonly #listeners: RaftListener<MetadataRecord>[] = [];
 
+  get quorumHighWatermark(): number | undefined {
+    return this.highWatermark;
+  }
+
   get highWatermark(): number | undefined {
     return this.batches[this.#committed - 1]?.lastOffset;
   }

@@ -106,7 +106,7 @@ test("metadata publishers are not notified until the loader has reached the high
       seen.push(`${kind} ${image.provenance.lastContainedOffset} ${sizeInBytes}: ${changes}`);
     },
   };
-  const raft = { highWatermark: 4 };
+  const raft = { quorumHighWatermark: 4 };
   const loader = new MetadataLoader(silentLogger, [publisher], raft);
   loader.handleLoadSnapshot({
     id: { offset: 2, epoch: 1 },
@@ -116,7 +116,7 @@ test("metadata publishers are not notified until the loader has reached the high
   loader.handleCommit(batch(2, [feature("c")]));
   assert.deepStrictEqual(seen, []);
   loader.handleCommit(batch(3, [feature("d")]));
-  raft.highWatermark = 6;
+  raft.quorumHighWatermark = 6;
   loader.handleCommit(batch(4, [feature("e")]));
   assert.deepStrictEqual(seen, ["log 3 20: a,b,c,d", "log 4 10: e"]);
 });

@@ -31,7 +31,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
   readonly #logger: Logger;
   readonly #replay = new MetadataLogReplayer();
   readonly #publishers: MetadataPublisher[] = [];
-  readonly #raft: Pick<RaftClient<MetadataRecord>, "highWatermark">;
+  readonly #raft: Pick<RaftClient<MetadataRecord>, "quorumHighWatermark">;
   #unpublishedBytes = 0;
   #caughtUp = false;
 
@@ -39,7 +39,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
   constructor(
     logger: Logger,
     publishers: readonly MetadataPublisher[] = [],
-    raft: Pick<RaftClient<MetadataRecord>, "highWatermark"> = { highWatermark: 0 },
+    raft: Pick<RaftClient<MetadataRecord>, "quorumHighWatermark"> = { quorumHighWatermark: 0 },
   ) {
     this.#logger = logger.child("MetadataLoader");
     this.#publishers.push(...publishers);
@@ -79,8 +79,8 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
 
   /** `endOffset`: the offset after the last replayed record. */
   #publish(update: MetadataImageUpdate, kind: MetadataImageUpdateSource["kind"], endOffset: number): void {
-    const { highWatermark } = this.#raft;
-    if (!this.#caughtUp && (highWatermark === undefined || endOffset < highWatermark)) return;
+    const { quorumHighWatermark } = this.#raft;
+    if (!this.#caughtUp && (quorumHighWatermark === undefined || endOffset < quorumHighWatermark)) return;
     const delta = this.#caughtUp ? update.delta : fromNothing(update.image);
     this.#caughtUp = true;
     const source = { kind, sizeInBytes: this.#unpublishedBytes, batchAligned: update.batchAligned };

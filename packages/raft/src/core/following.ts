@@ -38,12 +38,12 @@ export function handleLogTruncated(
 
 export function handleSnapshotInstalled(
   state: RaftState,
-  { endOffset, epoch, records }: Extract<RaftInput, { type: "snapshotInstalled" }>,
+  { endOffset, epoch, records, highWatermark }: Extract<RaftInput, { type: "snapshotInstalled" }>,
   moment: RaftStepContext,
 ): RaftTransition {
   const loaded = records.map((record) => ({ offset: endOffset - 1, record }));
   const history = historyWithControlRecords(emptyControlRecordHistory(state.history.staticVoters), loaded);
-  return withHighWatermark(withContact({ ...state, history, endOffset, lastEpoch: epoch }, moment), endOffset);
+  return withHighWatermark(withContact({ ...state, history, endOffset, lastEpoch: epoch }, moment), highWatermark);
 }
 
 /** The leader has responded: restarts the fetch timeout. */
@@ -54,9 +54,11 @@ function withContact(state: RaftState, { monotonicMs }: RaftStepContext): RaftSt
 }
 
 /** The high watermark is the leader's, but at most the end of the own log. */
-function withHighWatermark(state: RaftState, reported: number | undefined): RaftTransition {
-  const offset = Math.min(reported ?? 0, state.endOffset);
-  if (reported === undefined || offset <= (state.highWatermark ?? -1)) return unchangedStateTransition(state);
+function withHighWatermark(before: RaftState, reported: number | undefined): RaftTransition {
+  if (reported === undefined) return unchangedStateTransition(before);
+  const state = { ...before, leaderHighWatermark: Math.max(before.leaderHighWatermark, reported) };
+  const offset = Math.min(reported, state.endOffset);
+  if (offset <= (state.highWatermark ?? -1)) return unchangedStateTransition(state);
   const effects: RaftEffect[] = [{ type: "advanceHighWatermark", offset }];
   return { state: { ...state, highWatermark: offset }, effects };
 }

@@ -124,6 +124,8 @@ export interface RaftState {
   /** The epoch of the last record, or of the snapshot if the log after it is empty. */
   readonly lastEpoch: number;
   readonly highWatermark: number | undefined;
+  /** The highest one that a leader has reported. It is above the own one while this replica catches up. */
+  readonly leaderHighWatermark: number;
 }
 
 export interface LoadedControlRecord {
@@ -207,6 +209,8 @@ export type RaftInput =
       readonly endOffset: number;
       readonly epoch: number;
       readonly records: readonly ControlRecord[];
+      /** The leader's, when the download began. */
+      readonly highWatermark: number;
     };
 
 export type RaftEffect =

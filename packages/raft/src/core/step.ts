@@ -66,6 +66,7 @@ export function initialRaftState(options: {
     endOffset: 0,
     lastEpoch: 0,
     highWatermark: undefined,
+    leaderHighWatermark: 0,
   };
 }
 

@@ -153,9 +153,15 @@ export class QuorumFetchHandler {
     });
   }
 
+  /** -1 until a new leader has committed a record, because its predecessor may have committed more than it knows. */
+  get #highWatermark(): number {
+    const { highWatermark = -1, role } = this.#replica.state;
+    return role.name === "leader" && highWatermark <= role.epochStartOffset ? -1 : highWatermark;
+  }
+
   #hasUpdate({ error, records, diverging, snapshot }: Fetched, { highWatermark }: RequestedPartition): boolean {
     const known = typeof highWatermark === "number" ? highWatermark : Number.POSITIVE_INFINITY;
-    const hasChanged = known < (this.#replica.state.highWatermark ?? -1);
+    const hasChanged = known < this.#highWatermark;
     return (
       error !== errorCode.NONE || records.length > 0 || diverging !== undefined || snapshot !== undefined || hasChanged
     );
@@ -179,7 +185,7 @@ export class QuorumFetchHandler {
     const partition = {
       partitionIndex: metadataPartitionIndex,
       errorCode: error,
-      highWatermark: state.highWatermark ?? -1,
+      highWatermark: this.#highWatermark,
       logStartOffset: log.startOffset,
       currentLeader,
       ...(diverging === undefined ? {} : { divergingEpoch: diverging }),

@@ -38,6 +38,8 @@ interface Node {
 export class FollowerReplication {
   readonly #options: FollowerReplicationOptions;
   #download: SnapshotDownload | undefined;
+  /** The high watermark in the last response; -1 if the leader did not know it. */
+  #leaderHighWatermark = -1;
 
   constructor(options: FollowerReplicationOptions) {
     this.#options = options;
@@ -67,6 +69,7 @@ export class FollowerReplication {
     if (partition.errorCode !== errorCode.NONE) return this.#refused(partition.errorCode);
     if (!this.#isRequested(requested)) return true;
     const { snapshotId, divergingEpoch } = partition;
+    this.#leaderHighWatermark = toSafeOffset(partition.highWatermark);
     if (divergingEpoch.epoch >= 0) await this.#cut(divergingEpoch.epoch, toSafeOffset(divergingEpoch.endOffset));
     else if (snapshotId.epoch >= 0)
       await this.#beginDownload({ offset: toSafeOffset(snapshotId.endOffset), epoch: snapshotId.epoch });
@@ -100,7 +103,9 @@ export class FollowerReplication {
     const records = await download.finish((bytes) => readSnapshot(bytes, download.id));
     await writesDone();
     await replica.log.truncateFullyAndStartAt(endOffset);
-    await replica.apply({ type: "snapshotInstalled", endOffset, epoch, records });
+    // A leader without a high watermark has yet to commit the first record of its epoch, which follows the snapshot.
+    const highWatermark = this.#leaderHighWatermark < endOffset ? endOffset + 1 : this.#leaderHighWatermark;
+    await replica.apply({ type: "snapshotInstalled", endOffset, epoch, records, highWatermark });
     return true;
   }
 

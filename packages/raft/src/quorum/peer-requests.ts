@@ -297,7 +297,8 @@ export class PeerRequestSender {
    * Adds this controller to the voters once it has caught up. If its id is registered with another directory, that
    * voter is removed first: its disk was replaced.
    */
-  #join({ local, history, epoch, highWatermark, endOffset, timings }: RaftState, leader: Address): PendingRequest[] {
+  #join(state: RaftState, leader: Address): PendingRequest[] {
+    const { local, history, epoch, highWatermark, leaderHighWatermark, endOffset, timings } = state;
     const { replica, network, joins, regainsVote } = this.#options;
     const voters = latestVoterSet(history);
     if (isVoter(voters, local.key)) {
@@ -307,7 +308,7 @@ export class PeerRequestSender {
     }
     const old = voters.find(({ key }) => key.id === local.key.id)?.key;
     const mayJoin = joins || this.#isReplacingVoter || (regainsVote && old !== undefined);
-    const hasCaughtUp = highWatermark !== undefined && endOffset >= highWatermark;
+    const hasCaughtUp = highWatermark !== undefined && endOffset >= leaderHighWatermark;
     if (!mayJoin || latestKraftVersion(history) === 0 || !hasCaughtUp) return [];
     const { clusterId } = replica;
     const send = async (): Promise<boolean> => {

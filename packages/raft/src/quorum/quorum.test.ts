@@ -16,6 +16,20 @@ test("three voters elect a leader and replicate all committed records", async ()
   assert.deepEqual(quorum.committed, ["1: control", "1: a"]);
 });
 
+test("an observer that needs several fetches knows the leader's high watermark from the first one", async () => {
+  const quorum = new SimulatedQuorum({ seed: 1, voters: 1, observers: 1 });
+  await quorum.start();
+  await quorum.until("the epoch has begun", () => quorum.committed.length === 1);
+  const observer = quorum.members[1] ?? assert.fail();
+  quorum.crash(observer);
+  for (let count = 0; count < 3; count++) assert(quorum.append("x".repeat(5_000_000)));
+  await quorum.until("all is committed", () => quorum.committed.length === 4);
+  quorum.begin(observer);
+  await quorum.until("it has fetched", () => observer.client?.highWatermark !== undefined);
+  assert((observer.client?.highWatermark ?? 4) < 4);
+  assert.equal(observer.client?.quorumHighWatermark, 4);
+});
+
 test("another voter becomes leader immediately when the leader shuts down", async () => {
   const quorum = new SimulatedQuorum({ seed: 2, voters: 3 });
   await quorum.start();

@@ -3,7 +3,7 @@
  * and can be partitioned. Messages are encoded and decoded, as over the wire.
  *
  * Always checked: an epoch has one leader; all listeners get the same batch at the same offset; no listener gets a
- * batch twice or with a gap.
+ * batch twice or with a gap; a restarted member does not count as caught up before it has its earlier records again.
  */
 import assert from "node:assert";
 import type { World } from "@samsa/env";
@@ -149,8 +149,9 @@ export class SimulatedQuorum {
     });
     member.client = client;
     member.isStarted = false;
+    const listener = this.#listener(member, client);
     member.nextOffset = 0;
-    client.register(this.#listener(member, client));
+    client.register(listener);
     client.start().then(
       () => {
         if (member.client === client) member.isStarted = true;
@@ -162,11 +163,20 @@ export class SimulatedQuorum {
   }
 
   #listener(member: Member, client: RaftClient<Buffer>): RaftListener<Buffer> {
+    const earlierOffset = member.nextOffset;
+    const reach = (offset: number): void => {
+      member.nextOffset = offset;
+      const isCaughtUp = offset >= (client.quorumHighWatermark ?? Number.POSITIVE_INFINITY);
+      assert(
+        !isCaughtUp || offset >= earlierOffset,
+        `${member.host} is caught up at ${offset}, before ${earlierOffset}`,
+      );
+    };
     return {
       handleCommit: ({ baseOffset, lastOffset, epoch, records }) => {
         if (member.client !== client) return;
         assert.equal(baseOffset, member.nextOffset, `${member.host} must get every record once and in order`);
-        member.nextOffset = lastOffset + 1;
+        reach(lastOffset + 1);
         for (let offset = baseOffset; offset <= lastOffset; offset++) {
           const content = `${epoch}: ${records[offset - baseOffset] ?? "control"}`;
           this.#committed[offset] ??= content;
@@ -177,9 +187,7 @@ export class SimulatedQuorum {
           );
         }
       },
-      handleLoadSnapshot: ({ id }) => {
-        member.nextOffset = id.offset;
-      },
+      handleLoadSnapshot: ({ id }) => reach(id.offset),
       handleLeaderChange: ({ leaderId, epoch }) => {
         if (leaderId !== member.id) return;
         assert.equal(this.#leaders.get(epoch) ?? leaderId, leaderId, `epoch ${epoch} must have one leader`);

@@ -7,7 +7,8 @@ import { createSimulation } from "@samsa/env/simulated";
 import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { DeletionsScenario } from "./deletions-scenario.ts";
 
-for (const seed of chosenSeeds([1, 2])) {
+// With seed 96, a broker loses the end of its metadata log, and the first fetch returns only a part of it.
+for (const seed of chosenSeeds([1, 2, 96])) {
   const replicas = seed % 2 === 1 ? 1 : 3;
   test(`a tiered log with ${replicas} replicas stays readable after crashes and config changes (seed ${seed})`, async () => {
     const printer = isOneSeed ? singleSeedLogger : silentLogger;
