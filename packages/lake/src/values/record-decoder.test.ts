@@ -17,6 +17,10 @@ function change(op: string, row: { readonly id: number; readonly [name: string]:
   const [before, after] = op === "d" ? [row, null] : [null, row];
   return { key: `{"id":${row.id}}`, headers, value: JSON.stringify({ before, after, source: { lsn: 1 }, op }) };
 }
+const avroRecord = (name: string, fields: object) => ({
+  ...{ type: "record", name },
+  fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+});
 const truncation = { headers, value: '{"before":null,"after":null,"source":{},"op":"t"}' };
 
 test("a latest-row table unwraps Debezium's envelope, applies deletions and fills in unchanged values", async () => {
@@ -88,12 +92,8 @@ test("an append-only Iceberg table stores Debezium's before and after as structs
 });
 
 test("Iceberg column types of a Debezium envelope come from the samsa.types header, Connect's JSON schema or source.columns", async () => {
-  const record = (name: string, fields: object) => ({
-    ...{ type: "record", name },
-    fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
-  });
-  const rows = { before: ["null", record("Row", { id: "long", price: "string" })], after: ["null", "Row"] };
-  const avro = record("Envelope", { ...rows, source: record("Source", {}), op: "string" });
+  const rows = { before: ["null", avroRecord("Row", { id: "long", price: "string" })], after: ["null", "Row"] };
+  const avro = avroRecord("Envelope", { ...rows, source: avroRecord("Source", {}), op: "string" });
   const envelope = { before: null, after: { id: 1, price: "12.30" }, source: {}, op: "c" };
   const decimal = {
     name: "org.apache.kafka.connect.data.Decimal",
@@ -116,6 +116,22 @@ test("Iceberg column types of a Debezium envelope come from the samsa.types head
     assert.deepEqual(await table.rows(), [{ id: 1, price: 1230n }]);
   }
 });
+
+for (const isLatest of [true, false])
+  test(`${isLatest ? "a latest-row" : "an append-only"} table uses the schema's type if that in source.columns is unknown`, async () => {
+    const table = new MemoryTable({ isLatest });
+    const schema = avroRecord("Envelope", {
+      after: avroRecord("Row", { address: "string", owner: "long", price: "string" }),
+      source: avroRecord("Source", { columns: "string" }),
+      op: "string",
+    });
+    const after = { address: "10.0.0.1", owner: 7, price: "12.30" };
+    const source = { columns: "inet|oid|numeric(10,2)" };
+    await table.send({ key: "k", value: table.encoder("AVRO", schema)({ after, source, op: "c" }) });
+    const row = { ...after, price: 1230n };
+    const envelope = { after: Object.values(row), source: [source.columns], op: "c" };
+    assert.deepEqual(await table.rows(), [isLatest ? row : envelope]);
+  });
 
 test("the table writer ignores a samsa.types header of another topic, and omits the header from kafka_headers", async () => {
   const table = new MemoryTable();

@@ -207,7 +207,8 @@ export class RecordDecoder {
     const keyForm = isRow || (isLatest && header !== undefined) ? keyFormOf(record, header, hasSchema) : undefined;
     if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true, keyForm };
     const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
-    const declared = header ?? (operation && this.#ofSourceColumns(value.fields as FieldValues));
+    const declared =
+      header ?? (operation && this.#ofSourceColumns(value.fields as FieldValues, value.schema !== undefined));
     const schema = isRow && isDecoded ? this.#withRowAsStruct(value) : value.schema;
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
@@ -248,16 +249,17 @@ export class RecordDecoder {
     }
   }
 
-  /** For records of Samsa's connectors from before the header existed. */
-  #ofSourceColumns(envelope: FieldValues): Pick<RecordTypes, "envelope" | "value"> | undefined {
+  /** For records of Samsa's connectors without the header: older ones, and those whose schema loses no type. */
+  #ofSourceColumns(envelope: FieldValues, hasSchema: boolean): Pick<RecordTypes, "envelope" | "value"> | undefined {
     const source = plainValueOf(envelope.get("source"));
     if (!isPlainObject(source) || typeof source.columns !== "string") return undefined;
     const after = plainValueOf(envelope.get("after") ?? envelope.get("before"));
     if (!isPlainObject(after)) return undefined;
     const forms = Object.entries(after).map(([name, value]) => `${typeof (value ?? "") === "string"} ${name}`);
-    return this.#sourceTypes.get([source.columns, forms.join()], () => {
+    return this.#sourceTypes.get([source.columns, forms.join(), hasSchema], () => {
+      const isRow = this.#options.isLatest;
       const row = rowTypeOfSourceColumns({ source, after });
-      return row && { envelope: "debezium", value: withInferredTimeEncodings(row, after, this.#options.isLatest) };
+      return row && { envelope: "debezium", value: withInferredTimeEncodings(row, after, { isRow, hasSchema }) };
     });
   }
 }

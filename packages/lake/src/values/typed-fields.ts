@@ -152,13 +152,18 @@ export function typeOfConnectSchema(schema: unknown): Type {
 
 /**
  * `source.columns` has no encodings, so a time that is not text has no known unit. In a struct, values without a type are
- * text. Returns the row type for the columns of `after`, or for a struct.
+ * text. Returns the row type for the columns of `after`, or for a struct. With a schema, it omits those without a type.
  */
-export function withInferredTimeEncodings(row: StructType, values: PlainObject, isRow: boolean): StructType {
-  const fields = row.fields.map(({ name, type }) => {
+export function withInferredTimeEncodings(
+  row: StructType,
+  values: PlainObject,
+  { isRow, hasSchema }: Readonly<Record<"isRow" | "hasSchema", boolean>>,
+): StructType {
+  const fields = row.fields.flatMap(({ name, type }): Field[] => {
     const isText = typeof (values[name] ?? "") === "string";
     const isUnknown = !isNestedType(type) && (type.encoding === "inline" || (type.encoding === "text" && !isText));
-    return { name, type: isUnknown ? (isRow ? anyJson : ({ kind: "string" } as const)) : type };
+    if (!isUnknown) return [{ name, type }];
+    return hasSchema ? [] : [{ name, type: isRow ? anyJson : { kind: "string" } }];
   });
   return { kind: "struct", fields };
 }
