@@ -24,7 +24,7 @@ import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
-import { textValueParser } from "./text-values.ts";
+import { isMoment, textValueParser } from "./text-values.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
@@ -331,12 +331,15 @@ function mapKeyReader(type: SqlType, path: string, options: JsonReaderOptions): 
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, path: string, { report, isInserted, check }: JsonReaderOptions): Reader {
+function otherReader(type: SqlType, path: string, { report, isInserted, check, written }: JsonReaderOptions): Reader {
   const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
   const findLosses =
     check?.part === "primaryKey" ? lossyPrimaryKeyWarnings : isInserted === true ? lossyTextWarnings : undefined;
+  // In a database's column of text, 20240101 is rarely a number of days.
+  const isTimeInText = isMoment(type) && written?.kind === "string" && check?.hasAllFields === true;
+  const unit = type.kind === "DATE" ? "days" : "milliseconds";
   /** Integers lose their fraction, as in ksqlDB. */
   const withoutFraction = (text: string): string => {
     const decimal = isWhole && /[.eE]/.test(text) ? parseDecimal(text) : undefined;
@@ -357,6 +360,8 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);
+      if (isTimeInText && Number(text) === value)
+        report?.(`${path} is ${type.kind}, so the string ${shown(json)} is read as a number of ${unit}.`);
       if (findLosses !== undefined) for (const loss of findLosses(text, type, path)) report?.(loss);
       return value;
     } catch {

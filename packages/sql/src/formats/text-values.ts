@@ -37,7 +37,7 @@ function exactDecimal(text: string, type: DecimalSqlType): bigint {
   return digits;
 }
 
-function isMoment({ kind }: SqlType): boolean {
+export function isMoment({ kind }: SqlType): boolean {
   return kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP";
 }
 

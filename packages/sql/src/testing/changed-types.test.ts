@@ -28,6 +28,9 @@ const jsonDecimal = (type: string, plain: unknown, scale = "2"): Version => [
   plain,
 ];
 const base64Decimal = (scale: string): Version => jsonDecimal("string", "BM4=", scale);
+const isoTime: Version = [{ type: "string", title: "io.debezium.time.ZonedTimestamp" }, "2024-01-01T00:00:00Z"];
+const jsonDocument: Version = [{ type: "string", "connect.name": "io.debezium.data.Json" }, "{}"];
+const array = ([items, plain]: Version): Version => [{ type: "array", items }, [plain]];
 const nested = ([values, k]: Version): Version => [avroRecordSchema({ m: { type: "map", values } }), { m: { k } }];
 const repeated = ([type, plain]: Version): Version => [`repeated ${type}`, [plain]];
 
@@ -51,6 +54,13 @@ const changes: [format: keyof typeof schemas, column: string, change: string, Ve
     [jsonDecimal("number", 1.5), integer(), jsonText],
     false,
   ],
+  ["JSON_SR", "VARCHAR", "a list of decimals in base64 to string", [array(base64Decimal("2")), jsonText], true],
+  ["JSON_SR", "VARCHAR", "a list of strings to string", [array(jsonText), jsonText], false],
+  ["JSON_SR", "TIMESTAMP", "integer to ISO 8601", [integer(), isoTime], true],
+  ["JSON_SR", "TIMESTAMP", "microseconds to ISO 8601", [integer("io.debezium.time.MicroTimestamp"), isoTime], false],
+  ["JSON_SR", "TIMESTAMP", "string to ISO 8601", [[jsonText[0], isoTime[1]], isoTime], false],
+  ["AVRO", "VARCHAR", "bytes to JSON", [bytes, jsonDocument], true],
+  ["AVRO", "VARCHAR", "string to JSON", [text, jsonDocument], false],
   ["AVRO", "VARCHAR", "date to string", [date, text], false],
   ["AVRO", "VARCHAR", "uuid to bytes", [uuid, bytes], true],
   ["AVRO", "VARCHAR", "decimal to bytes", [decimal, bytes], true],
@@ -88,3 +98,18 @@ for (const [format, column, change, versions, isReported] of changes)
       assert.match(reasons, isReported ? /^The field of `V`\S* has changed from/ : /^$/);
     }
   });
+
+test("a DATE with an ENVELOPE reports a string field whose digits it reads as days", async (context) => {
+  const service = openTestService();
+  context.after(() => service.close());
+  await executeStatements(
+    service,
+    `CREATE STREAM t (v DATE) WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = 'JSON_SR', ENVELOPE = 'UNWRAPPED');
+    CREATE STREAM copy WITH (VALUE_FORMAT = 'JSON') AS SELECT * FROM t;`,
+  );
+  const write = await registerTestSerializer(service, "t-value", "JSON", schemas.JSON_SR({ type: "string" }, "V"));
+  for (const v of ["2024-01-01", "20240101"]) service.write("t", { key: null, value: write({ v }), timestamp: 0 });
+  assert.equal(service.records("COPY").length, 2);
+  const reasons = service.problems.map(({ reason }) => reason);
+  assert.deepEqual(reasons, ['`V` is DATE, so the string "20240101" is read as a number of days.']);
+});

@@ -63,17 +63,22 @@ function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   if (kind === "VARCHAR" || kind === "BYTES") {
     if (type.kind === "bytes") return kind === "BYTES" ? "bytes" : "bytes (read as base64)";
     if (type.kind === "string") return kind === "VARCHAR" ? "a string" : "a string (read as base64)";
-    return kind === "VARCHAR" && (type.kind === "uuid" || type.kind === "decimal") ? "a string" : undefined;
+    const isJsonString = type.kind === "json" && type.encoding === undefined;
+    return kind === "VARCHAR" && (type.kind === "uuid" || type.kind === "decimal" || isJsonString)
+      ? "a string"
+      : undefined;
   }
   const unit = unitOf(type);
   if (kind !== "DATE" && kind !== "TIME" && kind !== "TIMESTAMP") return unit;
   const ownUnit = kind === "DATE" ? "days" : "milliseconds";
   if (/int|float|json/.test(type.kind)) return `a number (read as ${ownUnit})`;
-  return unit === undefined || unit === ownUnit ? undefined : `a time that is not in ${ownUnit}`;
+  const isTime = type.kind === "date" || "digits" in type;
+  return isTime && unit !== ownUnit ? `a time that is not in ${ownUnit}` : undefined;
 }
 
 /** A VARCHAR gets the text of a JSON value, which is not decoded. */
 function meaningOfJsonText(type: AnnotatedType, column: SqlType): string | undefined {
+  if (type.kind === "list") return meaningOfJsonText(type.items, column);
   const encoding = "encoding" in type ? type.encoding : undefined;
   if (type.kind === "decimal" && encoding === "bytes") return `a decimal with scale ${type.scale} (read as base64)`;
   if (encoding === "message") return `a ${type.kind} (read as JSON)`;
