@@ -60,9 +60,31 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
       return value;
     };
   }
-  const read = readerOf(type, path, { ...options, written });
+  const own = { ...options, written };
+  const read = withEncodingCheck(readerOf(type, path, own), type, path, own);
   if (options.isInserted === true) return (json) => (json === null || json === undefined ? null : read(toJson(json)));
   return (json) => (json === null || json === undefined ? null : read(json));
+}
+
+const year10000Ms = 253_402_300_800_000;
+
+/** A connector's records from before the header `samsa.types` do not say how bytes and timestamps are encoded. */
+function withEncodingCheck(
+  read: Reader,
+  { kind }: SqlType,
+  path: string,
+  { written, check, report }: JsonReaderOptions,
+): Reader {
+  if (written !== undefined || check?.hasAllFields !== true || (kind !== "BYTES" && kind !== "TIMESTAMP")) return read;
+  const [assumed, other] = kind === "BYTES" ? ["base64", "hexadecimal"] : ["milliseconds", "microseconds"];
+  return (json) => {
+    const value = read(json);
+    const isDoubtful =
+      typeof json === "string" ? kind === "BYTES" && /^[\da-f]+$/.test(json) : Math.abs(Number(value)) >= year10000Ms;
+    if (isDoubtful)
+      report?.(`${path} is read as ${assumed}, but its record has no types, and the value may be ${other}.`);
+    return value;
+  };
 }
 
 /** Expands JSON inside a schema. Of a union it returns the branch that a nested column is meant for. */

@@ -113,3 +113,25 @@ test("a DATE with an ENVELOPE reports a string field whose digits it reads as da
   const reasons = service.problems.map(({ reason }) => reason);
   assert.deepEqual(reasons, ['`V` is DATE, so the string "20240101" is read as a number of days.']);
 });
+
+const untyped = [
+  ["BYTES", "hexadecimal", "616263", ["YWJj", "", "ab=="]],
+  ["TIMESTAMP", "microseconds", 1704070923456000, [1704070923456, "9999-12-31T23:59:59Z"]],
+] as const;
+
+for (const [column, encoding, misread, others] of untyped)
+  test(`${column} with an ENVELOPE reports ${encoding} in a record without types`, async (context) => {
+    const service = openTestService();
+    context.after(() => service.close());
+    await executeStatements(
+      service,
+      `CREATE STREAM t (v ${column}) WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM');
+      CREATE STREAM copy AS SELECT * FROM t;`,
+    );
+    for (const v of [...others, misread]) {
+      assert.equal(service.problems.length, 0);
+      const value = Buffer.from(JSON.stringify({ after: { v }, source: {}, op: "c" }));
+      service.write("t", { key: null, value, timestamp: 0 });
+    }
+    assert.match(service.problems.map(({ reason }) => reason).join(), new RegExp(`may be ${encoding}`));
+  });
