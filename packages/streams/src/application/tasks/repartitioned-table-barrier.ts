@@ -34,6 +34,10 @@ interface TopicPartition {
   readonly partition: number;
 }
 
+interface SourcePartition extends TopicPartition {
+  readonly topicId: string;
+}
+
 interface Position extends TopicPartition {
   readonly offset: number;
 }
@@ -81,16 +85,17 @@ export class RepartitionedTableBarrier {
   }
 
   async #runRound(): Promise<void> {
-    const { kafka, topics, tables, partition } = this.#options;
+    const { topics, tables, partition } = this.#options;
     const own = topics.map((topic) => ({ topic, partition }));
     const held = await this.#offsets(
       own.filter(({ topic }) => !tables.has(topic)),
       "latest",
     );
+    const sources = await this.#sourcePartitions();
     // Committed rows may follow the start of an open transaction, so the round also waits for its end.
-    const sourceEnds = await this.#offsets(await this.#sourcePartitions(), "latest", false);
-    const idOf = (topic: string) => kafka.cluster.metadata.topics.get(topic)?.id;
-    const reached = sourceEnds.map(({ topic, partition, offset }) => `${idOf(topic)}-${partition}@${offset}`).join();
+    const sourceEnds = await this.#offsets(sources, "latest", false);
+    const ids = new Map(sources.map(({ topic, topicId }) => [topic, topicId]));
+    const reached = sourceEnds.map(({ topic, partition, offset }) => `${ids.get(topic)}-${partition}@${offset}`).join();
     if (reached !== this.#reached) {
       await this.#until(() => this.#areCommitted(sourceEnds));
       // A transaction may be committed in the group before its marker has reached the repartition topic.
@@ -102,19 +107,25 @@ export class RepartitionedTableBarrier {
     for (const { topic, offset } of held) this.#released.set(topic, offset);
   }
 
-  async #sourcePartitions(): Promise<TopicPartition[]> {
+  /** Asks the cluster, because an instance that does not read a topic does not notice that it has changed. */
+  async #sourcePartitions(): Promise<SourcePartition[]> {
     const { kafka, tables } = this.#options;
-    const all: TopicPartition[] = [];
-    for (const topic of new Set(tables.values()))
-      for (const { partition } of (await kafka.cluster.topic(topic, this.#deadline())).partitions)
-        all.push({ topic, partition });
+    const options = { timeoutMs: taskOpenTimeoutMs, signal: this.#closing.signal };
+    const all: SourcePartition[] = [];
+    for (const found of await kafka.admin().topics.describe([...new Set(tables.values())], options)) {
+      const { id, partitions } =
+        found.error === undefined ? found : await kafka.cluster.topic(found.name, this.#deadline());
+      for (const { partition } of partitions) all.push({ topic: found.name, topicId: id, partition });
+    }
     return all;
   }
 
   async #areCommitted(ends: readonly Position[]): Promise<boolean> {
     const { kafka, applicationId } = this.#options;
     const group = { groupId: applicationId, memberId: null, generation: -1 } as const;
-    const behind = before(ends, await fetchCommittedOffsets(kafka.cluster, group, ends, this.#deadline()));
+    const committed = await fetchCommittedOffsets(kafka.cluster, group, ends, this.#deadline());
+    // A recreated topic or a truncated log may never reach its earlier end.
+    const behind = before(await this.#offsets(before(ends, committed), "latest", false), committed);
     // Nothing is committed for a partition whose records were all deleted.
     return behind.length === 0 || before(behind, await this.#offsets(behind, "earliest")).length === 0;
   }
