@@ -24,6 +24,13 @@ export async function followGlobalTables(
     const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
     const ends = await listOffsetsForTimestamp(cluster, topicPartitions, listOffsetsTimestamps.latest, how);
+    const checkPartitionCount = (): void => {
+      const count = cluster.metadata.topics.get(topic)?.partitions.length ?? partitions.length;
+      if (count > partitions.length)
+        throw new Error(
+          `The topic ${topic} now has ${count} partitions instead of ${partitions.length}. Restart the application, so that its global table reads all of them.`,
+        );
+    };
     await Promise.all(
       ends.map(async ({ partition, offset }) => {
         const recordOf = ({ headers, ...raw }: RawRecord) => ({
@@ -48,7 +55,7 @@ export async function followGlobalTables(
           offset: undefined,
           prepare,
           apply,
-          truncated: () => {},
+          truncated: checkPartitionCount,
         });
         await follower.reached(offset);
       }),
