@@ -99,7 +99,18 @@ export class Application implements AsyncDisposable {
         this.#reader.wake();
         wake();
       }, failed);
-    this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
+    this.#reader = kafka.partitionReader(
+      { isolation: "read_committed" },
+      {
+        arrived: wake,
+        outOfRange,
+        truncated: (input, { offset, leaderEpoch }) => {
+          startOffsets.followTruncation(input, offset, leaderEpoch);
+          wake();
+        },
+        failed,
+      },
+    );
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
     const refused = new RejectedOutputRecords();

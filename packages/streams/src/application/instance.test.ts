@@ -43,6 +43,7 @@ function instanceWith(
     commitIntervalMs: 1,
     openActive: async () => task,
     keepDone() {},
+    inCurrentTopic: (offset) => offset,
     openStandby: () => Promise.reject(new Error("nobody asks for one")),
     refused: undefined,
     handleFailure() {},

@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { text } from "@samsa/client";
+import { Kafka, text } from "@samsa/client";
+import { commitOffsets, Deadline, fetchCommittedOffsets } from "@samsa/client/internals";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { delayJoinUntilTableCatchesUp } from "../dsl/await-table.ts";
 import { Builder } from "../index.ts";
 import type { InternalRunOptions } from "./options.ts";
 import { runWithStateStorage } from "./run.ts";
+import { RepartitionedTableBarrier } from "./tasks/repartitioned-table-barrier.ts";
 
 // The group must not see that a topic is missing, because it would revoke the tasks.
 const { node, kafka, directory, createTopics } = await startApplicationFixture({
@@ -28,7 +30,7 @@ async function recreate(topic: string): Promise<void> {
 function start(
   builder: Builder,
   applicationId: string,
-  options: Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "onRecreated"> = {},
+  options: Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "onRecreated" | "onDeleted"> = {},
 ) {
   const names = { brokers: node.bootstrapServers, applicationId, stateDirectory: directory };
   return runWithStateStorage(builder, { ...names, commitIntervalMs: 10, ...options });
@@ -132,4 +134,63 @@ test("a join that waits for its table continues with a fetched record of a delet
   await send("held", 1);
   application.resume();
   await waitUntil(() => results.length === 3);
+});
+
+test("a join that waits for the end of its table continues when the table's topic is recreated with fewer records", async () => {
+  const results: unknown[] = [];
+  await using application = await startJoin("shorter", results);
+  await send("shorter-table", 2);
+  await send("shorter", 1);
+  const offsets = () => kafka.admin().groups.offsets("shorter");
+  await waitUntil(async () => (await offsets()).some(({ topic, offset }) => topic === "shorter-table" && offset === 2));
+  application.pause();
+  await recreate("shorter-table");
+  application.resume();
+  await waitUntil(() => results.length === 2);
+});
+
+test("a barrier whose client does not read the table waits for a recreated topic of the same length", async () => {
+  await createTopics({ left: 1, right: 1, repartitioned: 1 });
+  const tables = new Map([["repartitioned", "right"]]);
+  await using own = new Kafka({ brokers: node.bootstrapServers });
+  const options = { kafka: own, applicationId: "left", partition: 0, topics: ["left", "repartitioned"], tables };
+  let waits = 0;
+  const barrier = new RepartitionedTableBarrier(options, () => waits++);
+  for (const offset of [0, 1]) {
+    await recreate("right");
+    await send("left", 1);
+    await barrier.released({ topic: "left", partition: 0, offset });
+  }
+  assert.equal(waits, 2);
+});
+
+test("an application fails if the topic of a global table is recreated with more partitions", async () => {
+  await createTopics({ events: 1, global: 1 });
+  await send("global", 1);
+  const builder = forEachRecord("events");
+  builder.globalTable("global", { key: text, value: text });
+  const application = await start(builder, "events");
+  await application.running();
+  const ended = Promise.race([application.ended, setTimeout(20_000, undefined, { ref: false })]);
+  const failed = assert.rejects(ended, /global now has 2 partitions instead of 1/);
+  await kafka.admin().topics.delete(["global"]);
+  await createTopics({ global: 2 });
+  await failed.finally(() => application.close().catch(() => {}));
+});
+
+test("an application whose log was truncated during a stop continues where the committed epoch ends", async () => {
+  const input = { topic: "truncated", partition: 0 };
+  await createTopics({ truncated: 1 });
+  await send("truncated", 3);
+  const group = { groupId: "truncated", memberId: "", instanceId: null, generation: -1 };
+  const deadline = new Deadline(kafka.cluster.world.clock, 20_000);
+  const offsets = [{ ...input, offset: 9, leaderEpoch: 0 }];
+  await commitOffsets(kafka.cluster, () => ({ group, offsets, isAwaited: false }), deadline);
+  const reports: unknown[] = [];
+  const onDeleted = (records: unknown) => void reports.push(records);
+  await using _application = await start(forEachRecord("truncated"), "truncated", { onDeleted });
+  await waitForOffset("truncated", 3);
+  assert.deepEqual(reports, [{ ...input, offset: 9, nextOffset: 3 }]);
+  const committed = await fetchCommittedOffsets(kafka.cluster, group, [input], deadline);
+  assert.partialDeepStrictEqual(committed, [{ leaderEpoch: 0 }]);
 });

@@ -22,6 +22,8 @@ export interface StartOffset extends CommittedOffset {
   readonly mustBeCommitted: boolean;
   /** The topic can be recreated while the task restores its stores. */
   readonly topicId: string;
+  /** With it, the broker tells whether the log was truncated since the commit. */
+  readonly leaderEpoch?: number;
 }
 
 /** Processed records whose offsets could not be committed, because the group had already reassigned the task. */
@@ -130,12 +132,18 @@ export class StartOffsets {
     input.seek(offset);
   }
 
+  /** Continues where the new leader's log differs from the records that were read. */
+  followTruncation(input: ConsumedPartitionState, offset: number, leaderEpoch: number): void {
+    this.#reportGap(input, input.fetchOffset ?? offset, offset);
+    input.seek(offset, leaderEpoch);
+  }
+
   /** Replaces an offset in a deleted topic by the start of the recreated one, if the client's metadata has that. */
   inCurrentTopic(offset: OffsetWithTopicId): OffsetWithTopicId {
     const topicId = this.#kafka.cluster.metadata.topics.get(offset.topic)?.id;
     if (topicId === undefined || topicId === offset.topicId) return offset;
     this.#reportRecreated({ ...offset, topicId });
-    return { ...offset, topicId, offset: 0 };
+    return { ...offset, topicId, offset: 0, leaderEpoch: -1 };
   }
 
   #reportGap({ topic, partition }: TopicPartition, offset: number, nextOffset: number): void {

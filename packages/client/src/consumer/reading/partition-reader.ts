@@ -14,7 +14,7 @@ export interface PartitionReaderOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
-  /** Called when records have arrived, or when the reader has moved back in a truncated log. */
+  /** Called when records have arrived. */
   readonly arrived: () => void;
   /** Called when the position is not in the log. The owner must then `seek`. */
   readonly outOfRange: (partition: ConsumedPartitionState, isRecreated?: boolean) => void;
@@ -43,10 +43,8 @@ export class PartitionReader {
     const recreated = (partition: ConsumedPartitionState): void => options.outOfRange(partition, true);
     const truncated =
       options.truncated ??
-      ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) => {
-        partition.seek(offset, leaderEpoch);
-        options.arrived();
-      });
+      ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) =>
+        partition.seek(offset, leaderEpoch));
     this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
     this.#fetcher.replacedLogs = options.replacedLogs;
   }

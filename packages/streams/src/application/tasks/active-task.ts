@@ -68,6 +68,7 @@ export class ActiveTask {
       for (const [store, timeMs] of processorTimesMs) known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
       const input = parts.reader.add(committed);
       input.topicId = committed.topicId;
+      input.fetchEpoch = committed.leaderEpoch ?? -1;
       this.#origins.set(input, { topicId: input.topicId, progress: input.progress });
       return input;
     });
@@ -150,8 +151,8 @@ export class ActiveTask {
     const { topic, topicId, progress, fetchOffset } = input;
     if (fetchOffset === undefined || this.#preparing.has(input)) return false;
     if (!this.#parts.task.seek(topic, progress.doneOffset)) return false;
-    // The group's offsets are deleted with their topic.
-    if (topicId !== this.#origins.get(input)?.topicId) this.#committed.delete(topic);
+    // The group's offsets are deleted with their topic, and the same offset has another epoch after a truncation.
+    this.#committed.delete(topic);
     this.#origins.set(input, { topicId, progress });
     this.#barrier?.reset(topic);
     this.isAhead = true;
@@ -245,6 +246,7 @@ export class ActiveTask {
         topicId: this.#origins.get(input)?.topicId,
         partition: this.#parts.partition,
         offset,
+        leaderEpoch: input.fetchEpoch,
         metadata,
       });
     }
