@@ -29,8 +29,8 @@ const mutants: readonly StreamsMutant[] = [
     guarantee: "at-least-once",
     change: {
       file: `${application}/tasks/active-task.ts`,
-      from: "offsets.push({ topic, partition: this.#parts.partition, offset, metadata });",
-      to: "offsets.push({ topic, partition: this.#parts.partition, offset: offset + 5, metadata });",
+      from: "offsets.push({ topic, topicId, partition, offset,",
+      to: "offsets.push({ topic, topicId, partition, offset: offset + 5,",
     },
     seenAs: /lines are missing|has been processed/,
   },

@@ -8,7 +8,6 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   type AssignmentListener,
-  Deadline,
   type GroupOffsetCommit,
   type HeartbeatMembership,
   isRetriableGroupError,
@@ -30,8 +29,6 @@ const sliceMs = 10;
 const recordsInTurn = 50;
 /** The sleep while nothing is scheduled. `wake` ends it. */
 const restMs = 60_000;
-/** How often commits refresh the topic ids during a backlog, and how long they wait for that. */
-const topicIdRefreshMs = { interval: 1000, wait: 250 };
 
 /** A task that another instance processes, while this one keeps copies of its stores. */
 export interface StandbyTask {
@@ -94,7 +91,6 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   #isOver = false;
   #hasFailed = false;
   #lastCommitMs = 0;
-  #nextTopicIdRefreshMs = 0;
   /** The number of turns that tasks have had. A slice may end before each task had one. */
   #turns = 0;
   /** The clock time of the next timer. 0 means that not all tasks have been checked yet. */
@@ -323,7 +319,6 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
       return;
     }
     this.#lastCommitMs = this.#clock.monotonicMs();
-    if (isExactlyOnce && tasks.some((task) => task.hasBacklog)) await this.#refreshTopicIds();
     let offsets: readonly OffsetWithTopicId[][];
     try {
       if (isExactlyOnce) for (const { task } of tasks) await this.#drain(task);
@@ -339,20 +334,6 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     if (refused?.isSeeking !== true) return;
     refused.committed();
     if (!refused.isSeeking) output.sendAlone(false);
-  }
-
-  /**
-   * Apache Kafka before 4.4 does not compare the topic ids of a transaction's offsets. A reader whose buffer is full does
-   * not fetch, so it cannot notice either that its topic was recreated.
-   */
-  async #refreshTopicIds(): Promise<void> {
-    const { kafka, logger } = this.#options;
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs < this.#nextTopicIdRefreshMs && !this.#isRevoking) return;
-    this.#nextTopicIdRefreshMs = nowMs + topicIdRefreshMs.interval;
-    await kafka.cluster
-      .refreshIfOld(new Deadline(this.#clock, topicIdRefreshMs.wait))
-      .catch((error: unknown) => logger.debug("The topic ids could not be refreshed before a commit", { error }));
   }
 
   /**

@@ -52,24 +52,37 @@ const committedOffset = async (name: string) =>
   (await kafka.admin().groups.offsets(name)).find(({ topic }) => topic === name)?.offset;
 const waitForOffset = (name: string, offset: number) => waitUntil(async () => (await committedOffset(name)) === offset);
 
-for (const guarantee of ["at-least-once", "exactly-once"] as const)
-  test(`an ${guarantee} application with a backlog does not commit offsets of a deleted topic for the recreated one`, async () => {
-    await createTopics({ [guarantee]: 1 });
-    await send(guarantee, 4000);
+async function setTransactionVersion(level: number): Promise<void> {
+  const change = level === 1 ? "downgrade" : "upgrade";
+  const [result] = await kafka.admin().cluster.updateFeatures([{ name: "transaction.version", level, change }]);
+  assert.ifError(result?.error);
+}
+
+// With version 1, the offsets of a transaction have no topic ids, as with Apache Kafka before 4.4.
+for (const [guarantee, version] of [
+  ["exactly-once", 1],
+  ["exactly-once", 2],
+  ["at-least-once", 2],
+] as const)
+  test(`an ${guarantee} application with a backlog does not commit offsets of a deleted topic for the recreated one (transaction.version ${version})`, async () => {
+    const topic = `${guarantee}-${version}`;
+    await setTransactionVersion(version);
+    await createTopics({ [topic]: 1 });
+    await send(topic, 4000);
     let count = 0;
-    const builder = forEachRecord(guarantee, async () => {
+    const builder = forEachRecord(topic, async () => {
       count++;
       await setTimeout(20);
     });
     const reports: string[] = [];
     const onRecreated = (name: string) => void reports.push(name);
-    await using application = await start(builder, guarantee, { guarantee, commitIntervalMs: 5000, onRecreated });
+    await using application = await start(builder, topic, { guarantee, commitIntervalMs: 5000, onRecreated });
     await waitUntil(() => count > 10);
-    await recreate(guarantee);
+    await recreate(topic);
     count = 0;
     await waitUntil(() => count > 10);
     await application.close();
-    assert.deepEqual([(await committedOffset(guarantee)) ?? 0, reports], [0, [guarantee]]);
+    assert.deepEqual([(await committedOffset(topic)) ?? 0, reports], [0, [topic]]);
   });
 
 test("an application commits its offset in a recreated topic that is as long as the deleted one", async () => {

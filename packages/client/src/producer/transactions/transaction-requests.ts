@@ -12,6 +12,8 @@ import { addPartitionsToTxnRequest } from "@samsa/protocol/messages/add-partitio
 import { addPartitionsToTxnResponse } from "@samsa/protocol/messages/add-partitions-to-txn-response";
 import { endTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import { endTxnResponse } from "@samsa/protocol/messages/end-txn-response";
+import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
+import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-commit-request";
 import { txnOffsetCommitResponse } from "@samsa/protocol/messages/txn-offset-commit-response";
 import type { Cluster, RequestTarget } from "../../cluster/cluster.ts";
@@ -31,6 +33,7 @@ const addPartitionsApi = {
   highestVersion: 3,
 };
 const addOffsetsApi = { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse };
+const metadataApi = { request: metadataRequest, response: metadataResponse };
 /**
  * With the next versions a producer signals that it expects brokers to add partitions and to raise its epoch (KIP-890).
  */
@@ -163,6 +166,8 @@ export class TransactionRequests {
     const apiWithIds = this.isAddedByBrokers ? { ...api, highestVersion: topicIdVersion } : api;
     const cluster = this.#cluster;
     const target: RequestTarget = { group: now().group.groupId };
+    /** The ids of the topics that a try could only identify by name. */
+    const uncheckedIds = new Map<string, string>();
     await cluster.persist(
       "committing offsets in the transaction",
       deadline,
@@ -170,9 +175,13 @@ export class TransactionRequests {
         check();
         const requested = now();
         const hasIds = requested.offsets.every(({ topicId = zeroUuid }) => topicId !== zeroUuid);
-        const response = await cluster.send(target, hasIds ? apiWithIds : api, this.#offsetsMessage(requested), {
-          deadline,
-        });
+        const build = (version: number) => {
+          if (version < topicIdVersion)
+            for (const { topic, topicId = zeroUuid } of requested.offsets)
+              if (topicId !== zeroUuid) uncheckedIds.set(topic, topicId);
+          return this.#offsetsMessage(requested)(version);
+        };
+        const response = await cluster.send(target, hasIds ? apiWithIds : api, build, { deadline });
         const codes = response.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode));
         if (codes.includes(errorCode.UNKNOWN_TOPIC_ID)) {
           // If the topic was created again, the next try leaves out its offsets.
@@ -185,9 +194,29 @@ export class TransactionRequests {
         }
         for (const code of codes)
           if (code !== errorCode.NONE) throw createOffsetCommitError(code, "TxnOffsetCommit", requested);
+        if (uncheckedIds.size > 0) await this.#checkTopicIds(uncheckedIds, now, deadline);
       },
       target,
     );
+  }
+
+  /** Rejects if the coordinator has taken an offset for a recreated topic. A later deletion removes the offset. */
+  async #checkTopicIds(
+    ids: ReadonlyMap<string, string>,
+    now: () => GroupOffsetCommit,
+    deadline: Deadline,
+  ): Promise<void> {
+    const request = { topics: Array.from(ids.keys(), (name) => ({ name })), allowAutoTopicCreation: false };
+    const { topics } = await this.#cluster.send({ group: now().group.groupId }, metadataApi, () => request, {
+      deadline,
+    });
+    const recreated = topics.find(({ name, topicId }) => topicId !== zeroUuid && topicId !== ids.get(name ?? ""));
+    if (recreated === undefined) return;
+    await this.#cluster.refresh(deadline);
+    // The next try replaces the pending offset if it has one for the new topic. Otherwise only an abort removes it.
+    const retriable = now().offsets.some(({ topic }) => topic === recreated.name);
+    const message = `the topic ${recreated.name} was deleted and created again, so its offsets cannot be committed`;
+    throw new KafkaError("UNKNOWN_TOPIC_ID", message, { retriable });
   }
 
   get #target(): RequestTarget {

@@ -94,11 +94,6 @@ export class ActiveTask {
     return lag;
   }
 
-  /** Whether fetched records wait to be processed. */
-  get hasBacklog(): boolean {
-    return this.#parts.task.waiting > 0 || this.#inputs.some((input) => !input.isEmpty);
-  }
-
   /** The offset up to which the topic is processed. */
   #processed(topic: string): number {
     return this.#passHidden().done.get(topic)?.offset ?? this.#committed.get(topic) ?? 0;
@@ -232,7 +227,7 @@ export class ActiveTask {
     const offsets: OffsetWithTopicId[] = [];
     const { processorTimesMs, done } = this.#passHidden();
     for (const input of this.#inputs) {
-      const { topic } = input;
+      const { topic, partition } = input;
       const processed = done.get(topic);
       if (processed === undefined) continue;
       // The task may still process fetched records of a deleted topic or a truncated log, whose offsets are reused.
@@ -241,14 +236,8 @@ export class ActiveTask {
         : processed.offset;
       if (offset === this.#committed.get(topic)) continue;
       const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });
-      offsets.push({
-        topic,
-        topicId: this.#origins.get(input)?.topicId,
-        partition: this.#parts.partition,
-        offset,
-        leaderEpoch: input.fetchEpoch,
-        metadata,
-      });
+      const topicId = this.#origins.get(input)?.topicId;
+      offsets.push({ topic, topicId, partition, offset, leaderEpoch: input.fetchEpoch, metadata });
     }
     return offsets;
   }
