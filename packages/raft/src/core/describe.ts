@@ -1,7 +1,7 @@
 /** The state of the quorum for DescribeQuorum. */
 import type { QuorumDescription, ReplicaStatus } from "../raft-client.ts";
 import { latestVoterSet } from "./control-history.ts";
-import { activeObservers, findReplicaProgress, voterEndOffset } from "./leading.ts";
+import { activeObservers, findReplicaProgress, reportedHighWatermark, voterEndOffset } from "./leading.ts";
 import type { RaftState } from "./state.ts";
 
 /** Returns undefined if this replica is not the leader. The leader's own row is always up to date, as in Kafka. */
@@ -12,7 +12,7 @@ export function describeQuorum(state: RaftState, nowMs: number): QuorumDescripti
   return {
     leaderId: state.local.key.id,
     leaderEpoch: state.epoch,
-    highWatermark: state.highWatermark ?? -1,
+    highWatermark: reportedHighWatermark(state),
     voters: voters.map((voter): ReplicaStatus => {
       const isLeader = voter.key.id === state.local.key.id;
       const progress = findReplicaProgress(role, voter.key);

@@ -180,6 +180,11 @@ function withHighWatermark(state: RaftState): RaftTransition {
   return { state: { ...state, highWatermark: reached }, effects: [{ type: "advanceHighWatermark", offset: reached }] };
 }
 
+/** -1 until a new leader has committed a record, because its predecessor may have committed more than it knows. */
+export function reportedHighWatermark({ highWatermark = -1, role }: RaftState): number {
+  return role.name === "leader" && highWatermark <= role.epochStartOffset ? -1 : highWatermark;
+}
+
 /** Returns the durable end of a voter's log; -1 if it has not fetched yet. */
 export function voterEndOffset({ local }: RaftState, role: LeaderRole, { key }: Voter): number {
   if (key.id === local.key.id) return role.durableOffset;

@@ -10,6 +10,7 @@ import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapshot-request";
 import { batchBytesMax } from "../batches.ts";
+import { reportedHighWatermark } from "../core/leading.ts";
 import type { ReplicaKey } from "../core/voter-set.ts";
 import type { SnapshotId } from "../raft-client.ts";
 import {
@@ -153,15 +154,9 @@ export class QuorumFetchHandler {
     });
   }
 
-  /** -1 until a new leader has committed a record, because its predecessor may have committed more than it knows. */
-  get #highWatermark(): number {
-    const { highWatermark = -1, role } = this.#replica.state;
-    return role.name === "leader" && highWatermark <= role.epochStartOffset ? -1 : highWatermark;
-  }
-
   #hasUpdate({ error, records, diverging, snapshot }: Fetched, { highWatermark }: RequestedPartition): boolean {
     const known = typeof highWatermark === "number" ? highWatermark : Number.POSITIVE_INFINITY;
-    const hasChanged = known < this.#highWatermark;
+    const hasChanged = known < reportedHighWatermark(this.#replica.state);
     return (
       error !== errorCode.NONE || records.length > 0 || diverging !== undefined || snapshot !== undefined || hasChanged
     );
@@ -185,7 +180,7 @@ export class QuorumFetchHandler {
     const partition = {
       partitionIndex: metadataPartitionIndex,
       errorCode: error,
-      highWatermark: this.#highWatermark,
+      highWatermark: reportedHighWatermark(state),
       logStartOffset: log.startOffset,
       currentLeader,
       ...(diverging === undefined ? {} : { divergingEpoch: diverging }),

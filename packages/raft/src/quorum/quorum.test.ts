@@ -30,6 +30,17 @@ test("an observer that needs several fetches knows the leader's high watermark f
   assert.equal(observer.client?.quorumHighWatermark, 4);
 });
 
+test("a new leader describes the high watermark as unknown until it has committed a record", async () => {
+  const quorum = new SimulatedQuorum({ seed: 1, voters: 3 });
+  await quorum.start();
+  await quorum.until("all have the first record", () => quorum.members.every(({ nextOffset }) => nextOffset === 1));
+  quorum.crash(quorum.leader ?? assert.fail());
+  await quorum.until("another voter leads", () => quorum.leader !== undefined);
+  const described = () => quorum.leader?.client?.describeQuorum()?.highWatermark;
+  assert.equal(described(), -1);
+  await quorum.until("its record is committed", () => described() === 2);
+});
+
 test("another voter becomes leader immediately when the leader shuts down", async () => {
   const quorum = new SimulatedQuorum({ seed: 2, voters: 3 });
   await quorum.start();
