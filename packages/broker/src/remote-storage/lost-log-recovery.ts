@@ -35,7 +35,7 @@ const quietAttempts = 25;
 export class LostLogRecovery {
   readonly #options: LostLogRecoveryOptions;
   readonly #held = new Set<HostedPartition>();
-  /** The node has its metadata, so a partition without earlier leaders is new. */
+  /** The broker is registered, so a partition without earlier leaders is new. */
   #isRunning = false;
   #isClosed = false;
 
@@ -54,7 +54,7 @@ export class LostLogRecovery {
     return true;
   }
 
-  /** The first image is visible. */
+  /** The image with this start's registration is visible. */
   begin(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;

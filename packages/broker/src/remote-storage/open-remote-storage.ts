@@ -23,6 +23,7 @@ export interface RemoteStorageDependencies {
   /** Gets each visible image. */
   readonly watch: MetadataImageWaiter;
   readonly security: ConnectionSecurity;
+  readonly brokerEpoch: () => number;
 }
 
 /** Kafka's default of `remote.log.metadata.topic.replication.factor`. */
@@ -33,7 +34,7 @@ const defaultReplicationFactor = 3;
  * broker is registered, and `close` before the logs close.
  */
 export function openRemoteStorage(world: World, parts: RemoteStorageDependencies): RemoteStorage | undefined {
-  const { config, clusterId, configuration, controller, partitions, security } = parts;
+  const { config, clusterId, configuration, controller, partitions, security, brokerEpoch } = parts;
   const { remoteStorage, nodeId, requestTimeoutMs } = config;
   if (remoteStorage === undefined) return undefined;
   const number = (key: string): number => configuration.current.number(key);
@@ -44,7 +45,7 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
   });
   const { topic } = remoteStorage;
   return new RemoteStorage({
-    ...{ world, nodeId, clusterId, requestTimeoutMs, controller, partitions },
+    ...{ world, nodeId, clusterId, requestTimeoutMs, controller, partitions, brokerEpoch },
     logger: world.logger.child("RemoteStorage"),
     leaders: new InternalTopicLeaderClient(world.clock, brokers),
     store: remoteStorage.open(world),

@@ -46,6 +46,8 @@ export interface RemoteStorageOptions
     Pick<RemoteLogTaskSchedulerOptions, "taskIntervalMs" | "tasksMax" | "metadataCaughtUp"> {
   readonly world: World;
   readonly nodeId: number;
+  /** The broker epoch of this start's registration; -1 before it. */
+  readonly brokerEpoch: () => number;
   readonly clusterId: string;
   readonly store: ObjectStore;
   readonly quotas: ObjectStoreQuotas;
@@ -74,6 +76,7 @@ export class RemoteStorage implements RemoteLogAccess {
   readonly #waitingReaders = new Map<HostedPartition, () => void>();
   /** Called when more partitions are loaded. */
   readonly #waiting = new Set<() => void>();
+  #isRegistered = false;
   #isClosed = false;
 
   constructor(options: RemoteStorageOptions) {
@@ -112,8 +115,12 @@ export class RemoteStorage implements RemoteLogAccess {
 
   /** Called for each image that has become visible. */
   update(image: MetadataImage): void {
-    this.#topic.update(image);
+    const { nodeId, brokerEpoch } = this.#options;
     this.#maintenance.update(image);
+    // Earlier images show what the broker led before its restart, although it may have lost these logs.
+    this.#isRegistered ||= image.cluster.broker(nodeId)?.epoch === brokerEpoch();
+    if (!this.#isRegistered) return;
+    this.#topic.update(image);
     this.#lostLogs.begin();
   }
 
@@ -123,6 +130,8 @@ export class RemoteStorage implements RemoteLogAccess {
    */
   async begin(): Promise<void> {
     const { partitions, logger, store } = this.#options;
+    // The image with the registration may have arrived before the broker epoch.
+    this.update(partitions.visible);
     const isFirst = partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const checked = this.#check().then((refusal) => {
       if (refusal === undefined) return;

@@ -10,7 +10,7 @@ const waitMsMax = 30_000;
 
 /**
  * Resolves when the visible image has all metadata that was committed before the call. Rejects if no controller
- * responds, or if that takes too long.
+ * knows what is committed, or if that takes too long.
  */
 export async function waitForCommittedMetadata({
   quorum,
@@ -28,6 +28,7 @@ export async function waitForCommittedMetadata({
   if (error !== errorCode.NONE)
     throw new Error(`the high watermark of the metadata log cannot be read: ${errorByCode(error).name}`);
   const lastOffset = Number(partition?.highWatermark) - 1;
+  if (lastOffset < 0) throw new Error("the new leader of the metadata log does not know its high watermark yet");
   await watch.until(partitions.visible, ({ provenance }) => provenance.lastContainedOffset >= lastOffset, waitMsMax);
   if (partitions.visible.provenance.lastContainedOffset < lastOffset)
     throw new Error("this node did not catch up with the cluster's metadata log in time");
