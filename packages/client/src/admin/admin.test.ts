@@ -208,3 +208,16 @@ test("altering a group's offsets succeeds as soon as its coordinator is availabl
   assert.deepEqual(codes(await other.admin().groups.alterOffsets("first", offsets)), [undefined, undefined]);
   assert.deepEqual(refusals, []);
 });
+
+test("groups.alterOffsets keeps the leader epoch of a listed offset only if that offset is unchanged", async () => {
+  const { groups } = kafka.admin();
+  await groups.alterOffsets("shifted", [{ topic: "orders", partition: 1, offset: 1, leaderEpoch: 0 }]);
+  for (const expected of [
+    { offset: 1, leaderEpoch: 0 },
+    { offset: 2, leaderEpoch: -1 },
+  ]) {
+    const copies = (await groups.offsets("shifted")).map((listed) => ({ ...listed, offset: expected.offset }));
+    await groups.alterOffsets("shifted", copies);
+    assert.partialDeepStrictEqual(await groups.offsets("shifted"), [expected]);
+  }
+});

@@ -149,11 +149,11 @@ export class GroupOffsets {
     offsets: readonly OffsetToCommit[],
     deadline: Deadline,
   ): Promise<Outcome<TopicPartition>[]> {
-    const topics = groupPartitionsByTopic(offsets, ({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
-      partitionIndex: partition,
-      committedOffset: offset,
-      committedLeaderEpoch: leaderEpoch,
-      committedMetadata: metadata,
+    const topics = groupPartitionsByTopic(offsets, (each) => ({
+      partitionIndex: each.partition,
+      committedOffset: each.offset,
+      committedLeaderEpoch: leaderEpochToCommit(each),
+      committedMetadata: each.metadata ?? "",
     }));
     const response = await this.#requests.send({
       what: `changing the offsets of group ${groupId}`,
@@ -250,4 +250,13 @@ function partitionOutcome(
 
 function timeLeft({ leftMs, signal }: Deadline): CallOptions {
   return signal === undefined ? { timeoutMs: leftMs } : { timeoutMs: leftMs, signal };
+}
+
+/**
+ * A listed offset that was copied and changed still has the epoch of its former position. A reader would take that for
+ * a truncation, and go back to the end of the epoch.
+ */
+function leaderEpochToCommit(given: OffsetToCommit & Partial<OffsetWithLag>): number {
+  const { offset, leaderEpoch = -1, endOffset, lag } = given;
+  return endOffset === undefined || lag === undefined || offset === endOffset - lag ? leaderEpoch : -1;
 }
