@@ -116,10 +116,24 @@ test("resuming all assigned partitions also clears the pause of a partition that
     await Promise.all([paused.close(), over]);
   }));
 
-for (const form of ["a transaction that has not noticed it", "a transaction", "commit"]) {
-  test(`a record of a deleted topic is not committed for the recreated topic by ${form}`, () =>
+async function setTransactionVersion(level: number): Promise<void> {
+  const update = { name: "transaction.version", level, change: level === 1 ? "downgrade" : "upgrade" } as const;
+  const [result] = await scene.kafka.admin().cluster.updateFeatures([update]);
+  assert.ifError(result?.error);
+}
+
+// With version 1, the offsets of a transaction have no topic ids, as with Apache Kafka before 4.4.
+for (const [form, version] of [
+  ["a transaction that has not noticed it", 1],
+  ["a transaction", 1],
+  ["a transaction that has not noticed it", 2],
+  ["a transaction", 2],
+  ["commit", 2],
+] as const) {
+  test(`a record of a deleted topic is not committed for the recreated topic by ${form} (transaction.version ${version})`, () =>
     scene.play(async () => {
-      const topic = form.replaceAll(" ", "-");
+      const topic = `${form.replaceAll(" ", "-")}-${version}`;
+      await setTransactionVersion(version);
       await scene.createTopic(topic, 5);
       const kafka = scene.connect();
       const options = { group: topic, topics: topic, from: "earliest", value: text, autoCommit: false } as const;
@@ -135,7 +149,11 @@ for (const form of ["a transaction that has not noticed it", "a transaction", "c
       await scene.createTopic(topic, 8);
       const inTransaction = () =>
         kafka.producer({ transactionalId: topic }).transaction((transaction) => transaction.commit(old));
-      if (form.endsWith("noticed it")) await assert.rejects(inTransaction, /the topic of the records was deleted/);
+      if (form.endsWith("noticed it"))
+        await assert.rejects(
+          inTransaction,
+          version === 1 ? /was deleted and created again/ : /the topic of the records was deleted/,
+        );
       else {
         consumer.resume();
         assert.equal((await records.next()).value?.offset, 0);
