@@ -95,10 +95,16 @@ export class Application implements AsyncDisposable {
       : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
-      void startOffsets.skipGap(input, isRecreated).then(() => {
-        this.#reader.wake();
-        wake();
-      }, failed);
+      void startOffsets.skipGap(input, isRecreated).then(
+        () => {
+          this.#reader.wake();
+          wake();
+        },
+        (error: unknown) => {
+          // The task is revoked if the recreated topic lacks its partition.
+          if (!input.isGone) failed(error);
+        },
+      );
     this.#reader = kafka.partitionReader(
       { isolation: "read_committed" },
       {

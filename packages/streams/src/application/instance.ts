@@ -52,7 +52,7 @@ export interface ApplicationInstanceOptions {
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Called for each try of a commit, because the broker refuses the id of a deleted topic. */
-  readonly inCurrentTopic: (offset: OffsetWithTopicId) => OffsetWithTopicId;
+  readonly inCurrentTopic: (offset: OffsetWithTopicId) => OffsetWithTopicId | undefined;
   /** Undefined: a rejected result ends the application. */
   readonly refused: RejectedOutputRecords | undefined;
   /** Throws if the application must end. */
@@ -344,7 +344,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     const group = this.#group?.identity;
     if (group === undefined || this.#losses > 0)
       throw new KafkaError("UNKNOWN_MEMBER_ID", "the tasks were reassigned to other instances");
-    return { group, offsets: offsets.map(this.#options.inCurrentTopic), isAwaited: this.#isRevoking };
+    const current = offsets.flatMap((offset) => this.#options.inCurrentTopic(offset) ?? []);
+    return { group, offsets: current, isAwaited: this.#isRevoking };
   }
 
   async #drain(task: ActiveTask["task"]): Promise<void> {

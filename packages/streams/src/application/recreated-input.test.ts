@@ -207,3 +207,56 @@ test("an application whose log was truncated during a stop continues where the c
   const committed = await fetchCommittedOffsets(kafka.cluster, group, [input], deadline);
   assert.partialDeepStrictEqual(committed, [{ leaderEpoch: 0 }]);
 });
+
+test("an application starts if the topic of a global table is recreated smaller while it is read", async () => {
+  await createTopics({ loading: 1, "loading-table": 2 });
+  await using producer = kafka.producer();
+  // These are more than the application fetches ahead.
+  for (let index = 0; index < 12; index++)
+    await producer.send("loading-table", { key: "key", value: "x".repeat(900_000), partition: index % 2 });
+  let recreated: Promise<void> | undefined;
+  const prepare = () => {
+    recreated ??= recreate("loading-table");
+    return recreated;
+  };
+  const builder = forEachRecord("loading");
+  builder.globalTable("loading-table", { key: text, value: { ...text, prepare } });
+  const starting = start(builder, "loading");
+  await waitForOffset("loading", 0);
+  await (await starting).close();
+});
+
+for (const guarantee of ["at-least-once", "exactly-once"] as const)
+  test(`an ${guarantee} application commits after its topic was recreated with fewer partitions`, async () => {
+    const topic = `fewer-${guarantee}`;
+    await createTopics({ [topic]: 2 });
+    let count = 0;
+    const builder = forEachRecord(topic, async () => void count++);
+    const application = await start(builder, topic, { guarantee, commitIntervalMs: 5000 });
+    await waitUntil(async () => (await kafka.admin().groups.offsets(topic)).length === 2);
+    await using producer = kafka.producer();
+    for (const partition of [0, 1]) await producer.send(topic, { key: "key", value: "x", partition });
+    await waitUntil(() => count === 2);
+    await recreate(topic);
+    let isClosed = false;
+    const closing = application.close().finally(() => {
+      isClosed = true;
+    });
+    await Promise.all([closing, waitUntil(() => isClosed)]);
+  });
+
+test("a barrier does not wait for a partition that the recreated topic of its table lacks", async () => {
+  await createTopics({ gated: 1, narrowed: 2, rows: 1 });
+  await send("gated", 1);
+  await using own = new Kafka({ brokers: node.bootstrapServers });
+  await own.producer().send("narrowed", { value: "x", partition: 1 });
+  const tables = new Map([["rows", "narrowed"]]);
+  const options = { kafka: own, applicationId: "gated", partition: 0, topics: ["gated", "rows"], tables };
+  const barrier = new RepartitionedTableBarrier(options, () => 0);
+  const record = { topic: "gated", partition: 0, offset: 0 };
+  const released = barrier.released(record);
+  // The round must have taken the ends of the first topic.
+  await setTimeout(300);
+  await recreate("narrowed");
+  await Promise.all([released, waitUntil(() => !barrier.holds(record))]);
+});

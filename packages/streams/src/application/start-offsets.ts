@@ -138,10 +138,15 @@ export class StartOffsets {
     input.seek(offset, leaderEpoch);
   }
 
-  /** Replaces an offset in a deleted topic by the start of the recreated one, if the client's metadata has that. */
-  inCurrentTopic(offset: OffsetWithTopicId): OffsetWithTopicId {
-    const topicId = this.#kafka.cluster.metadata.topics.get(offset.topic)?.id;
-    if (topicId === undefined || topicId === offset.topicId) return offset;
+  /**
+   * Replaces an offset in a deleted topic by the start of the recreated one, if the client's metadata has that. Returns
+   * undefined if the recreated topic lacks the partition.
+   */
+  inCurrentTopic(offset: OffsetWithTopicId): OffsetWithTopicId | undefined {
+    const current = this.#kafka.cluster.metadata.topics.get(offset.topic);
+    if (current === undefined || current.id === offset.topicId) return offset;
+    const { id: topicId, partitions } = current;
+    if (offset.partition >= partitions.length) return undefined;
     this.#reportRecreated({ ...offset, topicId });
     return { ...offset, topicId, offset: 0, leaderEpoch: -1 };
   }

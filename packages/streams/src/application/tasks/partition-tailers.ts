@@ -76,7 +76,7 @@ export class PartitionTailers {
   /** Rejects when the signal aborts. */
   async follow(followed: TailedPartition, signal?: AbortSignal): Promise<PartitionTailer> {
     const { topic, partition } = followed;
-    const offset = followed.offset ?? (await this.#startOf(followed, signal));
+    const offset = followed.offset ?? (await this.#listOffset(followed, "earliest", signal));
     const state = this.#reader.add({ topic, partition, offset });
     const follower = new OneFollower(followed, state, {
       restart: () => void this.#restart(follower, state),
@@ -96,11 +96,15 @@ export class PartitionTailers {
     this.#reader.close();
   }
 
-  async #startOf({ topic, partition }: TailedPartition, signal?: AbortSignal): Promise<number> {
+  async #listOffset(
+    { topic, partition }: TailedPartition,
+    at: "earliest" | "latest",
+    signal?: AbortSignal,
+  ): Promise<number> {
     const deadline = new Deadline(this.#clock, taskOpenTimeoutMs, signal);
     const { cluster } = this.#kafka;
     const how = { isReadCommitted: false, deadline };
-    const [found] = await listOffsetsForTimestamp(cluster, [{ topic, partition }], listOffsetsTimestamps.earliest, how);
+    const [found] = await listOffsetsForTimestamp(cluster, [{ topic, partition }], listOffsetsTimestamps[at], how);
     return found?.offset ?? 0;
   }
 
@@ -109,8 +113,12 @@ export class PartitionTailers {
       partition: state.name,
     });
     try {
-      const start = await this.#startOf(follower.followed);
-      if (!state.isGone) follower.beginAt(start);
+      // A recreated topic may lack the partition.
+      const count = this.#kafka.cluster.metadata.topics.get(state.topic)?.partitions.length;
+      const isMissing = count !== undefined && state.partition >= count;
+      const start = isMissing ? 0 : await this.#listOffset(follower.followed, "earliest");
+      const end = isMissing ? 0 : await this.#listOffset(follower.followed, "latest");
+      if (!state.isGone) follower.beginAt(start, end);
       this.#reader.wake();
     } catch (error) {
       if (!state.isGone) this.#failed(error);
@@ -199,8 +207,9 @@ class OneFollower implements PartitionTailer {
     this.#hooks.restart();
   }
 
-  /** Clears everything and continues at the offset. */
-  beginAt(offset: number): void {
+  /** Clears everything and continues at the offset. `end` replaces the awaited ends, which the log may never reach. */
+  beginAt(offset: number, end: number): void {
+    this.#waiting = this.#waiting.map(({ resolve }) => ({ offset: end, resolve }));
     this.#isRestarting = false;
     this.followed.truncated();
     this.#preparing = undefined;

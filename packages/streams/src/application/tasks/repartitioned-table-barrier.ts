@@ -6,7 +6,7 @@
  * has committed these, and until the task has processed the repartition topics as far as they were written by then.
  */
 
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import {
   Deadline,
   fetchCommittedOffsets,
@@ -18,6 +18,8 @@ import { taskOpenTimeoutMs } from "./partition-tailers.ts";
 
 /** The delay between two checks of the progress doubles from the first value to the second. */
 const retryMs = { min: 4, max: 128 };
+/** How long one check waits for the offsets of a partition, which may have been deleted with its topic. */
+const checkTimeoutMs = 5000;
 
 export interface RepartitionedTableBarrierOptions {
   readonly kafka: Kafka;
@@ -125,17 +127,30 @@ export class RepartitionedTableBarrier {
     const group = { groupId: applicationId, memberId: null, generation: -1 } as const;
     const committed = await fetchCommittedOffsets(kafka.cluster, group, ends, this.#deadline());
     // A recreated topic or a truncated log may never reach its earlier end.
-    const behind = before(await this.#offsets(before(ends, committed), "latest", false), committed);
-    // Nothing is committed for a partition whose records were all deleted.
-    return behind.length === 0 || before(behind, await this.#offsets(behind, "earliest")).length === 0;
+    const awaited = before(ends, committed).filter(
+      ({ topic, partition }) =>
+        partition < (kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? Number.POSITIVE_INFINITY),
+    );
+    try {
+      const behind = before(await this.#offsets(awaited, "latest", false, checkTimeoutMs), committed);
+      // Nothing is committed for a partition whose records were all deleted.
+      return (
+        behind.length === 0 ||
+        before(behind, await this.#offsets(behind, "earliest", true, checkTimeoutMs)).length === 0
+      );
+    } catch (error) {
+      if (KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT")) return false;
+      throw error;
+    }
   }
 
   #offsets(
     partitions: readonly TopicPartition[],
     at: "earliest" | "latest",
     isReadCommitted = true,
+    timeoutMs = taskOpenTimeoutMs,
   ): Promise<Position[]> {
-    const how = { isReadCommitted, deadline: this.#deadline() };
+    const how = { isReadCommitted, deadline: this.#deadline(timeoutMs) };
     return listOffsetsForTimestamp(this.#options.kafka.cluster, partitions, listOffsetsTimestamps[at], how);
   }
 
@@ -145,8 +160,8 @@ export class RepartitionedTableBarrier {
   }
 
   /** Throws if the barrier is closed. */
-  #deadline(): Deadline {
-    const deadline = new Deadline(this.#options.kafka.cluster.world.clock, taskOpenTimeoutMs, this.#closing.signal);
+  #deadline(timeoutMs = taskOpenTimeoutMs): Deadline {
+    const deadline = new Deadline(this.#options.kafka.cluster.world.clock, timeoutMs, this.#closing.signal);
     deadline.check();
     return deadline;
   }
