@@ -31,16 +31,16 @@ export function debeziumEnvelopeType(row: Type): StructType {
 }
 
 /**
- * The row type of an envelope that was written before the header `samsa.types` existed. Its `source.columns` lists the
- * database's types by position, so it is ignored if a transform has changed the number of fields, or if JavaScript has
- * moved a name such as `2024` to the front.
+ * The row type of an envelope without the header `samsa.types`. Its `source.columns` lists the database's types by
+ * position, so it is ignored if a transform has changed the number of fields, or if JavaScript has moved a name such as
+ * `2024` to the front. That name is `_2024` in Avro and Protobuf.
  */
 export function rowTypeOfSourceColumns(envelope: PlainObject): StructType | undefined {
   const columns = isPlainObject(envelope.source) ? envelope.source.columns : undefined;
   const row = envelope.after ?? envelope.before;
   if (typeof columns !== "string" || !isPlainObject(row)) return undefined;
   const [names, types] = [Object.keys(row), columns.split("|")];
-  if (names.length !== types.length || names.some((name) => /^\d+$/.test(name))) return undefined;
+  if (names.length !== types.length || names.some((name) => /^_?\d+$/.test(name))) return undefined;
   return {
     kind: "struct",
     fields: names.map((name, index): Field => ({ name, type: columnType(types[index] ?? "") })),

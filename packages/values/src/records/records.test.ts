@@ -48,6 +48,7 @@ test("source.columns gives column types by position, unless a column name is a n
     "struct<a decimal(10,2) as text,b list<timestamptz(6) as text>,c json as inline>",
   );
   assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, 2024: 2, c: 3 } }), undefined);
+  assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, _2024: 2, c: 3 } }), undefined);
 });
 
 test("a listed time is refused unless its digits name a unit, because seconds would be read as milliseconds", () => {
