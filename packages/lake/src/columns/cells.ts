@@ -51,13 +51,23 @@ export function columnTypeOfJson(value: unknown): PrimitiveType | undefined {
 export function createCellConverter(source: Type | undefined, column: ColumnType): CellConverter {
   if (source?.kind === "struct" && typeof column === "object" && column.type === "struct")
     return structConverter(source, column);
-  const converter = wholeConverter(source, column);
+  const converter = wholeConverter(keepsTextOfBytes(source, column) ? textList : source, column);
   if (source === undefined || !("digits" in source) || source.digits !== 3 || source.encoding !== undefined)
     return converter;
   // Milliseconds are the unit of numbers, also in a column of numbers. Otherwise text keeps all digits that the column has.
   if (column === "int" || column === "long") return converter;
   const ofText = wholeConverter({ ...source, digits: 6, encoding: "text" }, column);
   return (value) => (typeof value === "string" ? ofText : converter)(value);
+}
+
+const textList: Type = { kind: "list", items: { kind: "string" } };
+
+/** A column of text gets a list of bytes as the record has it, like those of earlier records without types. */
+function keepsTextOfBytes(source: Type | undefined, column: ColumnType): boolean {
+  if (source?.kind !== "list" || source.items.kind !== "bytes") return false;
+  if (source.items.encoding === undefined || source.items.encoding === "wrapper") return false;
+  const target = valueTypeOfColumn(column);
+  return (target.kind === "list" ? target.items : target).kind === "string";
 }
 
 /** For the cells of a column that gets a wider type. They pass the same checks as the values of new records. */

@@ -133,6 +133,21 @@ for (const isLatest of [true, false])
     assert.deepEqual(await table.rows(), [isLatest ? row : envelope]);
   });
 
+for (const [columns, cell] of [
+  ["bytea[]", '["6162"]'],
+  ["text[]", ["6162"]],
+] as const)
+  test(`a column from ${columns} in source.columns keeps hexadecimal text when records get a header`, async () => {
+    const table = new MemoryTable();
+    const value = JSON.stringify({ after: { v: ["6162"] }, source: { columns }, op: "c" });
+    await table.send({ value });
+    await table.send({ value, headers: typesHeader({ envelope: "debezium", value: "struct<v list<bytes as hex>>" }) });
+    assert.deepEqual(
+      (await table.rows()).map(({ after }) => after),
+      [[cell], [cell]],
+    );
+  });
+
 test("the table writer ignores a samsa.types header of another topic, and omits the header from kafka_headers", async () => {
   const table = new MemoryTable();
   await table.send({ value: '{"day":1}', headers: typesHeader({ topic: "other", value: "struct<day date>" }) });
