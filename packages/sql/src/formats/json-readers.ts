@@ -26,6 +26,7 @@ import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-f
 import type { FormatReadOptions } from "./row-format.ts";
 import { isMoment, textValueParser } from "./text-values.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
+import { recordAssumedMilliseconds } from "./typed/changed-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
   type ColumnReaderWrapper,
@@ -68,19 +69,22 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
 
 const year10000Ms = 253_402_300_800_000;
 
-/** A connector's records from before the header `samsa.types` do not say how bytes and timestamps are encoded. */
+/** A connector's records from before the header `samsa.types` do not say how bytes and times are encoded. */
 function withEncodingCheck(
   read: Reader,
   { kind }: SqlType,
   path: string,
-  { written, check, report }: JsonReaderOptions,
+  { written, check, report, firstMeanings }: JsonReaderOptions,
 ): Reader {
-  if (written !== undefined || check?.hasAllFields !== true || (kind !== "BYTES" && kind !== "TIMESTAMP")) return read;
+  if (written !== undefined || check?.hasAllFields !== true) return read;
+  if (kind !== "BYTES" && kind !== "TIME" && kind !== "TIMESTAMP") return read;
   const [assumed, other] = kind === "BYTES" ? ["base64", "hexadecimal"] : ["milliseconds", "microseconds"];
   return (json) => {
     const value = read(json);
     const isDoubtful =
-      typeof json === "string" ? kind === "BYTES" && /^[\da-f]+$/.test(json) : Math.abs(Number(value)) >= year10000Ms;
+      typeof json === "string"
+        ? kind === "BYTES" && /^[\da-f]+$/.test(json)
+        : Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path);
     if (isDoubtful)
       report?.(`${path} is read as ${assumed}, but its record has no types, and the value may be ${other}.`);
     return value;

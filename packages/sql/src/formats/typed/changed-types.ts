@@ -33,6 +33,16 @@ export function createTypeChangeDetector(
   };
 }
 
+const numberMeaning = (unit: string): string => `a number (read as ${unit})`;
+const assumedMilliseconds = numberMeaning("milliseconds");
+
+/** For a number without a type, so that a later type with another unit is reported. False if there was such a type. */
+export function recordAssumedMilliseconds(firstMeanings: FieldMeanings | undefined, path: string): boolean {
+  const first = firstMeanings?.get(path);
+  if (first === undefined) firstMeanings?.set(path, assumedMilliseconds);
+  return first === undefined || first === assumedMilliseconds;
+}
+
 interface FieldOfColumn {
   readonly path: string;
   readonly type: AnnotatedType;
@@ -61,7 +71,10 @@ const units = { 3: "milliseconds", 6: "microseconds", 9: "nanoseconds" } as cons
 /** Undefined if the type agrees with all others. */
 function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   if (kind === "VARCHAR" || kind === "BYTES") {
-    if (type.kind === "bytes") return kind === "BYTES" ? "bytes" : "bytes (read as base64)";
+    if (type.kind === "bytes") {
+      const alphabet = type.encoding === "hex" || type.encoding === "base64url" ? type.encoding : "base64";
+      return kind === "BYTES" ? "bytes" : `bytes (read as ${alphabet})`;
+    }
     if (type.kind === "string") return kind === "VARCHAR" ? "a string" : "a string (read as base64)";
     const isJsonString = type.kind === "json" && type.encoding === undefined;
     return kind === "VARCHAR" && (type.kind === "uuid" || type.kind === "decimal" || isJsonString)
@@ -71,7 +84,7 @@ function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   const unit = unitOf(type);
   if (kind !== "DATE" && kind !== "TIME" && kind !== "TIMESTAMP") return unit;
   const ownUnit = kind === "DATE" ? "days" : "milliseconds";
-  if (/int|float|json/.test(type.kind)) return `a number (read as ${ownUnit})`;
+  if (/int|float|json/.test(type.kind)) return numberMeaning(ownUnit);
   const isTime = type.kind === "date" || "digits" in type;
   return isTime && unit !== ownUnit ? `a time that is not in ${ownUnit}` : undefined;
 }
@@ -82,7 +95,6 @@ function meaningOfJsonText(type: AnnotatedType, column: SqlType): string | undef
   const encoding = "encoding" in type ? type.encoding : undefined;
   if (type.kind === "decimal" && encoding === "bytes") return `a decimal with scale ${type.scale} (read as base64)`;
   if (encoding === "message") return `a ${type.kind} (read as JSON)`;
-  if (encoding === "hex" || encoding === "base64url") return `bytes (read as ${encoding})`;
   if (encoding === "text") return "a string";
   const unit = encoding === "ambiguous" ? undefined : unitOf(type);
   return unit === undefined ? meaningOf(type, column) : `a number of ${unit}`;

@@ -153,7 +153,7 @@ export class TopicTypeDetector {
     if (part === "key" || !isDebeziumEnvelope(plain))
       return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain, hasPayload };
     const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
-    const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(plain));
+    const row = overlaid(typeOfJson(rows), declared ?? withoutNumericTimes(rowTypeOfOldEnvelope(plain), rows));
     return { format: "JSON", type: debeziumEnvelopeType(row), row, plain, hasPayload };
   }
 }
@@ -188,6 +188,17 @@ function rowTypeOfOldEnvelope(plain: unknown): Type | undefined {
     return encoding === "text" ? typeof (row[name] ?? "") === "string" : encoding !== "inline";
   });
   return fields && { kind: "struct", fields };
+}
+
+/** A time that is a number has no known unit. The newest row does not show that if the field is null. */
+function withoutNumericTimes(listed: Type | undefined, rows: readonly unknown[]): Type | undefined {
+  if (listed?.kind !== "struct") return listed;
+  const fields = listed.fields.filter(({ name, type }) => {
+    if (!("digits" in (type.kind === "list" ? type.items : type))) return true;
+    const values = rows.filter(isPlainObject).flatMap((row) => getOwnField(row, name));
+    return values.every((value) => typeof (value ?? "") === "string");
+  });
+  return { kind: "struct", fields };
 }
 
 /** The declared fields, and those that a transform has added. */

@@ -1,0 +1,83 @@
+/** Change events without the header `samsa.types`: older ones, and those whose schema loses no type. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { typesHeaderName } from "@samsa/values";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { avroRecordSchema, registerTestSerializer } from "./schema-records.ts";
+
+async function open(context: TestContext) {
+  const service = openTestService();
+  context.after(() => service.close());
+  await executeStatements(
+    service,
+    "CREATE STREAM raw (op VARCHAR) WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = 'JSON');",
+  );
+  return service;
+}
+
+type Service = ReturnType<typeof openTestService>;
+
+/** The records are written twice: for CREATE to infer the columns, and for the query, which starts at the end. */
+async function copy(service: Service, records: readonly Parameters<Service["write"]>[1][]): Promise<void> {
+  for (const record of records) service.write("t", record);
+  await executeStatements(
+    service,
+    "CREATE STREAM t WITH (KAFKA_TOPIC = 't'); CREATE STREAM copy WITH (VALUE_FORMAT = 'JSON') AS SELECT v FROM t;",
+  );
+  for (const record of records) service.write("t", record);
+}
+
+function change(v: unknown, { type, columns }: { readonly type?: string; readonly columns?: string } = {}) {
+  const header = JSON.stringify({ topic: "t", envelope: "debezium", value: `struct<v ${type}>` });
+  const headers = type === undefined ? [] : [{ key: typesHeaderName, value: header }];
+  const value = Buffer.from(JSON.stringify({ after: { v }, source: { columns }, op: "c" }));
+  return { key: null, value, headers, timestamp: 0 };
+}
+
+for (const [type, v, isReported] of [
+  ["timestamp(6)", 13050123456000, true],
+  ["time(6)", 3456000, true],
+  ["list<timestamp(6)>", [13050123456000], true],
+  ["timestamp(3)", 1704070923456, false],
+  ["time(3)", 3456, false],
+  ["date", 19724, false],
+  ["timestamp(6) as text", "1970-06-01T01:02:03Z", false],
+] as const)
+  test(`a query ${isReported ? "reports" : "accepts"} a value without a type beside one of ${type}`, async (context) => {
+    const [untyped, typed] = [change(v), change(v, { type })];
+    for (const records of [
+      [untyped, typed],
+      [typed, untyped, typed],
+    ]) {
+      const service = await open(context);
+      await copy(service, records);
+      assert.equal(service.records("COPY").length, records.length);
+      assert.match(service.problems.map(({ reason }) => reason).join(), isReported ? /read as milliseconds/ : /^$/);
+    }
+  });
+
+for (const [columns, values] of [
+  ["time", [3723456789, null]],
+  ["time[]", [[3723456789]]],
+] as const)
+  test(`CREATE does not take ${columns} from source.columns if a record has it as a number`, async (context) => {
+    const service = await open(context);
+    await copy(
+      service,
+      values.map((v) => change(v, { columns })),
+    );
+    assert.match(String(service.records("COPY")[0]?.value), /3723456789/);
+  });
+
+test("CREATE uses the schema's types if a column such as 2024 comes first in source.columns", async (context) => {
+  const service = await open(context);
+  const schema = avroRecordSchema({
+    after: avroRecordSchema({ v: "string", _2024: "int" }, "Value"),
+    source: avroRecordSchema({ columns: "string" }, "Source"),
+    op: "string",
+  });
+  const write = await registerTestSerializer(service, "t-value", "AVRO", schema);
+  const value = write({ after: { v: "007", _2024: 1 }, source: { columns: "integer|text" }, op: "c" });
+  await copy(service, [{ key: null, value, timestamp: 0 }]);
+  assert.equal(String(service.records("COPY")[0]?.value), '{"V":"007"}');
+});
