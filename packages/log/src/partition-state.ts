@@ -47,7 +47,7 @@ export interface LoadedPartition {
   readonly cleanedUpTo: number | undefined;
   readonly directoryChanged: boolean;
   readonly isNameDurable: boolean;
-  /** Recovery truncated more than an interrupted write leaves behind. */
+  /** The log may lack more than an interrupted write. */
   readonly isDamaged: boolean;
   /** The epochs differ from their checkpoint. */
   readonly epochsDirty: boolean;

@@ -154,3 +154,64 @@ test("a partition's last leader is not elected again if it returns with an empty
     await cluster.until(() => cluster.isWhole);
     await readAll(kafka);
   }));
+
+/** Resolves to the values of the topic `led`, as broker 1 has them. */
+async function valuesOfFirst(cluster: TestCluster, kafka: Kafka): Promise<string[]> {
+  await cluster.until(() => cluster.isWhole);
+  await electFirst(cluster, kafka);
+  await kafka.producer().send("led", { value: "end" });
+  const values: string[] = [];
+  for await (const { value } of kafka.consumer({ topics: "led", from: "earliest", value: text })) {
+    if (value === "end") break;
+    values.push(value);
+  }
+  return values;
+}
+
+async function electFirst(cluster: TestCluster, kafka: Kafka): Promise<void> {
+  await kafka.admin().partitions.electLeaders(null);
+  await cluster.until(() => cluster.imageOf(1).topics.topic("led")?.partitions.get(0)?.leader === 1);
+}
+
+for (const loss of ["deleted", "emptied"]) {
+  test(`a killed leader whose segment was ${loss} gets its records from the other replicas`, () =>
+    withRecords(separate, async (cluster, kafka) => {
+      const { simulation } = cluster;
+      const host = simulatedHostName(1);
+      await kafka.admin().topics.create([{ name: "led", assignments: [[1, 2, 3]] }]);
+      await kafka.producer().send("led", { value: "committed" });
+      const checkpoint = () => simulation.files(host).content("/data/replication-offset-checkpoint");
+      if (loss === "emptied") await cluster.until(() => checkpoint()?.includes("led 0 1") === true);
+      for (const id of cluster.ids) cluster.kill(id);
+      const { files } = simulation.restart(host);
+      const segment = "/data/led-0/00000000000000000000.log";
+      await files.remove(segment);
+      if (loss === "emptied") await files.open(segment, "write");
+      simulation.kill(host);
+      await cluster.start();
+      assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["committed"]);
+    }));
+}
+
+test("a leader that returns with an older copy of its disk before it is fenced truncates its uncommitted records", () =>
+  withRecords(separate, async (cluster, kafka) => {
+    const { simulation } = cluster;
+    const host = simulatedHostName(1);
+    await kafka.admin().topics.create([{ name: "led", assignments: [[1, 2, 3]] }]);
+    const producer = kafka.producer();
+    await producer.send("led", { value: "first" });
+    for (const id of [2, 3]) simulation.network.partition(host, simulatedHostName(id));
+    await kafka.producer({ acks: 1, idempotent: false }).send("led", { value: "uncommitted" });
+    cluster.losePower(1);
+    const restore = simulation.files(host).copy();
+    await producer.send("led", { value: "second" });
+    simulation.network.healAll();
+    await cluster.start();
+    await cluster.until(() => cluster.isWhole);
+    await electFirst(cluster, kafka);
+    await producer.send("led", { value: "third" });
+    cluster.losePower(1);
+    restore();
+    await cluster.start();
+    assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["first", "second", "third"]);
+  }));

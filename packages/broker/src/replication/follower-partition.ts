@@ -83,12 +83,15 @@ export class FollowerPartition {
 
   /**
    * Without a leader epoch it is unknown where the log diverges from the leader's, so everything above the high
-   * watermark is truncated.
+   * watermark is truncated. An epoch without records is removed, because it would hide a divergence of earlier ones:
+   * a restarted leader assigns its epoch again, also to an older copy of its log.
    */
   begin(): void {
     const { log } = this.partition;
     if (this.#options.beginsAtRemoteEnd === true && log.isTiered && log.logEndOffset === 0)
       this.#takeTime(() => this.#continueBehindRemote("earliestPendingUpload"));
+    else if (log.leaderEpochs.length > 1 && log.leaderEpochs.at(-1)?.startOffset === log.logEndOffset)
+      this.#takeTime(() => this.#truncateTo(log.logEndOffset));
     if (log.latestEpoch >= 0 || log.logEndOffset === log.highWatermark) return;
     this.#takeTime(() => this.#change((own) => own.truncateTo(own.highWatermark)));
   }

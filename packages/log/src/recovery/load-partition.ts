@@ -81,6 +81,8 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
 
   if (!options.isClean) await recoverSegments(load);
   let logEndOffset = await readLogEndOffset(load);
+  // Somebody may have deleted or truncated the files while the broker was down.
+  load.isDamaged ||= segments.all.length === 0 || logEndOffset < options.highWatermark;
   if (segments.all.length > 0 && logEndOffset < options.recoveryPoint) {
     const { recoveryPoint } = options;
     load.isDamaged = true;
