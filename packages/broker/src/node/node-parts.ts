@@ -26,7 +26,7 @@ import { NodeCertificates } from "../tls/node-tls.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
-import { registerBroker, registerController, waitForFirstMetadataImage } from "./joining/join-cluster.ts";
+import { registerBroker, registerController, waitForFirstMetadataImage, waitForLogs } from "./joining/join-cluster.ts";
 import { createNodeServices } from "./opening/create-services.ts";
 import { type NodeCloseOptions, NodeStartupContext, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
@@ -212,7 +212,7 @@ function brokerLifecycle(
 async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<void> {
   const { world, options } = startup;
   const { roles } = options.config;
-  const { raft, logs, listeners, services, partitions, replication, whenVisible } = parts;
+  const { raft, listeners, services, partitions, replication, whenVisible } = parts;
   const isForControllers = (listener: RequestListener) => isControllerListener(options.config, listener.config.name);
   const [forControllers, forClients] = [
     listeners.filter(isForControllers),
@@ -222,7 +222,7 @@ async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<vo
   await startup.unlessBroken(raft.start());
   // The others may need this node's vote to elect a leader, and everything below needs one.
   for (const listener of forControllers) listener.open();
-  const lifecycle = followMetadata(startup, parts, await startup.unlessBroken(logs.loaded));
+  const lifecycle = followMetadata(startup, parts, await waitForLogs(startup, parts));
   await startup.unlessBroken(waitForFirstMetadataImage(startup, parts));
   if (roles.includes("controller")) await startup.unlessBroken(registerController(startup, parts));
   startup.closeWith((closing) => stopServingClients(world, forClients, services, closing));

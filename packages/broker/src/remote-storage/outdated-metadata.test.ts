@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { sleep } from "@samsa/env";
-import { simulatedHostName } from "../simulated/index.ts";
+import { type Logger, silentLogger, sleep } from "@samsa/env";
+import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
+import { SimulatedCluster, simulatedHostName } from "../simulated/index.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { TieredCluster, tieredConfigs } from "./test-tiered-cluster.ts";
 
@@ -83,4 +84,20 @@ test("a broker keeps the remote segments of a topic that it does not know while 
       [],
     );
   });
+});
+
+test("a broker with remote storage warns while it has no controller, and starts when one is running", async () => {
+  const warnings: string[] = [];
+  const logger: Logger = { ...silentLogger, warn: (message) => void warnings.push(message), child: () => logger };
+  const simulation = createSimulation({ seed: 1, logger: () => logger });
+  const cluster = new SimulatedCluster(simulation, {
+    nodes: { 1: ["broker"], 2: ["controller"] },
+    remoteStorage: { open: ({ clock }) => new SimulatedBucket().from(clock), prefix: "", topic: { partitions: 1 } },
+  });
+  const limits = { eventsMax: 100_000 };
+  const started = cluster.start([1]);
+  await simulation.run({ ...limits, until: () => warnings.length > 0, forMs: 60_000 });
+  assert.match(warnings.join(), /^Waiting for an active controller .* node-2:/);
+  await simulation.settle(Promise.all([started, cluster.start([2])]), limits);
+  await simulation.settle(cluster.stopAll(), limits);
 });

@@ -2,23 +2,25 @@
  * The last part of a start: this node has the cluster's metadata, registers its roles, and as a broker waits until it
  * is unfenced.
  */
+import type { LogStore } from "@samsa/log";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import type { RaftClient } from "@samsa/raft";
-import type { Endpoint, RegisteredListener } from "../../configuration/node-config.ts";
+import type { Endpoint, NodeConfig, RegisteredListener } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { ReplicaDirectoryReporter } from "../../partitions/directories/replica-directories.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { ReplicationService } from "../../replication/replication.ts";
 import type { NodeStartupContext } from "../opening/node-startup.ts";
+import type { LogStoreLoader } from "../opening/open-log-store.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
 import { ControllerRegistrar } from "./controller-registration.ts";
 import { checkBrokerIdNotInUse } from "./identity-check.ts";
 import type { MetadataImageWaiter } from "./metadata-image-waiter.ts";
 
-/** How long a controller waits for the others before it logs that. */
+/** How long a node waits for an active controller before it logs that. */
 const quietWaitMs = 10_000;
 
 export interface ClusterJoinDependencies {
@@ -28,12 +30,26 @@ export interface ClusterJoinDependencies {
   readonly watch: MetadataImageWaiter;
 }
 
+type KnownVoters = Pick<RaftClient<unknown>, "voterEndpoints">;
+
+/** Resolves when the logs are loaded. With remote storage that requires the metadata. */
+export function waitForLogs(
+  startup: NodeStartupContext,
+  { logs, raft }: { readonly logs: LogStoreLoader; readonly raft: KnownVoters },
+): Promise<LogStore> {
+  const { world, options } = startup;
+  const timer = world.clock.setTimer(quietWaitMs, () => {
+    if (logs.isWaitingForMetadata) world.logger.warn(waitingForControllerMessage(options.config, raft));
+  });
+  return startup.unlessBroken(logs.loaded).finally(() => timer.cancel());
+}
+
 /** Resolves when this node has an image: there is a leader, and this replica knows what is committed. */
 export async function waitForFirstMetadataImage(
   { world, options }: NodeStartupContext,
-  { partitions, watch, raft }: ClusterJoinDependencies & { readonly raft: Pick<RaftClient<unknown>, "voterEndpoints"> },
+  { partitions, watch, raft }: ClusterJoinDependencies & { readonly raft: KnownVoters },
 ): Promise<void> {
-  const { roles, brokerLifecycle, quorumVoters, quorumBootstrapServers } = options.config;
+  const { roles, brokerLifecycle } = options.config;
   const isController = roles.includes("controller");
   const isThere = ({ provenance }: MetadataImage) => provenance.lastContainedOffset >= 0;
   await watch.until(
@@ -42,16 +58,20 @@ export async function waitForFirstMetadataImage(
     isController ? quietWaitMs : brokerLifecycle.initialRegistrationTimeoutMs,
   );
   if (isThere(partitions.visible)) return;
+  const sentence = waitingForControllerMessage(options.config, raft);
+  if (!isController) throw new NodeStartError(sentence);
+  world.logger.warn(`${sentence}. This controller waits until a majority of the controllers is running`);
+  await watch.until(partitions.visible, isThere);
+}
+
+function waitingForControllerMessage({ quorumVoters, quorumBootstrapServers }: NodeConfig, raft: KnownVoters): string {
   const shown = ({ host, port }: Endpoint) => `${host}:${port}`;
   const configured = [...quorumVoters, ...quorumBootstrapServers].map(shown);
   const stored = raft.voterEndpoints.map(shown);
   const moved = stored.every((address) => configured.includes(address))
     ? ""
     : `. Elections use the addresses in the metadata log: ${stored.join(", ")}. Controllers can change their addresses only one at a time`;
-  const sentence = `Waiting for an active controller that accepts this node. Configured addresses: ${configured.join(", ")}${moved}`;
-  if (!isController) throw new NodeStartError(sentence);
-  world.logger.warn(`${sentence}. This controller waits until a majority of the controllers is running`);
-  await watch.until(partitions.visible, isThere);
+  return `Waiting for an active controller that accepts this node. Configured addresses: ${configured.join(", ")}${moved}`;
 }
 
 export async function registerController(

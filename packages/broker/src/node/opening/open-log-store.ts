@@ -20,6 +20,8 @@ export class LogStoreLoader {
   readonly loaded: Promise<LogStore>;
   /** Called when a write of a partition failed because its disk is full. */
   foundNoRoom: (partition: string, isOnlyForProducers?: boolean) => void = () => {};
+  /** The loading cannot continue before the metadata shows which topics are tiered. */
+  isWaitingForMetadata = false;
   readonly #opening: NodeStartupContext;
   readonly #locked = Promise.withResolvers<readonly LogDirectory[]>();
   readonly #metadata = Promise.withResolvers<MetadataImage>();
@@ -86,7 +88,9 @@ export class LogStoreLoader {
       nodeId: config.nodeId,
       clusterId,
       tieredTopics: async () => {
+        this.isWaitingForMetadata = true;
         const { configurations } = await this.#metadata.promise;
+        this.isWaitingForMetadata = false;
         return (topic) => isRemoteStorageEnabled(configurations.properties(configResourceType.topic, topic));
       },
       hasRemoteStorage: config.remoteStorage !== undefined,
