@@ -4,6 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
 import { createBufferPool } from "@samsa/env/simulated";
 import { defaultLogConfig } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
@@ -35,13 +36,15 @@ async function openFollower() {
   const { store, settle, world } = await openTestLogStore(1);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const partition = new HostedPartition({ log, context: new TestPartitionContext(1, world.clock), image });
+  const warnings: unknown[] = [];
+  const done = Promise.withResolvers<void>();
   const followed = new FollowerPartition(partition, {
     nodeId: 1,
     clock: world.clock,
-    logger: world.logger,
+    logger: { ...silentLogger, warn: (_message, fields) => void warnings.push(fields) },
     leaderLog: () => assert.fail("the leader is not asked where its log lies"),
     pauseMsMax: 1000,
-    done() {},
+    done: () => done.resolve(),
   });
   const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
   const take = async (response: Partial<FetchResponsePartitionData>): Promise<void> => {
@@ -52,7 +55,7 @@ async function openFollower() {
     await settle(followed.take(whole, followed.position(1000), frame));
     frame.release();
   };
-  return { log, followed, take, settle, close: () => settle(store.close()) };
+  return { log, followed, take, settle, warnings, done: done.promise, close: () => settle(store.close()) };
 }
 
 function batchAt(baseOffset: number, epoch: number, ...values: readonly string[]): Buffer {
@@ -87,3 +90,20 @@ test("a follower appends nothing from a fetch response with an invalid offset, a
   assert(followed.dueMs > 0);
   await close();
 });
+
+for (const { what, epoch, highWatermark, warns } of [
+  { what: "below its high watermark", epoch: 2, highWatermark: 2, warns: true },
+  { what: "records of the current leader epoch", epoch: leaderEpoch, highWatermark: 0, warns: true },
+  { what: "uncommitted records of an earlier leader", epoch: 2, highWatermark: 1, warns: false },
+]) {
+  test(`a follower that truncates ${what} logs ${warns ? "a" : "no"} warning`, async () => {
+    const { log, take, settle, warnings, done, close } = await openFollower();
+    const records = Buffer.concat([batchAt(0, epoch, "a"), batchAt(1, epoch, "b")]);
+    await take({ records, highWatermark, logStartOffset: 0 });
+    await take({ divergingEpoch: { epoch, endOffset: 1 } });
+    await settle(done);
+    assert.strictEqual(log.logEndOffset, 1);
+    assert.deepStrictEqual(warnings, warns ? [{ partition: "t-0", from: 2, to: 1, highWatermark }] : []);
+    await close();
+  });
+}

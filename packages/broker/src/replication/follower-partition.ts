@@ -200,7 +200,23 @@ export class FollowerPartition {
     const producerSnapshot = isRemote
       ? await this.#options.remoteRecords?.producersAt(this.partition, offset)
       : undefined;
-    await this.#change((own) => own.truncateTo(offset, producerSnapshot));
+    await this.#change((own) => {
+      this.#warnOfLostRecords(offset);
+      return own.truncateTo(offset, producerSnapshot);
+    });
+  }
+
+  /** The high watermark is outdated after a crash, but a leader must also have all records of its own epoch. */
+  #warnOfLostRecords(to: number): void {
+    const { name, logEndOffset, highWatermark, latestEpoch } = this.partition.log;
+    const expectedEnd = latestEpoch === this.leaderEpoch ? logEndOffset : highWatermark;
+    if (to >= expectedEnd) return;
+    this.#options.logger.warn("Truncating records that may have been acknowledged, because the leader lacks them", {
+      partition: name,
+      from: logEndOffset,
+      to,
+      highWatermark,
+    });
   }
 
   /**
