@@ -6,7 +6,7 @@
 import { messageOf } from "@samsa/env";
 import { supersededHeaderName } from "@samsa/values";
 import type { FormatColumn } from "../formats/row-format.ts";
-import type { FieldMeanings } from "../formats/typed/changed-types.ts";
+import { type FieldMeanings, isTypeChangeWarning } from "../formats/typed/changed-types.ts";
 import type { ReadStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -162,7 +162,11 @@ export class SourceChangeDecoder {
       }
       if (key === null || row.slice(keysAt, keysAt + this.#keyCount).includes(null))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
-      if (notes.isTombstone || notes.operation === "d") return { key, row: null };
+      if (notes.isTombstone || notes.operation === "d") {
+        // The values of a deleted row do not matter, but its types can show that earlier rows were misread.
+        for (const loss of notes.losses) if (isTypeChangeWarning(loss)) this.#report(loss);
+        return { key, row: null };
+      }
     }
     // In an envelope, the tombstone repeats the deletion before it.
     if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };

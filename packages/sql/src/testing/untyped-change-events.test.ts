@@ -56,6 +56,22 @@ for (const [type, v, isReported] of [
     }
   });
 
+for (const [type, problems] of [
+  ["time(6)", /read as milliseconds/],
+  ["time(3)", /^$/],
+] as const)
+  test(`a table compares a time without a type with the ${type} of a deletion`, async (context) => {
+    const service = await open(context);
+    const value = Buffer.from('{"before":{"v":"no time"},"source":{},"op":"d"}');
+    const deletion = { ...change(null, { type }), key: Buffer.from('{"id":2}'), value };
+    service.write("t", deletion);
+    await executeStatements(service, "CREATE TABLE t WITH (KAFKA_TOPIC = 't'); CREATE TABLE copy AS SELECT * FROM t;");
+    service.write("t", { ...change(3456000), key: Buffer.from('{"id":1}') });
+    service.write("t", deletion);
+    assert.notEqual(service.records("COPY").length, 0);
+    assert.match(service.problems.map(({ reason }) => reason).join(), problems);
+  });
+
 for (const [columns, values] of [
   ["time", [3723456789, null]],
   ["time[]", [[3723456789]]],

@@ -10,6 +10,8 @@ export type FieldMeanings = Map<string, string>;
 export const typeChangeWarning = (path: string, from: string, to: string): string =>
   `The field of ${path} has changed from ${from} to ${to}.`;
 
+export const isTypeChangeWarning = (warning: string): boolean => /^The field of .+ has changed from /s.test(warning);
+
 /** The returned function gets each schema once, and returns the reports for its records. */
 export function createTypeChangeDetector(
   columns: readonly StructField[],
