@@ -82,6 +82,19 @@ export function sinkRecordTypesOf({ key, value }: Pick<SinkRecord, "key" | "valu
   return { key: valueTypeOfConnectData(key) ?? listed.key, value: listed.value };
 }
 
+/**
+ * Follows "written without". JSON has a column such as `2024` first, but in records from before the header `samsa.types`,
+ * `source.columns` has the order of the table.
+ */
+export function listedTypesLossOf({ value, schema, logical }: Data): string | undefined {
+  if (schema !== undefined || logical !== undefined || !isDebeziumEnvelope(value)) return undefined;
+  const columns = isPlainObject(value.source) ? value.source.columns : undefined;
+  if (typeof columns !== "string" || !isPlainObject(value.after)) return undefined;
+  const [first = ""] = Object.keys(value.after);
+  if (!/^(0|[1-9]\d*)$/.test(first) || new Set(columns.split("|")).size === 1) return undefined;
+  return `reliable column types, because they lack the header samsa.types, and source.columns may list the column ${first} at another position. Compare the target's types and values with the source`;
+}
+
 const listedTypesMax = 1000;
 const listedByNames = new BoundedMap<string, SinkRecordTypes>(listedTypesMax);
 

@@ -21,6 +21,7 @@ import { RecordRefused } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
 import type { MarkingSink } from "../connector/target-mark.ts";
+import { listedTypesLossOf } from "../connector/types.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
@@ -401,6 +402,7 @@ class SinkTask {
       if (changed !== undefined && transformsDroppedBeforeImage(given, changed))
         this.#context.progress.problem(droppedBeforeImageWarning(topic));
       if (changed === undefined) return undefined;
+      if (this.#keys && !typesHeader) this.#reportLoss(topic, listedTypesLossOf(changed.value));
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
       const record = this.#keys?.add(given, changed, consumed.key, isPreview) ?? changed;

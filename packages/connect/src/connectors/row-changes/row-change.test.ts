@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, parseType, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import { listedTypesLossOf } from "../../connector/types.ts";
 import { formatSourceColumnsField } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
 import { formatRowKey, rowToDocument } from "./document.ts";
@@ -69,6 +70,29 @@ test("a database sink gives each column its type from source.columns, even if a 
   ]);
   const row = changeOf(record(null, { after: { id: 1, 2024: "x" }, source: { columns }, op: "c" }))?.row;
   assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
+});
+
+test("a database sink uses source.columns if JSON without a schema has a column such as _1", () => {
+  const after = { _1: 1, data: "[1]", day: null };
+  assert.deepEqual(changeOf(record(null, { after, source, op: "c" }))?.row?.get("data")?.sourceType, "jsonb");
+});
+
+for (const name of ["2024", "_2024"])
+  test(`a database sink ignores source.columns if a record with a schema has the column ${name}`, () => {
+    const value = { after: { [name]: 1, text: "1.50", day: null }, source, op: "c" };
+    const row = changeOf({ ...record(null, null), value: { value, schema: { type: "struct", fields: [] } } })?.row;
+    assert.equal(rowToDocument(row ?? new Map()).fields.text, "1.50");
+  });
+
+test("a column such as 2024 is reported if only source.columns has the types, and these differ", () => {
+  const value = { after: { id: 1, data: "1", 2024: null }, source, op: "c" };
+  assert.match(String(listedTypesLossOf({ value })), /column 2024 at another position/);
+  for (const data of [
+    { value, logical: parseType("struct<op string>") },
+    { value: { ...value, source: { columns: "text|text|text" } } },
+    { value: { ...value, after: { _1: 1, data: "1", day: null } } },
+  ])
+    assert.equal(listedTypesLossOf(data), undefined);
 });
 
 test("a database sink unquotes a JSON string key only with decode.keys", () => {

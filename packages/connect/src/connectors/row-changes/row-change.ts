@@ -95,15 +95,16 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
   const names = isPlainObject(source) ? source : {};
   if (names.connector === "mongodb" && typeof after === "string")
     return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, after) };
+  const hasSchema = value.schema !== undefined;
   const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
     isPlainObject(row)
-      ? rowOf(row, fieldSchema(value.schema, name), types.value, true, sourceTypesOf(names.columns, row))
+      ? rowOf(row, fieldSchema(value.schema, name), types.value, true, sourceTypesOf(names.columns, row, hasSchema))
       : undefined;
   if (op !== "d" && op !== "t" && !isPlainObject(after))
     throw new RecordRefused(record, "the field 'after' of the change event has no row");
   return {
     ...common,
-    key: key && envelopeKey(key, names.columns, after ?? before),
+    key: key && envelopeKey(key, names.columns, after ?? before, hasSchema),
     isEnvelope: true,
     isTruncate: op === "t",
     altersRow: op === "u" || op === "d",
@@ -152,12 +153,14 @@ function decodedKey(key: Data): Row | undefined {
 
 /**
  * Only `source.columns` has the database's own names of types, in the order of the row's fields. The order is unknown if a
- * transform has added or removed fields, or if Avro has renamed a column such as `2024`.
+ * transform has added or removed fields. A column such as `2024`, or `_2024` in Avro, has no reliable position, so a
+ * schema is preferred then.
  */
-function sourceTypesOf(columns: unknown, row: PlainObject): readonly string[] | undefined {
+function sourceTypesOf(columns: unknown, row: PlainObject, hasSchema: boolean): readonly string[] | undefined {
   if (typeof columns !== "string") return undefined;
   const [types, names] = [columns.split("|"), Object.keys(row)];
-  return types.length === names.length && !names.some((name) => /^_\d+$/.test(name)) ? types : undefined;
+  if (hasSchema && names.some((name) => /^_?\d+$/.test(name))) return undefined;
+  return types.length === names.length ? types : undefined;
 }
 
 const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefined =>
@@ -198,9 +201,9 @@ export function withDurations(key: Row, sqlTypeOf: (name: string) => string | un
   );
 }
 
-function envelopeKey(key: Row, columns: unknown, row: unknown): Row {
+function envelopeKey(key: Row, columns: unknown, row: unknown, hasSchema: boolean): Row {
   if (typeof columns !== "string" || !columns.includes("interval") || !isPlainObject(row)) return key;
-  const [types, names] = [sourceTypesOf(columns, row), Object.keys(row)];
+  const [types, names] = [sourceTypesOf(columns, row, hasSchema), Object.keys(row)];
   return withDurations(key, (name) => types?.[names.indexOf(name)]);
 }
 
