@@ -54,7 +54,7 @@ export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
-export type { GroupOffsetCommit, OffsetToCommit, OffsetWithTopicId } from "./offsets/group-identity.ts";
+export type { GroupOffsetCommit, OffsetWithTopicId } from "./offsets/group-identity.ts";
 export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";
 export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-offsets.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";

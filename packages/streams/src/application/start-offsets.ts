@@ -80,11 +80,11 @@ export class StartOffsets {
     const inputs = await Promise.all(
       topics.map(async (topic) => ({ topic, partition, topicId: await this.#fetchTopicId(topic, deadline, signal) })),
     );
-    for (const { topic, topicId } of inputs)
-      if (!this.#firstTopicIds.has(topic)) this.#firstTopicIds.set(topic, topicId);
-    for (const input of inputs) if (!this.#isFirstTopic(input)) this.#options.onFromObsolete?.(input.topic);
-    const partitions = topics.map((topic) => ({ topic, partition }));
-    const committed = await fetchCommittedOffsets(cluster, group, partitions, deadline);
+    for (const input of inputs) {
+      if (!this.#firstTopicIds.has(input.topic)) this.#firstTopicIds.set(input.topic, input.topicId);
+      if (!this.#isFirstTopic(input)) this.#options.onFromObsolete?.(input.topic);
+    }
+    const committed = await fetchCommittedOffsets(cluster, group, inputs, deadline);
     const starts = await Promise.all(
       inputs.map(async (input): Promise<StartOffset> => {
         const found = committed.find(({ topic }) => topic === input.topic);

@@ -179,7 +179,7 @@ export class TransactionRequests {
           if (version < topicIdVersion)
             for (const { topic, topicId = zeroUuid } of requested.offsets)
               if (topicId !== zeroUuid) uncheckedIds.set(topic, topicId);
-          return this.#offsetsMessage(requested)(version);
+          return this.#offsetsMessage(requested, version);
         };
         const response = await cluster.send(target, hasIds ? apiWithIds : api, build, { deadline });
         const codes = response.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode));
@@ -232,7 +232,7 @@ export class TransactionRequests {
     return { highestVersion: this.isAddedByBrokers ? lastOldVersion + 1 : lastOldVersion };
   }
 
-  #offsetsMessage({ group, offsets }: GroupOffsetCommit) {
+  #offsetsMessage({ group, offsets }: GroupOffsetCommit, version: number) {
     const { groupId, generation: generationIdOrMemberEpoch, memberId, instanceId: groupInstanceId } = group;
     const topics = groupPartitionsByTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
       partitionIndex: partition,
@@ -241,7 +241,7 @@ export class TransactionRequests {
       committedMetadata: metadata ?? "",
     }));
     const ids = new Map(offsets.map(({ topic, topicId = zeroUuid }) => [topic, topicId]));
-    return (version: number) => ({
+    return {
       ...this.#producer,
       groupId,
       ...(version >= memberVersion ? { generationIdOrMemberEpoch, memberId, groupInstanceId } : {}),
@@ -249,7 +249,7 @@ export class TransactionRequests {
         version >= topicIdVersion
           ? topics.map(({ name, partitions }) => ({ topicId: ids.get(name) ?? zeroUuid, partitions }))
           : topics,
-    });
+    };
   }
 
   /**
