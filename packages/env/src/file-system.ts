@@ -165,3 +165,8 @@ export interface FileSystem {
    */
   lock(path: string): Promise<FileLock | undefined>;
 }
+
+/** Starts an operation with a callback, such as `File.write`. Resolves when it is done, or rejects with its error. */
+export function completed(start: (done: (error: Error | undefined) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => start((error) => (error === undefined ? resolve() : reject(error))));
+}

@@ -14,6 +14,7 @@ export { sleep } from "./common/sleep.ts";
 export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";
 export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";
 export {
+  completed,
   type File,
   type FileLock,
   type FileRange,

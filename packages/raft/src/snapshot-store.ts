@@ -6,7 +6,7 @@
  * removed at the next start.
  */
 import assert from "node:assert";
-import type { File, FileSystem, Timer, World } from "@samsa/env";
+import { completed, type File, type FileSystem, type Timer, type World } from "@samsa/env";
 import type { SnapshotId } from "./raft-client.ts";
 import { decodeSnapshotTimestamp } from "./snapshot-format.ts";
 import { compareSnapshotIds, parseSnapshotFileName, snapshotFileName } from "./snapshot-name.ts";
@@ -205,10 +205,4 @@ async function writePart(files: FileSystem, path: string, parts: Iterable<Buffer
   } finally {
     await file.close();
   }
-}
-
-function completed(begin: (done: (error: Error | undefined) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    begin((error) => (error === undefined ? resolve() : reject(error)));
-  });
 }

@@ -1,5 +1,6 @@
 /** The file system of one simulated host, for one run of its process. */
 import {
+  completed,
   type File,
   type FileLock,
   type FileStatus,
@@ -170,7 +171,7 @@ export class SimulatedFileSystem implements FileSystem {
     try {
       file.truncateNow(0);
       file.writeNow([bytes], 0);
-      await settled((done) => file.sync(done));
+      await completed((done) => file.sync(done));
     } finally {
       file.closeNow();
     }
@@ -180,8 +181,8 @@ export class SimulatedFileSystem implements FileSystem {
     const file = await this.open(path, "write");
     try {
       await file.truncate(0);
-      await settled((done) => file.write([bytes], 0, done));
-      await settled((done) => file.sync(done));
+      await completed((done) => file.write([bytes], 0, done));
+      await completed((done) => file.sync(done));
     } finally {
       await file.close();
     }
@@ -262,8 +263,4 @@ export class SimulatedFileSystem implements FileSystem {
     this.timeline.count("file-slow");
     return drawnUs + prng.within(slowMs) * 1000;
   }
-}
-
-function settled(start: (done: (error: FileSystemError | undefined) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => start((error) => (error === undefined ? resolve() : reject(error))));
 }

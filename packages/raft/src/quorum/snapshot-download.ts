@@ -3,7 +3,7 @@
  *
  * Invariant: the file gets its final name only when it is complete, durable and valid.
  */
-import type { File, FileSystem } from "@samsa/env";
+import { completed, type File, type FileSystem } from "@samsa/env";
 import type { SnapshotId } from "../raft-client.ts";
 import type { SnapshotStore } from "../snapshot-store.ts";
 
@@ -53,8 +53,4 @@ export class SnapshotDownload {
     await this.#file.close();
     await this.#files.remove(`${this.#store.path(this.id)}.part`).catch(() => {});
   }
-}
-
-function completed(begin: (done: (error: Error | undefined) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => begin((error) => (error === undefined ? resolve() : reject(error))));
 }

@@ -1,5 +1,5 @@
 /** The disk of chapter 2: a file of blocks on a simulated disk with a moving head. */
-import type { File, FileSystemError } from "@samsa/env";
+import { completed, type File } from "@samsa/env";
 import type { SimulationEnvironment } from "../stage.ts";
 
 const host = "disk";
@@ -48,13 +48,13 @@ export class SpinningDisk {
   write(block: number, text = ""): Promise<void> {
     const bytes = Buffer.alloc(blockBytes);
     bytes.write(text);
-    return settled((done) => this.#file.write([bytes], block * blockBytes, done));
+    return completed((done) => this.#file.write([bytes], block * blockBytes, done));
   }
 
   /** Resolves when the block would survive a power failure. */
   async keep(block: number, text: string): Promise<void> {
     await this.write(block, text);
-    await settled((done) => this.#file.sync(done));
+    await completed((done) => this.#file.sync(done));
   }
 
   read(block: number): string {
@@ -70,8 +70,4 @@ export class SpinningDisk {
     this.#stage.simulation.restart(host);
     this.#file = this.#open();
   }
-}
-
-function settled(start: (done: (error: FileSystemError | undefined) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => start((error) => (error === undefined ? resolve() : reject(error))));
 }
