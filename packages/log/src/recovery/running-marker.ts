@@ -4,10 +4,10 @@
  * the file identifies that kernel and itself.
  *
  * Invariants: the file is removed as soon as it was read; it is not valid in a copy of the directory, or after a power
- * failure.
+ * failure. It is replaced periodically, so that an older copy is not valid if it overwrites the file in place.
  */
-import { type FileSystem, FileSystemError } from "@samsa/env";
-import { runningMarkerFileName } from "../files/file-names.ts";
+import { completed, type FileSystem, FileSystemError } from "@samsa/env";
+import { metaPropertiesFileName, runningMarkerFileName } from "../files/file-names.ts";
 
 /** Returns the epoch of the killed broker; -1 if data may have been lost. Rejects with `FileSystemError`. */
 export async function consumeRunningMarker(files: FileSystem, directory: string): Promise<number> {
@@ -26,13 +26,17 @@ export async function consumeRunningMarker(files: FileSystem, directory: string)
 export async function writeRunningMarker(files: FileSystem, directory: string, brokerEpoch: number): Promise<void> {
   const path = `${directory}/${runningMarkerFileName}`;
   try {
-    const file = await files.open(path, "write");
+    // Only some file systems identify their files.
+    if ((await files.cacheIdentity(`${directory}/${metaPropertiesFileName}`)) === undefined) return;
+    const file = await files.open(`${path}.tmp`, "write");
     try {
-      const identity = await files.cacheIdentity(path);
-      if (identity !== undefined) file.writeNow([Buffer.from(`${brokerEpoch} ${identity}`)], 0);
+      await file.truncate(0);
+      const content = Buffer.from(`${brokerEpoch} ${await files.cacheIdentity(file.path)}`);
+      await completed((done) => file.write([content], 0, done));
     } finally {
       await file.close();
     }
+    await files.rename(file.path, path);
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
   }

@@ -129,6 +129,13 @@ export class LogDirectory {
   readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) =>
     log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
   );
+  /** -1 before the broker has registered, and after the directory has closed. */
+  #brokerEpoch = -1;
+  readonly #runningMarker = new CoalescedTask(() =>
+    this.#brokerEpoch >= 0 && this.#failure === undefined
+      ? writeRunningMarker(this.context.world.files, this.path, this.#brokerEpoch)
+      : removeRunningMarker(this.context.world.files, this.path),
+  );
   /** Undefined if the directory was offline from the start. */
   readonly #lock: FileLock | undefined;
   readonly #isClean: boolean;
@@ -409,7 +416,12 @@ export class LogDirectory {
 
   /** Called when the broker has registered with this epoch. From now on, `.samsa_running` is valid. */
   async registered(brokerEpoch: number): Promise<void> {
-    if (this.#failure === undefined) await writeRunningMarker(this.context.world.files, this.path, brokerEpoch);
+    this.#brokerEpoch = brokerEpoch;
+    await this.renewRunningMarker();
+  }
+
+  async renewRunningMarker(): Promise<void> {
+    if (this.#brokerEpoch >= 0 && this.#failure === undefined) await this.#runningMarker.run();
   }
 
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
@@ -418,7 +430,8 @@ export class LogDirectory {
     await this.checkpointRecoveryPoints();
     await this.checkpointHighWatermarks();
     await this.checkpointLogStartOffsets();
-    await removeRunningMarker(this.context.world.files, this.path);
+    this.#brokerEpoch = -1;
+    await this.#runningMarker.run();
     // Partitions that were not loaded are only as clean as they were at the start.
     const isClean = this.#isClean || this.#untouched.size === 0;
     try {
@@ -449,7 +462,7 @@ export class LogDirectory {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     // The kernel drops data that it could not write.
-    void removeRunningMarker(this.context.world.files, this.path);
+    void this.#runningMarker.run();
     this.context.world.logger.error("log directory is offline", { directory: this.path, problem: error.message });
     this.#failed(this, error);
   }

@@ -143,6 +143,21 @@ test("the log store reports no data loss after a process kill, but possible loss
   assert.deepStrictEqual([after.intactSinceEpoch, after.previousBrokerEpoch], [-1, 43], "a clean stop");
 });
 
+test("the log store reports possible loss if older copies overwrite a killed broker's files in place", async () => {
+  const t = new TestStore(["/data"]);
+  const path = "/data/.samsa_running";
+  await t.open();
+  for (const isOverwritten of [false, true]) {
+    await t.settle(t.store.registered(42));
+    const older = Buffer.from(await t.text(path));
+    await t.simulation.run({ eventsMax: 10_000, forMs: 6000 });
+    t.simulation.kill("disk");
+    t.world = t.simulation.restart("disk");
+    if (isOverwritten) (await t.settle(t.world.files.open(path, "write"))).writeNow([older], 0);
+    assert.strictEqual((await t.open()).intactSinceEpoch, isOverwritten ? -1 : 42);
+  }
+});
+
 test("the log store writes its checkpoint files periodically, not only at shutdown", async () => {
   const t = new TestStore(["/data"]);
   await t.open();

@@ -186,6 +186,7 @@ export class LogStore {
     });
     this.#every(limits.recoveryPointCheckpointIntervalMs, (directory) => directory.checkpointRecoveryPoints());
     this.#every(limits.highWatermarkCheckpointIntervalMs, (directory) => directory.checkpointHighWatermarks());
+    this.#every(limits.highWatermarkCheckpointIntervalMs, (directory) => directory.renewRunningMarker());
     this.#every(limits.logStartOffsetCheckpointIntervalMs, (directory) => directory.checkpointLogStartOffsets());
     this.#every(limits.flushCheckIntervalMs, (directory) => this.#flushDue(directory));
     this.#every(limits.retentionCheckIntervalMs, (directory) => this.#enforceRetention(directory));
