@@ -11,7 +11,7 @@ import type { BufferOrFileRange } from "@samsa/env";
 import type { AbortedTransaction, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { HostedPartition } from "../partitions/partition.ts";
-import type { FetchIsolation, FetchRequester } from "./fetch-reader.ts";
+import type { EpochEnd, FetchIsolation, FetchRequester } from "./fetch-reader.ts";
 import { type CachedPartitionState, isClientCaughtUp, type RequestedFetchPartition } from "./sessions/fetch-session.ts";
 import type { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
 
@@ -164,7 +164,7 @@ function readOne(
       ? reader.preferredReplica(partition, fetchOffset)
       : -1;
   const epochEnd =
-    typeof fetchOffset === "number" ? diverging(partition, fetchOffset, target.lastFetchedEpoch) : "unknown";
+    typeof fetchOffset === "number" ? reader.divergence(partition, fetchOffset, target.lastFetchedEpoch) : "unknown";
   const isOutside = preferredReplica < 0 && (epochEnd === "unknown" || fetchOffset < 0);
   const error = refusal === errorCode.NONE && isOutside ? errorCode.OFFSET_OUT_OF_RANGE : refusal;
   if (error !== errorCode.NONE || typeof fetchOffset !== "number") {
@@ -235,21 +235,4 @@ function isInside({ log }: HostedPartition, offset: number): boolean {
 function bytesThere({ cutShort, sizeInBytes }: ReadResult, bytesMax: number): number {
   if (cutShort === "segment") return Number.POSITIVE_INFINITY;
   return cutShort === "size" ? Math.max(sizeInBytes, bytesMax) : sizeInBytes;
-}
-
-interface EpochEnd {
-  readonly epoch: number;
-  readonly endOffset: number;
-}
-
-/** Where the reader's log diverges from ours (KIP-595), if it names its last fetched epoch. */
-function diverging(
-  { log }: HostedPartition,
-  fetchOffset: number,
-  lastFetchedEpoch: number,
-): EpochEnd | "unknown" | undefined {
-  if (lastFetchedEpoch < 0) return undefined;
-  const end = log.endOffsetForEpoch(lastFetchedEpoch);
-  if (end.epoch < 0 || end.endOffset < 0 || fetchOffset < log.logStartOffset) return "unknown";
-  return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
 }

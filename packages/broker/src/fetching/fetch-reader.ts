@@ -14,6 +14,11 @@ import { readFetchReplicaId } from "./sessions/fetch-sessions.ts";
 /** The offset up to which the reader may read. */
 export type FetchIsolation = "highWatermark" | "lastStableOffset" | "logEnd";
 
+export interface EpochEnd {
+  readonly epoch: number;
+  readonly endOffset: number;
+}
+
 /** The first version in which consumers can fetch from followers (KIP-392). */
 const anyReplicaVersion = 11;
 const noReplica = -1;
@@ -52,6 +57,23 @@ export class FetchRequester {
     if (error !== errorCode.NONE) return error;
     if (this.#replicaId < 0) return partition.checkRestored();
     return partition.checkFollower(this.#replicaId, currentLeaderEpoch);
+  }
+
+  /** Where the reader's log diverges from ours (KIP-595), if it names its last fetched epoch. */
+  divergence(
+    partition: HostedPartition,
+    fetchOffset: number,
+    lastFetchedEpoch: number,
+  ): EpochEnd | "unknown" | undefined {
+    if (lastFetchedEpoch < 0) return undefined;
+    const { log } = partition;
+    const end = log.endOffsetForEpoch(lastFetchedEpoch);
+    if (end.epoch < 0 || end.endOffset < 0 || fetchOffset < log.logStartOffset) return "unknown";
+    if (this.#replicaId >= 0 && lastFetchedEpoch === partition.leaderEpoch) {
+      const endOffset = partition.lostRecordsOffset(this.#replicaId, fetchOffset);
+      if (endOffset !== undefined) return { epoch: end.epoch, endOffset };
+    }
+    return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
   }
 
   /** Followers read the log's files alone: they learn of remote storage from the error. */

@@ -193,6 +193,30 @@ for (const loss of ["deleted", "emptied"]) {
     }));
 }
 
+for (const followers of ["in sync", "out of sync"]) {
+  test(`followers that are ${followers} truncate the offsets that a killed leader has lost and used again`, () =>
+    withRecords(separate, async (cluster, kafka) => {
+      const { simulation } = cluster;
+      const host = simulatedHostName(1);
+      const segment = "/data/led-0/00000000000000000000.log";
+      const segmentOf = (id: number) => simulation.files(simulatedHostName(id)).content(segment);
+      await kafka.admin().topics.create([{ name: "led", assignments: [[1, 2, 3]] }]);
+      await kafka.producer().send("led", { value: "kept" });
+      const keptBytes = segmentOf(1)?.length ?? 0;
+      await kafka.producer().send("led", { value: "lost" });
+      for (const id of cluster.ids) cluster.kill(id);
+      (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
+      simulation.kill(host);
+      await cluster.start([1, 4]);
+      await kafka.producer({ acks: 1, idempotent: false }).send("led", { value: "other" });
+      if (followers === "out of sync")
+        await cluster.until(() => cluster.imageOf(1).topics.topic("led")?.partitions.get(0)?.isr.length === 1);
+      await cluster.start([2, 3]);
+      assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["kept", "other"]);
+      for (const id of [2, 3]) assert.deepStrictEqual(segmentOf(id), segmentOf(1), `the log of broker ${id}`);
+    }));
+}
+
 test("a leader that returns with an older copy of its disk before it is fenced truncates its uncommitted records", () =>
   withRecords(separate, async (cluster, kafka) => {
     const { simulation } = cluster;

@@ -521,6 +521,21 @@ export class HostedPartition {
     this.#waiters?.remove(entry);
   }
 
+  /**
+   * Returns the offset from which a follower has records of this epoch that the leader has lost; undefined if it has
+   * none. A killed leader continues its epoch, so the epochs do not show it once the offsets are used again. But
+   * before its first fetch, a follower cannot have anything that this process has appended.
+   */
+  lostRecordsOffset(replicaId: number, fetchOffset: number): number | undefined {
+    const leadership = this.#leadership;
+    if (leadership === undefined || leadership.endOffsetOf(replicaId) >= 0) return undefined;
+    if (fetchOffset <= leadership.epochStartOffset) return undefined;
+    const { log } = this;
+    // An empty replica may begin behind the remote segments, without a fetch.
+    const isRemoteEnd = log.isTiered && (fetchOffset < log.localStartOffset || log.hasSegmentAt(fetchOffset));
+    return isRemoteEnd && !leadership.isInSync(replicaId) ? undefined : leadership.epochStartOffset;
+  }
+
   /** Records a follower's progress. Returns an error code if the fetch does not count. */
   followerFetched(fetch: FollowerFetch): number {
     const leadership = this.#leadership;
