@@ -27,7 +27,7 @@ import type { FormatReadOptions } from "./row-format.ts";
 import { isMoment, textValueParser } from "./text-values.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { recordAssumedMilliseconds } from "./typed/changed-types.ts";
-import { createValueLossCheck } from "./typed/typed-check.ts";
+import { createValueLossCheck, reportHexadecimal } from "./typed/typed-check.ts";
 import {
   type ColumnReaderWrapper,
   type ColumnsReader,
@@ -74,19 +74,22 @@ function withEncodingCheck(
   read: Reader,
   { kind }: SqlType,
   path: string,
-  { written, check, report, firstMeanings }: JsonReaderOptions,
+  { written, check, report, firstMeanings, assumedUnits }: JsonReaderOptions,
 ): Reader {
-  if (written !== undefined || check?.hasAllFields !== true) return read;
-  if (kind !== "BYTES" && kind !== "TIME" && kind !== "TIMESTAMP") return read;
-  const [assumed, other] = kind === "BYTES" ? ["base64", "hexadecimal"] : ["milliseconds", "microseconds"];
+  if (check?.hasAllFields !== true) return read;
+  if (kind === "BYTES" && (written === undefined || written.kind === "string"))
+    return (json) => {
+      const value = read(json);
+      reportHexadecimal(json, path, report);
+      return value;
+    };
+  if (written !== undefined || (kind !== "TIME" && kind !== "TIMESTAMP")) return read;
+  const warning = `${path} is read as milliseconds, but its record has no types, and the value may be microseconds.`;
   return (json) => {
     const value = read(json);
-    const isDoubtful =
-      typeof json === "string"
-        ? kind === "BYTES" && /^[\da-f]+$/.test(json)
-        : Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path);
-    if (isDoubtful)
-      report?.(`${path} is read as ${assumed}, but its record has no types, and the value may be ${other}.`);
+    if (typeof json === "string") return value;
+    if (Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path)) report?.(warning);
+    else if (value !== 0) assumedUnits?.add(warning);
     return value;
   };
 }

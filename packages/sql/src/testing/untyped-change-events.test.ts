@@ -97,3 +97,49 @@ test("CREATE uses the schema's types if a column such as 2024 comes first in sou
   await copy(service, [{ key: null, value, timestamp: 0 }]);
   assert.equal(String(service.records("COPY")[0]?.value), '{"V":"007"}');
 });
+
+async function problemsOfListedColumn(service: Service, type: string, record: Parameters<Service["write"]>[1]) {
+  service.write("t", record);
+  await executeStatements(
+    service,
+    `CREATE STREAM t (v ${type}) WITH (KAFKA_TOPIC = 't');
+    CREATE STREAM copy WITH (VALUE_FORMAT = 'JSON') AS SELECT v FROM t;`,
+  );
+  service.write("t", record);
+  assert.equal(service.records("COPY").length, 1);
+  return service.problems.map(({ reason }) => reason).join();
+}
+
+for (const [column, v, types, isReported] of [
+  ["TIMESTAMP", 13050123456000, { columns: "timestamp" }, true],
+  ["ARRAY<TIME>", [3456000], { columns: "time[]" }, true],
+  ["TIMESTAMP", 0, { columns: "timestamp" }, false],
+  ["TIMESTAMP", "1970-06-01T01:02:03Z", { columns: "timestamp" }, false],
+  ["TIME", 3456, { columns: "time(3)", type: "time(3)" }, false],
+  ["TIME", 3457, {}, false],
+] as const)
+  test(`${column} ${isReported ? "reports" : "accepts"} ${v} in a first record with ${JSON.stringify(types)}`, async (context) => {
+    const problems = await problemsOfListedColumn(await open(context), column, change(v, types));
+    assert.match(problems, isReported ? /may be microseconds/ : /^$/);
+  });
+
+for (const format of ["AVRO", "JSON"] as const)
+  for (const [v, isReported] of [
+    ["61626364", true],
+    ["YWJjZA==", false],
+  ] as const)
+    test(`BYTES ${isReported ? "reports" : "accepts"} ${v} in a first record whose ${format} schema has a string`, async (context) => {
+      const service = await open(context);
+      const payload = { after: { v: [v] }, source: "", op: "c" };
+      let value: Buffer;
+      if (format === "AVRO") {
+        const after = avroRecordSchema({ v: { type: "array", items: "string" } }, "Value");
+        const schema = avroRecordSchema({ after, source: "string", op: "string" });
+        value = (await registerTestSerializer(service, "t-value", format, schema))(payload);
+      } else {
+        const schema = { type: "struct", fields: [{ field: "v", type: "array", items: { type: "string" } }] };
+        value = Buffer.from(JSON.stringify({ schema, payload: payload.after }));
+      }
+      const problems = await problemsOfListedColumn(service, "ARRAY<BYTES>", { key: null, value, timestamp: 0 });
+      assert.match(problems, isReported ? /^`V`\[\] is read as base64.* may be hexadecimal\.$/ : /^$/);
+    });

@@ -1,12 +1,14 @@
 /** Reports what the values of a known type lose in their columns. */
 import type { AnnotatedType } from "@samsa/registry/types";
+import { getOwnField, isPlainObject } from "@samsa/values";
 import { lossyInsertWarnings, lossyPrimaryKeyWarnings } from "../../values/insert-losses.ts";
 import { hasNullMapKey, nullMapKeyMessage } from "../../values/maps.ts";
 import { formatSqlType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import type { FormatReadOptions } from "../row-format.ts";
+import { matchFieldsToColumns } from "./aligned-types.ts";
 import { typedValueReader } from "./typed-readers.ts";
-import { schemaMismatchReports } from "./unread-fields.ts";
+import { joinFieldPath, schemaMismatchReports } from "./unread-fields.ts";
 
 /** The returned function gets each plain value and what it was read as. Undefined if no value can lose anything. */
 export function createValueLossCheck(
@@ -20,11 +22,13 @@ export function createValueLossCheck(
   const texts = check.part === "primaryKey" ? withRoundedTypesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
   const hasMaps = formatSqlType(column).includes("MAP<");
-  if (losses.length === 0 && readTexts === undefined && !hasMaps) return undefined;
+  const checkHex = check.hasAllFields === true ? createHexadecimalCheck(written, column, path, report) : undefined;
+  if (losses.length === 0 && readTexts === undefined && checkHex === undefined && !hasMaps) return undefined;
   return (plain, value) => {
     if (plain === null) return;
     if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
     for (const loss of losses) report(loss);
+    checkHex?.(plain);
     if (readTexts === undefined) return;
     try {
       for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path, lossyPrimaryKeyWarnings))
@@ -32,6 +36,41 @@ export function createValueLossCheck(
     } catch {
       // Nanoseconds end in the year 2262, but the column has its value.
     }
+  };
+}
+
+/** Only the header `samsa.types` says that a connector has written bytes in hexadecimal. */
+export function reportHexadecimal(plain: unknown, path: string, report: FormatReadOptions["report"]): void {
+  if (typeof plain === "string" && /^[\da-f]+$/.test(plain))
+    report?.(`${path} is read as base64, but its record names no encoding, and the value may be hexadecimal.`);
+}
+
+/** Undefined if no string is read as BYTES. */
+function createHexadecimalCheck(
+  written: AnnotatedType,
+  column: SqlType,
+  path: string,
+  report: FormatReadOptions["report"],
+): ((plain: unknown) => void) | undefined {
+  if (written.kind === "string" && column.kind === "BYTES") return (plain) => reportHexadecimal(plain, path, report);
+  if (written.kind === "list" && column.kind === "ARRAY") {
+    const check = createHexadecimalCheck(written.items, column.items, `${path}[]`, report);
+    if (check === undefined) return undefined;
+    return (plain) => {
+      if (Array.isArray(plain)) for (const item of plain) check(item);
+    };
+  }
+  if (written.kind !== "struct" || column.kind !== "STRUCT") return undefined;
+  const fields = matchFieldsToColumns(written.fields, column.fields);
+  const checks = column.fields.flatMap(({ name, type }, index) => {
+    const field = fields[index];
+    if (field === undefined) return [];
+    const check = createHexadecimalCheck(field.type, type, joinFieldPath(path, name), report);
+    return check === undefined ? [] : [{ property: field.property ?? field.name, check }];
+  });
+  if (checks.length === 0) return undefined;
+  return (plain) => {
+    if (isPlainObject(plain)) for (const { property, check } of checks) check(getOwnField(plain, property));
   };
 }
 
