@@ -63,6 +63,21 @@ test("a table warns if a column of text gets bytes in hex, unless the column is 
   assert.equal(await warningsAfter("string", "v string, after struct<w string>"), "");
 });
 
+for (const [first, later, v, warning] of [
+  ["int64", "timestamp(6)", 1, /times for columns of numbers: v\./],
+  ["list<int32>", "list<date>", [1], /times for columns of numbers: v\./],
+  ["list<string>", "list<bytes as hex>", ["78"], /bytes for columns of text: v\./],
+  ["timestamp(3)", "timestamp(6)", 1, undefined],
+] as const)
+  test(`a table ${warning ? "warns" : "does not warn"} if a field changes from ${first} to ${later}`, async () => {
+    const table = new MemoryTable();
+    for (const type of [first, later]) {
+      const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<v ${type}>` }) };
+      await table.send({ headers, value: JSON.stringify({ v }) });
+    }
+    assert.match(tableWarningsOf(await table.metadata()).join(), warning ?? /^$/);
+  });
+
 test("an Iceberg column stores a time string to the microsecond, and a more precise string is also kept in kafka_unfit", async () => {
   const [micros, nanos] = ["1970-01-01T00:00:00.123456000Z", "1970-01-01T00:00:00.123456789Z"];
   const rowsOf = async (type: string, ...values: readonly unknown[]) => {

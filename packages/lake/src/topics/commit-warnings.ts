@@ -1,6 +1,8 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
+
+import type { Type } from "@samsa/values";
 import { listTimeDigits } from "../columns/changed-values.ts";
-import type { Column } from "../columns/column.ts";
+import type { Column, ColumnType, PrimitiveType } from "../columns/column.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
@@ -21,6 +23,8 @@ import { recreatedTableWarning } from "./recreated-tables.ts";
 const cutProperty = "samsa.cut.columns";
 /** A JSON list of the columns of text whose source has bytes. */
 const encodedProperty = "samsa.encoded.columns";
+/** A JSON list of the columns of numbers whose source has times. */
+const unitlessProperty = "samsa.unitless.columns";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
@@ -50,9 +54,11 @@ export function commitWarningProperties(
   const unlisted = columns.filter(({ name }) => !listed.has(name));
   const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
   const encoded = new Set<string>(JSON.parse(properties[encodedProperty] ?? "[]"));
+  const unitless = new Set<string>(JSON.parse(properties[unitlessProperty] ?? "[]"));
   for (const types of countRecordsByFieldTypes(records).keys()) {
     for (const [name, type] of types) if (names.has(name) && listTimeDigits(type).includes(9)) cut.add(name);
-    for (const path of textColumnsWithBytes(unlisted, types)) encoded.add(path);
+    for (const path of findColumnPaths(unlisted, types, isBytesInText)) encoded.add(path);
+    for (const path of findColumnPaths(unlisted, types, isTimeInNumber)) unitless.add(path);
   }
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
@@ -61,6 +67,7 @@ export function commitWarningProperties(
     ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
     ...(encoded.size > 0 && { [encodedProperty]: JSON.stringify([...encoded]) }),
+    ...(unitless.size > 0 && { [unitlessProperty]: JSON.stringify([...unitless]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
@@ -69,15 +76,26 @@ export function commitWarningProperties(
   };
 }
 
+type TypePairTest = (column: PrimitiveType, source: Type) => boolean;
+
 /** The earlier rows of such a column can have plain text, or the same encoding from records without types. */
-function textColumnsWithBytes(columns: readonly Column[], types: FieldTypes): readonly string[] {
-  return columns.flatMap(({ name, type }) => {
-    const source = types.get(name);
-    if (typeof type === "string") return type === "string" && source?.kind === "bytes" ? [name] : [];
-    if (type.type !== "struct" || source?.kind !== "struct") return [];
+const isBytesInText: TypePairTest = (column, source) => column === "string" && source.kind === "bytes";
+
+/** Such a column has no unit, so nothing converts the numbers if that of the source changes. */
+const isTimeInNumber: TypePairTest = (column, source) =>
+  /^(?:int|long|float|double|decimal)/.test(column) && (source.kind === "date" || "digits" in source);
+
+function findColumnPaths(columns: readonly Column[], types: FieldTypes, test: TypePairTest): readonly string[] {
+  const pathsOf = (name: string, type: ColumnType, source: Type | undefined): readonly string[] => {
+    if (source === undefined) return [];
+    if (typeof type === "string") return test(type, source) ? [name] : [];
+    if (type.type === "list" && source.kind === "list") return pathsOf(name, type.element, source.items);
+    if (type.type === "map" && source.kind === "map") return pathsOf(name, type.value, source.values);
+    if (type.type !== "struct" || source.kind !== "struct") return [];
     const members = new Map(source.fields.map((field) => [field.name, field.type]));
-    return textColumnsWithBytes(type.fields, members).map((path) => `${name}.${path}`);
-  });
+    return findColumnPaths(type.fields, members, test).map((path) => `${name}.${path}`);
+  };
+  return columns.flatMap(({ name, type }) => pathsOf(name, type, types.get(name)));
 }
 
 function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): string {
@@ -94,7 +112,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   const { properties } = metadata;
   const missing = findMissingOrderColumn(metadata);
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
-  const encoded = properties[encodedProperty];
+  const { [encodedProperty]: encoded, [unitlessProperty]: unitless } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
     rollbackProblem(metadata),
@@ -116,10 +134,12 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     missing &&
       `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
     laterKey &&
-      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if these are the key schemas of two tables that are routed to the topic.`,
+      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if earlier and new rows have the same form of kafka_key, as when the records have only gained the header samsa.types, or if these are the key schemas of two tables that are routed to the topic.`,
     cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,
     encoded &&
       `Records have bytes for columns of text: ${(JSON.parse(encoded) as string[]).join(", ")}. Their rows have hex or base64, in the column or in kafka_unfit.`,
+    unitless &&
+      `Records have times for columns of numbers: ${(JSON.parse(unitless) as string[]).join(", ")}. Each row has the unit of its record, so the units differ if the source's type has changed.`,
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
     truncatedMs &&

@@ -80,6 +80,8 @@ export function describeKeyFormat(key: Buffer | null, header: RecordTypes | unde
 }
 
 function typeForm(type: Type): string {
+  // Records without the header have the same text.
+  if (type.kind === "uuid") return " string";
   if (type.kind === "decimal") return ` decimal with scale ${type.scale}`;
   return isIntegerKind(type.kind) ? "" : ` ${type.kind}`;
 }

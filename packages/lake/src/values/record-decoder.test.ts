@@ -278,6 +278,8 @@ test("a latest-row table warns if the source's key format changes, until the nex
   assert.match(await notesAfter(table, avroKey("int"), avroKey("long")), /from schema 1 to schema 2\./);
   assert.equal(await notesAfter(table, truncation, first), "");
   assert.equal(await notesAfter(latest(), first, keyed('{"id":1}', "id int64"), keyed('{"id":2}')), "");
+  const uuidKey = '{"id":"a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11"}';
+  assert.equal(await notesAfter(latest(), keyed(uuidKey), keyed(uuidKey, "id uuid")), "");
   assert.equal(await notesAfter(latest(), { key: '{"a":1}', value: "{}" }, { key: '{"b":1}', value: "{}" }), "");
 });
 
