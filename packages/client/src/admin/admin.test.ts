@@ -221,3 +221,11 @@ test("groups.alterOffsets keeps the leader epoch of a listed offset only if that
     assert.partialDeepStrictEqual(await groups.offsets("shifted"), [expected]);
   }
 });
+
+test("groups.alterOffsets keeps the leader epoch of a listed offset beyond the end of a truncated log", async () => {
+  const { groups } = kafka.admin();
+  const offsets = [{ topic: "orders", partition: 1, offset: 1000, leaderEpoch: 0 }];
+  await groups.alterOffsets("beyond", offsets);
+  await groups.alterOffsets("copied", await groups.offsets("beyond"));
+  assert.partialDeepStrictEqual(await groups.offsets("copied"), offsets);
+});

@@ -258,5 +258,5 @@ function timeLeft({ leftMs, signal }: Deadline): CallOptions {
  */
 function leaderEpochToCommit(given: OffsetToCommit & Partial<OffsetWithLag>): number {
   const { offset, leaderEpoch = -1, endOffset, lag } = given;
-  return endOffset === undefined || lag === undefined || offset === endOffset - lag ? leaderEpoch : -1;
+  return endOffset === undefined || lag === undefined || lag === Math.max(0, endOffset - offset) ? leaderEpoch : -1;
 }
