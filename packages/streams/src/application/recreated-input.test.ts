@@ -9,6 +9,8 @@ import { delayJoinUntilTableCatchesUp } from "../dsl/await-table.ts";
 import { Builder } from "../index.ts";
 import type { InternalRunOptions } from "./options.ts";
 import { runWithStateStorage } from "./run.ts";
+import { StartOffsets } from "./start-offsets.ts";
+import { taskOpenTimeoutMs } from "./tasks/partition-tailers.ts";
 import { RepartitionedTableBarrier } from "./tasks/repartitioned-table-barrier.ts";
 
 // The group must not see that a topic is missing, because it would revoke the tasks.
@@ -30,7 +32,7 @@ async function recreate(topic: string): Promise<void> {
 function start(
   builder: Builder,
   applicationId: string,
-  options: Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "onRecreated" | "onDeleted"> = {},
+  options: Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "onRecreated" | "onDeleted" | "world"> = {},
 ) {
   const names = { brokers: node.bootstrapServers, applicationId, stateDirectory: directory };
   return runWithStateStorage(builder, { ...names, commitIntervalMs: 10, ...options });
@@ -244,6 +246,22 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const)
     });
     await Promise.all([closing, waitUntil(() => isClosed)]);
   });
+
+test("an application continues when the offset lookup for a partition that its recreated topic lacks times out", async (context) => {
+  await createTopics({ revoked: 2 });
+  const { mock } = context.mock.method(StartOffsets.prototype, "skipGap");
+  const { world } = kafka.cluster;
+  let skippedMs = 0;
+  const clock = { ...world.clock, monotonicMs: () => world.clock.monotonicMs() + skippedMs };
+  await using application = await start(forEachRecord("revoked"), "revoked", { world: { ...world, clock } });
+  await waitUntil(async () => (await kafka.admin().groups.offsets("revoked")).length === 2);
+  await recreate("revoked");
+  await waitUntil(() => application.tasks.length === 1);
+  skippedMs = taskOpenTimeoutMs;
+  await assert.rejects(Promise.all(mock.calls.map(({ result }) => result)), { code: "TIMED_OUT" });
+  await send("revoked", 1);
+  await Promise.race([application.ended, waitForOffset("revoked", 1)]);
+});
 
 test("a barrier does not wait for a partition that the recreated topic of its table lacks", async () => {
   await createTopics({ gated: 1, narrowed: 2, rows: 1 });
