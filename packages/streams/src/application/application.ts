@@ -25,7 +25,7 @@ import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
 import { handleBadRecord } from "./bad-records.ts";
-import { followGlobalTables } from "./follow-global-tables.ts";
+import { AddedPartitionsCheck, followGlobalTables } from "./follow-global-tables.ts";
 import { ApplicationInstance } from "./instance.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
 import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
@@ -65,6 +65,7 @@ export class Application implements AsyncDisposable {
   readonly #reader: PartitionReader;
   readonly #followers: PartitionTailers;
   readonly #globalTables: GlobalTables;
+  readonly #addedPartitions: AddedPartitionsCheck;
   readonly #instance: ApplicationInstance;
   readonly #group: HeartbeatMembership<AssignedTask>;
   readonly #purge: RepartitionTopicPurger;
@@ -119,6 +120,7 @@ export class Application implements AsyncDisposable {
     );
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
+    this.#addedPartitions = new AddedPartitionsCheck(kafka, logger);
     const refused = new RejectedOutputRecords();
     const handleFailure = (error: StepError): void => handleBadRecord(error, settings.onBadRecord, { logger, send });
     const opener = new TaskOpener({
@@ -192,6 +194,7 @@ export class Application implements AsyncDisposable {
       graph,
       heartbeatReceived: (statuses, heartbeatIntervalMs) => {
         this.#statuses.update(statuses, heartbeatIntervalMs);
+        this.#addedPartitions.warn();
         this.#update();
       },
       endpoint: settings.endpoint === undefined ? undefined : parseEndpoint(settings.endpoint),
@@ -325,7 +328,7 @@ export class Application implements AsyncDisposable {
     const failing = Promise.withResolvers<never>();
     this.#failStart = failing.reject;
     const { kafka, logger, settings } = this.#parts;
-    const following = followGlobalTables(kafka, this.#followers, this.#globalTables, (error) =>
+    const following = followGlobalTables(kafka, this.#followers, this.#globalTables, this.#addedPartitions, (error) =>
       handleBadRecord(error, settings.onBadRecord, { logger, send: undefined }),
     );
     await Promise.race([failing.promise, following]);

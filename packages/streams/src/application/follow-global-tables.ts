@@ -1,20 +1,62 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
 import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps, type RawRecord } from "@samsa/client/internals";
+import type { Logger } from "@samsa/env";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { PartitionTailers, TailedPartition } from "./tasks/partition-tailers.ts";
 
 const endsMsMax = 60_000;
 
+/** Finds partitions that global tables do not read. It uses the client's metadata, which their reader refreshes. */
+export class AddedPartitionsCheck {
+  readonly #kafka: Kafka;
+  readonly #logger: Logger;
+  /** The number of partitions that are read, by topic. */
+  readonly #counts = new Map<string, number>();
+  readonly #logged = new Set<string>();
+
+  constructor(kafka: Kafka, logger: Logger) {
+    this.#kafka = kafka;
+    this.#logger = logger;
+  }
+
+  watch(topic: string, count: number): void {
+    this.#counts.set(topic, count);
+  }
+
+  /** Logs each new number of partitions once. */
+  warn(): void {
+    for (const topic of this.#counts.keys()) {
+      const problem = this.#problemOf(topic);
+      if (problem === undefined || this.#logged.has(problem)) continue;
+      this.#logged.add(problem);
+      this.#logger.warn(problem);
+    }
+  }
+
+  requireNone(topic: string): void {
+    const problem = this.#problemOf(topic);
+    if (problem !== undefined) throw new Error(problem);
+  }
+
+  #problemOf(topic: string): string | undefined {
+    const read = this.#counts.get(topic) ?? 0;
+    const count = this.#kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? read;
+    if (count <= read) return undefined;
+    return `The topic ${topic} now has ${count} partitions instead of ${read}. Restart the application, so that its global table reads all of them.`;
+  }
+}
+
 /**
  * Resolves when the tables have everything that their topics have now. `handleFailure` is the same as for records that
- * tasks cannot read.
+ * tasks cannot read. `added` learns how many partitions are read.
  */
 export async function followGlobalTables(
   kafka: Kafka,
   followers: PartitionTailers,
   tables: GlobalTables,
+  added: AddedPartitionsCheck,
   handleFailure: (error: StepError) => void,
 ): Promise<void> {
   const { cluster } = kafka;
@@ -24,13 +66,7 @@ export async function followGlobalTables(
     const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
     const ends = await listOffsetsForTimestamp(cluster, topicPartitions, listOffsetsTimestamps.latest, how);
-    const checkPartitionCount = (): void => {
-      const count = cluster.metadata.topics.get(topic)?.partitions.length ?? partitions.length;
-      if (count > partitions.length)
-        throw new Error(
-          `The topic ${topic} now has ${count} partitions instead of ${partitions.length}. Restart the application, so that its global table reads all of them.`,
-        );
-    };
+    added.watch(topic, partitions.length);
     await Promise.all(
       ends.map(async ({ partition, offset }) => {
         const recordOf = ({ headers, ...raw }: RawRecord) => ({
@@ -55,7 +91,9 @@ export async function followGlobalTables(
           offset: undefined,
           prepare,
           apply,
-          truncated: checkPartitionCount,
+          truncated: () => added.requireNone(topic),
+          restartWarning:
+            "A global table's position no longer exists: reading the partition again from its start. The old rows stay until the application is restarted.",
         });
         await follower.reached(offset);
       }),

@@ -20,6 +20,8 @@ export interface StartOffset extends CommittedOffset {
    * next start would skip the records that have arrived in the meantime, or not notice that they were deleted.
    */
   readonly mustBeCommitted: boolean;
+  /** True if `from` has selected the offset, as at the first start of the application. */
+  readonly isInitial?: boolean;
   /** The topic can be recreated while the task restores its stores. */
   readonly topicId: string;
   /** With it, the broker tells whether the log was truncated since the commit. */
@@ -89,7 +91,8 @@ export class StartOffsets {
       inputs.map(async (input): Promise<StartOffset> => {
         const found = committed.find(({ topic }) => topic === input.topic);
         if (found !== undefined) return { ...found, ...input, mustBeCommitted: false };
-        return { ...input, offset: await this.#begin(input, deadline), metadata: "", mustBeCommitted: true };
+        const offset = await this.#begin(input, deadline);
+        return { ...input, offset, metadata: "", mustBeCommitted: true, isInitial: this.#isFirstTopic(input) };
       }),
     );
     return starts.map((start) => this.#behindDoneWork(start));

@@ -14,7 +14,7 @@ import type { StateStorage, TaskState } from "../../stores/task-state.ts";
 import type { StandbyTask } from "../instance.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
-import type { StartOffsets } from "../start-offsets.ts";
+import type { StartOffset, StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
 import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
@@ -65,6 +65,7 @@ export class TaskOpener {
       const from = await startOffsets.of(task.topics, partition, signal);
       const copy = await this.#beginRestore(state, stores, partition, signal);
       await copy.finish(kafka, partition, signal);
+      if (stores.some((store) => (state.positionOf(store.name) ?? 0) > 0)) this.#warnOfMissingOffsets(name, from);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
       return new ActiveTask({ name, partition, task, state, output, reader, logger, wake, barrier }, from);
@@ -105,6 +106,14 @@ export class TaskOpener {
   hasStore(assigned: AssignedTask, store: string): boolean {
     if (!this.#options.topology.stores.has(store)) return false;
     return this.#stepsOf(assigned).some((step) => step.kind === "processor" && step.stores.includes(store));
+  }
+
+  /** A task commits its offsets before its first record, so one with state has had offsets. */
+  #warnOfMissingOffsets(name: string, from: readonly StartOffset[]): void {
+    for (const { topic, partition, offset } of from.filter(({ isInitial }) => isInitial))
+      this.#options.logger.warn(
+        `Task ${name} has state, but no committed offset for ${topic}-${partition}: it starts at offset ${offset}. If the offset has expired or was deleted, records may be processed twice or skipped.`,
+      );
   }
 
   /** A position is only valid in its own topic, not in a recreated one or in another cluster's copy. */

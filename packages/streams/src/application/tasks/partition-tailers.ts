@@ -30,6 +30,8 @@ export interface TailedPartition {
    * copy starts again.
    */
   readonly truncated: () => void;
+  /** Replaces the warning about a changelog that precedes `truncated`. */
+  readonly restartWarning?: string;
 }
 
 export interface PartitionTailer {
@@ -109,9 +111,10 @@ export class PartitionTailers {
   }
 
   async #restart(follower: OneFollower, state: ConsumedPartitionState): Promise<void> {
-    this.#logger.warn("A store's position is out of range in its changelog: restoring the store from the start", {
-      partition: state.name,
-    });
+    const warning =
+      follower.followed.restartWarning ??
+      "A store's position is out of range in its changelog: restoring the store from the start";
+    this.#logger.warn(warning, { partition: state.name });
     try {
       // A recreated topic may lack the partition.
       const count = this.#kafka.cluster.metadata.topics.get(state.topic)?.partitions.length;
