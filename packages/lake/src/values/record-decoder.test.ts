@@ -148,6 +148,15 @@ for (const [columns, cell] of [
     );
   });
 
+test("a decimal without the fraction that source.columns lists is in kafka_unfit, because it may be base64", async () => {
+  const source = { columns: "numeric(10,2)|numeric(10,2)|numeric(10,0)|numeric" };
+  const value = JSON.stringify({ after: { a: "1234", b: "1.23", c: "1234", d: "1234" }, source, op: "c" });
+  const [latest, appended] = [new MemoryTable({ isLatest: true }), new MemoryTable()];
+  for (const table of [latest, appended]) await table.send({ key: "1", value });
+  assert.deepEqual(await latest.rows(), [{ b: 123n, c: 1234n, d: 1234n * 10n ** 18n, kafka_unfit: '{"a":"1234"}' }]);
+  assert.match(String((await appended.rows())[0]?.kafka_unfit), /"after":\{"a":"1234"/);
+});
+
 test("the table writer ignores a samsa.types header of another topic, and omits the header from kafka_headers", async () => {
   const table = new MemoryTable();
   await table.send({ value: '{"day":1}', headers: typesHeader({ topic: "other", value: "struct<day date>" }) });

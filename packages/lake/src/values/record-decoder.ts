@@ -9,6 +9,7 @@ import {
   type ChangeOperation,
   isChangeOperation,
   isPlainObject,
+  mayBeBase64Decimal,
   placeholderPredicate,
   printJson,
   type RecordTypes,
@@ -213,7 +214,8 @@ export class RecordDecoder {
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
-    const own = isRow ? rowOfEnvelope(value.fields as FieldValues, struct) : value.fields;
+    const given = isRow ? rowOfEnvelope(value.fields as FieldValues, struct) : value.fields;
+    const own = given && !header && !schema ? withUnfitBase64Decimals(given, declared?.value, isRow) : given;
     const isTombstone = value.isTombstone === true;
     const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
     const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
@@ -274,6 +276,20 @@ function rowOfEnvelope(envelope: FieldValues, struct: StructType | undefined): F
   let freeName = "kafka_envelope";
   while (row?.has(freeName)) freeName += "_";
   return row?.set(freeName, new UnconvertibleFieldValue(others));
+}
+
+/** `source.columns` has no encodings. A decimal with a scale has its fraction if it is text, so it may be base64 otherwise. */
+function withUnfitBase64Decimals(fields: FieldValues, row: Type | undefined, isRow: boolean): FieldValues {
+  if (row?.kind !== "struct") return fields;
+  const decimals = row.fields.filter(({ type }) => type.kind === "decimal" && type.scale > 0);
+  if (decimals.length === 0) return fields;
+  const findIn = (values: FieldValues | undefined) =>
+    decimals.map(({ name }) => name).filter((name) => mayBeBase64Decimal(values?.get(name)));
+  const names = isRow
+    ? findIn(fields)
+    : ["before", "after"].filter((name) => findIn(structFieldsOf(fields.get(name), undefined)).length > 0);
+  const unfit = names.map((name) => [name, new UnconvertibleFieldValue(fields.get(name))] as const);
+  return unfit.length === 0 ? fields : new Map<string, unknown>([...fields, ...unfit]);
 }
 
 /** For a value with invalid UTF-8. If no field of its row has that text, as with an envelope's `before`, the row is exact. */

@@ -51,8 +51,8 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
-  /** Warnings for times without a unit. They become losses if the envelope has `source.columns`. */
-  readonly assumedUnits: Set<string>;
+  /** Warnings for values without a type. They become losses if the envelope has `source.columns`. */
+  readonly assumedEncodings: Set<string>;
   /** These remain from one record to the next. */
   readonly firstMeanings: FieldMeanings;
 }
@@ -83,7 +83,7 @@ export function changeEventKeyReader(
   const options: FormatReadOptions = {
     written: types?.key,
     firstMeanings: notes.firstMeanings,
-    assumedUnits: notes.assumedUnits,
+    assumedEncodings: notes.assumedEncodings,
     report: (loss) => void notes.losses.add(loss),
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
@@ -117,7 +117,7 @@ export function changeEventValueReader(
     report,
     check,
     firstMeanings: notes.firstMeanings,
-    assumedUnits: notes.assumedUnits,
+    assumedEncodings: notes.assumedEncodings,
   };
   const readColumns = createDocumentRowReader(columns, isWrapped, options);
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
@@ -145,9 +145,9 @@ export function changeEventValueReader(
     if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
-    // The unit depends on the connector's `time.precision.mode`, which `source.columns` does not show.
-    if (notes.assumedUnits.size > 0 && isPlainObject(plain.source) && typeof plain.source.columns === "string")
-      for (const warning of notes.assumedUnits) report(warning);
+    // Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show.
+    if (notes.assumedEncodings.size > 0 && isPlainObject(plain.source) && typeof plain.source.columns === "string")
+      for (const warning of notes.assumedEncodings) report(warning);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
 }

@@ -9,6 +9,7 @@ import {
   isOpaqueObject,
   isPlainObject,
   isRawJsonNumber,
+  mayBeBase64Decimal,
   printJson,
   printUnquotedJson,
   type Type,
@@ -69,14 +70,22 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
 
 const year10000Ms = 253_402_300_800_000;
 
-/** A connector's records from before the header `samsa.types` do not say how bytes and times are encoded. */
+/** A connector's records from before the header `samsa.types` do not say how values are encoded. */
 function withEncodingCheck(
   read: Reader,
-  { kind }: SqlType,
+  type: SqlType,
   path: string,
-  { written, check, report, firstMeanings, assumedUnits }: JsonReaderOptions,
+  { written, check, report, firstMeanings, assumedEncodings }: JsonReaderOptions,
 ): Reader {
   if (check?.hasAllFields !== true) return read;
+  // Only a `numeric` without a precision, which gets the scale 18, has text without its fraction.
+  if (written === undefined && type.kind === "DECIMAL" && type.scale > 0 && type.scale !== 18)
+    return (json) => {
+      if (mayBeBase64Decimal(json))
+        assumedEncodings?.add(`${path} is read as digits, but its record has no types, and the value may be base64.`);
+      return read(json);
+    };
+  const { kind } = type;
   if (kind === "BYTES" && (written === undefined || written.kind === "string"))
     return (json) => {
       const value = read(json);
@@ -89,7 +98,7 @@ function withEncodingCheck(
     const value = read(json);
     if (typeof json === "string") return value;
     if (Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path)) report?.(warning);
-    else if (value !== 0) assumedUnits?.add(warning);
+    else if (value !== 0) assumedEncodings?.add(warning);
     return value;
   };
 }

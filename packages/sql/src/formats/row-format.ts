@@ -28,8 +28,8 @@ export interface FormatReadOptions {
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((loss: string) => void) | undefined;
-  /** Gets the warning for each number without a type that is read as milliseconds, unless `report` gets it. */
-  readonly assumedUnits?: Set<string> | undefined;
+  /** Gets the warning for each time or decimal whose encoding is assumed, unless `report` gets it. */
+  readonly assumedEncodings?: Set<string> | undefined;
   /** Shared by the readers of one source, which report a field that gets another meaning. */
   readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */

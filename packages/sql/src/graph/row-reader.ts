@@ -51,7 +51,7 @@ export function createRowReader(source: DataSource): RowReader {
     isTombstone: false,
     unchanged: [],
     losses: new Set(),
-    assumedUnits: new Set(),
+    assumedEncodings: new Set(),
     firstMeanings: new Map(),
   };
   const headersAt = columnsWithRole(source, "value").length;
@@ -74,7 +74,7 @@ export function createRowReader(source: DataSource): RowReader {
       notes.isTombstone = value === undefined || (isDeletedByNull && isJsonNull(value, source.valueFormat, headers));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
-      if (notes.assumedUnits.size > 0) notes.assumedUnits.clear();
+      if (notes.assumedEncodings.size > 0) notes.assumedEncodings.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
       if (key !== null)

@@ -117,10 +117,14 @@ for (const [column, v, types, isReported] of [
   ["TIMESTAMP", "1970-06-01T01:02:03Z", { columns: "timestamp" }, false],
   ["TIME", 3456, { columns: "time(3)", type: "time(3)" }, false],
   ["TIME", 3457, {}, false],
+  ["DECIMAL(10, 2)", "1234", { columns: "numeric(10,2)" }, true],
+  ["DECIMAL(10, 2)", "1.23", { columns: "numeric(10,2)" }, false],
+  ["DECIMAL(10, 0)", "1234", { columns: "numeric(10,0)" }, false],
+  ["DECIMAL(38, 18)", "1234", { columns: "numeric" }, false],
 ] as const)
   test(`${column} ${isReported ? "reports" : "accepts"} ${v} in a first record with ${JSON.stringify(types)}`, async (context) => {
     const problems = await problemsOfListedColumn(await open(context), column, change(v, types));
-    assert.match(problems, isReported ? /may be microseconds/ : /^$/);
+    assert.match(problems, isReported ? /may be (microseconds|base64)/ : /^$/);
   });
 
 for (const format of ["AVRO", "JSON"] as const)

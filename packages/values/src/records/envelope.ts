@@ -47,6 +47,10 @@ export function rowTypeOfSourceColumns(envelope: PlainObject): StructType | unde
   };
 }
 
+/** Whether the text of a number is valid base64 too: in JsonConverter's form, "1234" is -26588.24 with the scale 2. */
+export const mayBeBase64Decimal = (plain: unknown): boolean =>
+  typeof plain === "string" && plain.length % 4 === 0 && /^\+?\d+(?:e\+?\d+)?$/i.test(plain);
+
 /** These records have the encodings that were the defaults of Samsa's connectors. */
 const columnTypes: readonly (readonly [RegExp, string])[] = [
   [/^boolean$/, "boolean"],
