@@ -94,6 +94,13 @@ export function parseJsonOrRejectRecord(text: string, path: string): unknown {
 /** The values of the key, joined, such as `7` or `7:Oslo`. Bytes keep the form that stored names have. */
 export function formatRowKey(key: Row): string {
   const textOf = ({ value }: TypedColumnValue): string =>
-    typeof value !== "object" ? String(value) : Buffer.isBuffer(value) ? JSON.stringify(value) : printJson(value);
+    typeof value !== "object" ? String(value) : printJson(withBufferObjects(value));
   return Array.from(key.values(), textOf).join(":");
+}
+
+function withBufferObjects(value: unknown): unknown {
+  if (Buffer.isBuffer(value)) return value.toJSON();
+  if (Array.isArray(value)) return value.map(withBufferObjects);
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, withBufferObjects(item)]));
 }

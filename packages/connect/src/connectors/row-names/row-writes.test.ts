@@ -1,7 +1,7 @@
 /** Rows whose keys have the same text. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { SinkRecord } from "../../connector/index.ts";
+import type { Data, SinkRecord } from "../../connector/index.ts";
 import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { changesWithRowNames, type DocumentFields, planRowWrites, unreadableDocument } from "./row-writes.ts";
 
@@ -83,4 +83,27 @@ test("an unchanged large value without a stored row is reported unless its recor
   };
   await plan({ key: "__samsa.superseded", value: "true" });
   await assert.rejects(plan(), /lack large values/);
+});
+
+function writesOf(key: Data): string[] {
+  const change = sinkRecordToRowChange({ key, value: { value: {} }, headers: [] } as unknown as SinkRecord, false)!;
+  return changesWithRowNames(change, change.key!, String).map(
+    (each) => `${each.change.row ? "set" : "delete"} ${each.name}`,
+  );
+}
+
+test("a key with nested bytes, such as Debezium's decimal, has the name that the first release gave it", () => {
+  for (const id of [{ scale: 0, value: Buffer.of(7) }, [Buffer.of(7)]])
+    assert.deepEqual(writesOf({ value: { id } }), [`set ${JSON.stringify(id)}`]);
+});
+
+test("a row with a float32 in its key deletes the name with the digits of a double", () => {
+  const schema = { type: "struct", fields: [{ field: "id", type: "float" }] } as const;
+  const expected = ["delete 1.100000023841858", "set 1.1"];
+  assert.deepEqual(writesOf({ schema, value: { id: 1.1 } }), expected);
+  assert.deepEqual(writesOf({ schema: { type: "float" }, value: 1.1 }), expected);
+  assert.deepEqual(writesOf({ schema, value: { id: 1.5 } }), ["set 1.5"]);
+  assert.deepEqual(writesOf({ schema: { type: "double" }, value: 1.1 }), ["set 1.1"]);
+  // JSON can have a number that no float32 has, and the nearest one can be the key of another row.
+  assert.deepEqual(writesOf({ schema, value: { id: 16_777_217 } }), ["set 16777217"]);
 });

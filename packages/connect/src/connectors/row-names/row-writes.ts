@@ -14,7 +14,7 @@ import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { repeatedNamesWarning } from "../row-changes/repeated-names.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
-import { ambiguousDecimalsWarning } from "../row-changes/typed-text.ts";
+import { ambiguousDecimalsWarning, widenedFloat32 } from "../row-changes/typed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 
@@ -54,8 +54,8 @@ export interface RowDocumentStore {
 const namesPerReadMax = 32;
 
 /**
- * Returns the change with its name. If its key has lost its quotes, the deletion of the name with them comes first, so
- * that a row of an earlier connector does not remain. `nameOf` gets the text of a key.
+ * Returns the change with its name. If its key has lost quotes or digits, the deletion of the name with them comes first,
+ * so that a row of an earlier connector does not remain. `nameOf` gets the text of a key.
  */
 export function changesWithRowNames(
   change: RowChange,
@@ -64,11 +64,23 @@ export function changesWithRowNames(
 ): ChangeWithRowName[] {
   const { undecodedKey } = change;
   const named = namedChange(change, key, nameOf);
-  if (undecodedKey === undefined) return [named];
+  const formerKey = undecodedKey ?? withWidenedFloats(change, key);
+  if (formerKey === undefined) return [named];
   // With quotes of its own, the text is the former name of another row, whose writes would delete this one.
-  if (unquoteJsonString({ value: formatRowKey(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
-  const former = namedChange({ ...change, row: undefined }, undecodedKey, nameOf);
+  if (undecodedKey && unquoteJsonString({ value: formatRowKey(key) }) !== undefined)
+    return [namedChange(change, undecodedKey, nameOf)];
+  const former = namedChange({ ...change, row: undefined }, formerKey, nameOf);
   return former.name === named.name ? [named] : [former, named];
+}
+
+/** Returns undefined if no value changes. */
+function withWidenedFloats({ record }: RowChange, key: Row): Row | undefined {
+  let widened: Row | undefined;
+  for (const [name, column] of key) {
+    const value = widenedFloat32(column.value, column.schema ?? record.key.schema);
+    if (value !== undefined) widened = new Map(widened ?? key).set(name, { ...column, value });
+  }
+  return widened;
 }
 
 function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): ChangeWithRowName {
