@@ -14,6 +14,7 @@ import {
   withKeyColumns,
 } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
+import { formerKeyOf, formerKeysWarning } from "./former-keys.ts";
 import {
   hasConflictingKeyField,
   mergedRowsWarning,
@@ -209,6 +210,9 @@ export class TargetTable {
       return this.#applyKeyed(statements, key, changes.slice(half));
     }
     if (await statements.hasStoredKey(key, added)) this.#options.report(mergedRowsWarning(formatTableName(this.name)));
+    const formerKeys = keys.flatMap((each) => formerKeyOf(each, this.#columns) ?? []);
+    if (await statements.hasStoredKey(key, formerKeys))
+      this.#options.report(formerKeysWarning(formatTableName(this.name)));
     // An envelope has all columns of its source, and a deletion could cascade.
     const isComplete = changes.some(({ isEnvelope }) => isEnvelope);
     // A row that returns after its deletion must not keep the old values of the columns that an update leaves.
