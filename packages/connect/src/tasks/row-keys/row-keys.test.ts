@@ -342,3 +342,19 @@ test("a row sink reports a topic with keys that lose their quotes and keys witho
   assert.match((await sink(decoding, keyed(7))).problems, /in quotes/);
   assert.equal((await sink(decoding, keyed(7, 8))).problems, "");
 });
+
+test("the MongoDB sink gives a tombstone the key type of source.columns if the source has no schemas, like MariaDB", async () => {
+  const configuration = await configured({
+    "connector.class": "mongodb-sink",
+    url: "mongodb://127.0.0.1:1/a",
+    topics: "users",
+  });
+  const keys = new SinkKeyFormatChecker(configuration, { offsetOf: () => undefined, store() {} }, assert.fail);
+  const row = { id: "2026-01-02Z" };
+  const source = { db: "shop", table: "users", columns: "date" };
+  for (const value of [{ after: row, source, op: "c" }, null, { before: row, source, op: "d" }, null]) {
+    const record = { ...event("c"), key: { value: row }, value: { value } };
+    const change = sinkRecordToRowChange(keys.add(record, record, Buffer.from("a")) as SinkRecord, true);
+    assert.equal(change?.key?.get("id")?.type?.kind, "date");
+  }
+});

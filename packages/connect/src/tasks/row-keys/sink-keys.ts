@@ -61,7 +61,7 @@ export class SinkKeyFormatChecker {
   /** The last deletion of each partition. */
   readonly #deletions = new Map<
     string,
-    { readonly key: Buffer; readonly table: SourceTable; readonly keyType: Type | undefined }
+    { readonly key: Buffer; readonly table: SourceTable | undefined; readonly keyType: Type | undefined }
   >();
 
   constructor(configuration: ConnectorConfiguration, storage: SinkStateStorage, report: (problem: string) => void) {
@@ -160,18 +160,21 @@ export class SinkKeyFormatChecker {
       const deletion = this.#deletions.get(location);
       const { table, keyType } = deletion?.key.equals(key) ? deletion : known;
       if (table === null) this.#report(unknownTable(given.topic));
-      if (!table) return changed;
       const typedKey = isKeyUntyped && keyType ? { ...changed.key, logical: keyType } : changed.key;
+      // The envelopes of MariaDB and MySQL have key types, but their topic names the table.
+      if (!table) return { ...changed, key: typedKey };
       return { ...changed, key: typedKey, headers: [...changed.headers, { key: tableHeaderName, value: table }] };
     }
     const table = tableIn(value);
-    const listedType = table && isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
-    if (table !== undefined && (value as { readonly op: unknown }).op === "d")
+    const listedType = isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
+    if ((table ?? listedType) !== undefined && (value as { readonly op: unknown }).op === "d")
       this.#deletions.set(location, { key: Buffer.from(key), table, keyType: listedType });
     const isSame = known.table?.schema === table?.schema && known.table?.table === table?.table;
     const next = table === undefined || known.table === undefined ? table : isSame ? known.table : null;
-    const keyType = next ? listedType : undefined;
-    if (next === known.table && keyType === known.keyType) return changed;
+    const keyType = next === null ? undefined : listedType;
+    const isSameType =
+      keyType === known.keyType || (keyType && known.keyType && printType(keyType) === printType(known.keyType));
+    if (next === known.table && isSameType) return changed;
     [known.table, known.keyType] = [next, keyType];
     const stored = next === undefined ? {} : { table: printJson(next) };
     this.#storage.store(known.partition, keyType ? { ...stored, keyType: printType(keyType) } : stored);

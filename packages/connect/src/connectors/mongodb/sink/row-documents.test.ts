@@ -7,10 +7,10 @@ import type { Data, SinkRecord } from "../../../connector/index.ts";
 import { sinkRecordToRowChange } from "../../row-changes/row-change.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
-function convert(value: Data, writesDates = true) {
+function convert(value: Data, writesDates = true, key: Data = { value: "k" }) {
   const [problems, warnings] = [new Set<string>(), new Set<string>()];
   const position = { topic: "orders", originalTopic: "orders", topicId: "id", partition: 0, offset: 0 };
-  const record: SinkRecord = { ...position, key: { value: "k" }, value, headers: [], timestampMs: 0 };
+  const record: SinkRecord = { ...position, key, value, headers: [], timestampMs: 0 };
   const change = sinkRecordToRowChange(record, true);
   assert.ok(change);
   const { document } = new RowToDocumentConverter(driver, {
@@ -116,4 +116,11 @@ test("the MongoDB sink writes each form of a map as a document", () => {
 
 test("the MongoDB sink names the column and the value of invalid JSON", () => {
   assert.throws(() => convertColumn({ kind: "json" }, "1x"), /column: "1x" is not valid JSON/);
+});
+
+test("the MongoDB sink gives a time of day the same _id if the precision of its type changes", () => {
+  for (const digits of [3, 6]) {
+    const key = { value: { opens: "10:30:00Z" }, logical: parseType(`struct<opens time(${digits}) as text>`) };
+    assert.equal(convert({ value: {} }, true, key).document?.get("_id"), "10:30:00.000000");
+  }
 });

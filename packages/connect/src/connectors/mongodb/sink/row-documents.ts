@@ -245,7 +245,8 @@ export class RowToDocumentConverter {
       case "timestamptz":
         return this.#date(value as number | bigint, type, column) ?? createValuePrinter(type)(value);
       case "time":
-        return createValuePrinter(type)(value);
+        // A row keeps its id if only some of its records have the column's precision.
+        return createValuePrinter(type)(value) + (column.isKey && type.digits === 3 ? "000" : "");
       default:
         return value;
     }
