@@ -248,6 +248,15 @@ export class PartitionLog {
     return Math.min(...others.map(([, offset]) => offset));
   }
 
+  /** The first offset that recovery found missing between two segments; undefined if there is none. */
+  get gapOffset(): number | undefined {
+    return this.#state.gapOffset;
+  }
+
+  forgetGap(): void {
+    this.#state.gapOffset = undefined;
+  }
+
   hasSegmentAt(baseOffset: number): boolean {
     const { segments } = this.#state;
     return segments.at(segments.floorIndex(baseOffset))?.baseOffset === baseOffset;

@@ -49,6 +49,7 @@ export interface LoadedPartition {
   readonly isNameDurable: boolean;
   /** The log may lack more than an interrupted write. */
   readonly isDamaged: boolean;
+  readonly gapOffset: number | undefined;
   /** The epochs differ from their checkpoint. */
   readonly epochsDirty: boolean;
 }
@@ -103,6 +104,8 @@ export class PartitionLogState {
   readonly holds = new Map<string, number>();
   /** The lowest offset that the log was truncated to since `PartitionLog.takeCut` was called. */
   cutAt = Number.POSITIVE_INFINITY;
+  /** See `PartitionLog.gapOffset`. */
+  gapOffset: number | undefined;
   /** The next read usually continues there. Reset by a truncation. */
   readHint: LastReadPosition | undefined;
   /** The offset up to which the log was compacted; undefined if never. */
@@ -146,6 +149,7 @@ export class PartitionLogState {
     this.logEndOffset = loaded.logEndOffset;
     this.recoveryPoint = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;
+    this.gapOffset = loaded.gapOffset;
     this.directoryChanged = loaded.directoryChanged;
     this.isNameDurable = loaded.isNameDurable;
     this.#epochsDirty = loaded.epochsDirty;

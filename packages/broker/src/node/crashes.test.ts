@@ -239,3 +239,70 @@ test("a leader that returns with an older copy of its disk before it is fenced t
     await cluster.start();
     assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["first", "second", "third"]);
   }));
+
+/** Creates `led`. Returns a function that sends numbered records, of which two fit into a segment. */
+async function createRollingTopic(kafka: Kafka): Promise<(...numbers: number[]) => Promise<void>> {
+  const configs = { "internal.segment.bytes": "2048" };
+  await kafka.admin().topics.create([{ name: "led", assignments: [[1, 2, 3]], configs }]);
+  const producer = kafka.producer();
+  return async (...numbers) => {
+    for (const number of numbers) await producer.send("led", { value: `${number}`.padEnd(900) });
+  };
+}
+
+test("a replica that has lost the end of a closed segment in a power failure gets it from the leader", () =>
+  withRecords(separate, async (cluster, kafka) => {
+    const { simulation } = cluster;
+    const host = simulatedHostName(1);
+    const segment = "/data/led-0/00000000000000000000.log";
+    const send = await createRollingTopic(kafka);
+    await send(0);
+    const keptBytes = simulation.files(host).content(segment)?.length ?? 0;
+    await send(1, 2);
+    cluster.losePower(1);
+    (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
+    simulation.kill(host);
+    await cluster.start();
+    assert.deepStrictEqual((await valuesOfFirst(cluster, kafka)).map(Number), [0, 1, 2]);
+  }));
+
+for (const [copied, overwritten, later] of [
+  ["running", "killed", [1, 2]],
+  ["stopped", "killed", [1]],
+  ["stopped", "stopped", [1, 2]],
+] as const) {
+  test(`a ${overwritten} broker whose files are overwritten with a copy of the ${copied} broker loses no record`, () =>
+    withRecords(separate, async (cluster, kafka) => {
+      const { simulation } = cluster;
+      const host = simulatedHostName(1);
+      const send = await createRollingTopic(kafka);
+      if (overwritten === "stopped") {
+        // The stops of a follower start no leader epoch that would show the divergence.
+        await cluster.stop(1);
+        await cluster.start();
+        await cluster.until(() => cluster.isWhole);
+      }
+      await send(0);
+      if (copied === "stopped") await cluster.stop(1);
+      const disk = simulation.files(host);
+      const copy = ["/data", "/data/led-0"]
+        .flatMap((directory) => disk.list(directory).map((name) => `${directory}/${name}`))
+        .filter((path) => !/-\d+$/.test(path))
+        .map((path) => ({ path, content: Buffer.from(disk.content(path) ?? []) }));
+      await cluster.start();
+      await cluster.until(() => cluster.isWhole);
+      if (overwritten === "killed") await electFirst(cluster, kafka);
+      await send(...later);
+      if (overwritten === "stopped") await cluster.stop(1);
+      for (const id of cluster.ids) cluster.kill(id);
+      const { files } = simulation.restart(host);
+      for (const { path, content } of copy) {
+        const file = await files.open(path, "write");
+        file.truncateNow(0);
+        file.writeNow([content], 0);
+      }
+      simulation.kill(host);
+      await cluster.start();
+      assert.deepStrictEqual((await valuesOfFirst(cluster, kafka)).map(Number), [0, ...later]);
+    }));
+}

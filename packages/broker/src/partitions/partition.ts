@@ -543,6 +543,8 @@ export class HostedPartition {
     const before = leadership.endOffsetOf(fetch.replicaId);
     const error = leadership.fetched(fetch);
     if (error !== errorCode.NONE) return error;
+    // The others follow this log as it is. Truncating it later, as an in-sync follower, could lose more records.
+    this.log.forgetGap();
     this.#expandInSyncSet();
     if (fetch.endOffset !== before) this.#raiseHighWatermark();
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);

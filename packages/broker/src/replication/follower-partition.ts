@@ -68,13 +68,22 @@ export class FollowerPartition {
     return this.#isBusy || isOver ? Number.POSITIVE_INFINITY : this.#notBeforeMs;
   }
 
+  /**
+   * A log with a gap must not count as caught up, and is only truncated when a leader responds. So it fetches an offset
+   * that is out of range.
+   */
+  get #fetchOffset(): number {
+    const { log } = this.partition;
+    return log.gapOffset === undefined ? log.logEndOffset : -1;
+  }
+
   position(bytesMax: number): FollowerFetchPosition {
     const { log, topicId, index } = this.partition;
     return {
       topicId,
       partition: index,
       leaderEpoch: this.leaderEpoch,
-      fetchOffset: log.logEndOffset,
+      fetchOffset: this.#fetchOffset,
       lastFetchedEpoch: log.latestEpoch,
       logStartOffset: log.logStartOffset,
       bytesMax,
@@ -99,7 +108,7 @@ export class FollowerPartition {
   /** Resolves when `dueMs` and `position` are right for the next fetch. */
   async take(data: FetchResponsePartitionData, requested: FollowerFetchPosition, frame: SharedBuffer): Promise<void> {
     // The log was truncated meanwhile, or the leadership changed.
-    if (requested.fetchOffset !== this.partition.log.logEndOffset) return;
+    if (requested.fetchOffset !== this.#fetchOffset) return;
     const { errorCode: error, divergingEpoch } = data;
     if (error === errorCode.OFFSET_OUT_OF_RANGE) this.#takeTime(() => this.#truncateOrReset());
     else if (error === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
@@ -178,12 +187,18 @@ export class FollowerPartition {
 
   /**
    * The end of this node's log is outside the leader's log. Truncates the log to the leader's end if that is lower;
-   * starts again with an empty log if the leader's begins after this one's end.
+   * starts again with an empty log if the leader's begins after this one's end. A log with a gap is truncated there.
    */
   async #truncateOrReset(): Promise<void> {
     const { startOffset, endOffset } = await this.#options.leaderLog(this).offsets();
     const { log } = this.partition;
-    if (endOffset < log.logEndOffset) {
+    const { gapOffset } = log;
+    if (gapOffset !== undefined) {
+      await this.#change(async (own) => {
+        await own.truncateTo(gapOffset);
+        own.forgetGap();
+      });
+    } else if (endOffset < log.logEndOffset) {
       this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
         partition: log.name,
         leaderEnd: endOffset,

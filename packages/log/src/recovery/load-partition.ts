@@ -62,6 +62,8 @@ export interface LoadPartitionOptions {
   readonly cleanedUpTo?: number | undefined;
   /** The last shutdown was clean, so nothing needs to be checked. */
   readonly isClean: boolean;
+  /** `recoveryPoint` is from a checkpoint, and not a default. */
+  readonly hasRecoveryPoint?: boolean;
   /** This log never has gaps, so segments after a gap are removed. */
   readonly isGapless?: boolean;
 }
@@ -79,7 +81,11 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   const storedEpochs = formatEpochEntries(epochs.entries);
   const load: PartitionLoadContext = { context, options, segments, snapshots, producers, epochs, isDamaged: false };
 
-  if (!options.isClean) await recoverSegments(load);
+  // A clean shutdown leaves no segment above the recovery point, but an older copy over newer files does.
+  const isOverwritten =
+    options.hasRecoveryPoint && segments.all.some((each) => each.baseOffset > options.recoveryPoint);
+  const isClean = options.isClean && !isOverwritten;
+  if (!isClean) await recoverSegments(load);
   let logEndOffset = await readLogEndOffset(load);
   // Somebody may have deleted or truncated the files while the broker was down.
   load.isDamaged ||= segments.all.length === 0 || logEndOffset < options.highWatermark;
@@ -114,7 +120,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   epochs.truncateFromEnd(logEndOffset);
   epochs.truncateFromStart(logStartOffset);
   await loadProducerState(load, localStartOffset, logEndOffset);
-  const recoveryPoint = options.isClean ? logEndOffset : Math.min(options.recoveryPoint, logEndOffset);
+  const recoveryPoint = isClean ? logEndOffset : Math.min(options.recoveryPoint, logEndOffset);
   // Most partitions of a large node are idle; their files are reopened when needed.
   for (const segment of segments.all) segment.closeIfIdle();
   return {
@@ -135,9 +141,10 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
     cleanedUpTo: options.cleanedUpTo,
     // A clean shutdown has synced all file names. The names in a new log are durable, too, except for that of its
     // directory.
-    directoryChanged: storedTopicId !== undefined && (!options.isClean || hasNewIndexes),
-    isNameDurable: options.isClean && storedTopicId !== undefined,
+    directoryChanged: storedTopicId !== undefined && (!isClean || hasNewIndexes),
+    isNameDurable: isClean && storedTopicId !== undefined,
     isDamaged: load.isDamaged,
+    gapOffset: load.gapOffset,
     // Entries outside the log may stay in the file for now: each load removes them, and so does the next epoch.
     epochsDirty: formatEpochEntries(epochs.entries) !== storedEpochs,
   };
@@ -152,6 +159,7 @@ export interface PartitionLoadContext {
   readonly producers: ProducerState;
   readonly epochs: LeaderEpochCache;
   isDamaged: boolean;
+  gapOffset?: number;
 }
 
 /** Returns undefined if the directory has none yet. */
@@ -251,7 +259,7 @@ async function removeOrphans(
  * Checks the segments from the recovery point on. Truncates at the first invalid batch, or where a segment starts below
  * the end of the previous one (it had been removed, and a power failure has restored it), and removes all later
  * segments. In the second case, Apache Kafka continues with the later segment and then has two records with the same
- * offset. As in Apache Kafka, a gap between two segments is valid, since compaction may leave one without any trace in
+ * offset. As in Apache Kafka, a gap between two segments is kept, since compaction may leave one without any trace in
  * other files.
  */
 async function recoverSegments(load: PartitionLoadContext): Promise<void> {
@@ -271,8 +279,20 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
     if (next === undefined) break;
     const goesOn = options.isGapless ? next.baseOffset === nextOffset : next.baseOffset >= nextOffset;
     if (bytesLost > 0 || !goesOn) await removeSegmentsAfter(load, index, nextOffset);
-    else keepSnapshot(load, next.baseOffset);
+    else {
+      reportGap(load, nextOffset, next.baseOffset);
+      keepSnapshot(load, next.baseOffset);
+    }
   }
+}
+
+/** Compaction stays below the checkpointed recovery point, so a gap above it counts as damage. */
+function reportGap(load: PartitionLoadContext, from: number, to: number): void {
+  const { directory, logStartOffset } = load.options;
+  if (to <= Math.max(from, logStartOffset)) return;
+  load.isDamaged = true;
+  load.gapOffset ??= from;
+  load.context.world.logger.warn("records may have been lost between two segments", { directory, from, to });
 }
 
 /**

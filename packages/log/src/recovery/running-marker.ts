@@ -9,10 +9,13 @@
 import { completed, type FileSystem, FileSystemError } from "@samsa/env";
 import { metaPropertiesFileName, runningMarkerFileName } from "../files/file-names.ts";
 
-/** Returns the epoch of the killed broker; -1 if data may have been lost. Rejects with `FileSystemError`. */
-export async function consumeRunningMarker(files: FileSystem, directory: string): Promise<number> {
+/**
+ * Returns the epoch of the killed broker; -1 if data may have been lost, and undefined without the file. Rejects with
+ * `FileSystemError`.
+ */
+export async function consumeRunningMarker(files: FileSystem, directory: string): Promise<number | undefined> {
   const path = `${directory}/${runningMarkerFileName}`;
-  if ((await files.status(path)) === undefined) return -1;
+  if ((await files.status(path)) === undefined) return undefined;
   const [epoch, ...identity] = (await files.readWhole(path)).toString("utf8").split(" ");
   const isSame = identity.join(" ") === (await files.cacheIdentity(path));
   await files.remove(path);

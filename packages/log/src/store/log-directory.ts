@@ -224,12 +224,15 @@ export class LogDirectory {
         });
       }
       const clean = await consumeCleanShutdownFile(world.files, path);
+      const killedEpoch = await consumeRunningMarker(world.files, path);
+      // With both files, a copy was written over the directory, and neither proves anything.
+      const isClean = clean !== undefined && killedEpoch === undefined;
       const found = {
         id,
         lock,
-        previousBrokerEpoch: clean?.brokerEpoch ?? -1,
-        intactSinceEpoch: await consumeRunningMarker(world.files, path),
-        isClean: clean !== undefined,
+        previousBrokerEpoch: isClean ? clean.brokerEpoch : -1,
+        intactSinceEpoch: clean === undefined ? (killedEpoch ?? -1) : -1,
+        isClean,
       };
       return new LogDirectory(shared, options, found);
     } catch (error) {
@@ -310,6 +313,7 @@ export class LogDirectory {
         highWatermark: checkpoints.highWatermarks.get(partition) ?? 0,
         cleanedUpTo: checkpoints.cleanedUpTo.get(partition),
         isClean: this.#isClean,
+        hasRecoveryPoint: checkpoints.recoveryPoints.has(partition),
       },
     );
     if (loaded.isDamaged) this.intactSinceEpoch = -1;
