@@ -49,7 +49,7 @@ const mutants: readonly ClusterMutant[] = [
     name: "skip the truncation of a diverging log",
     changes: [
       {
-        file: "packages/broker/src/fetching/fetch-read.ts",
+        file: "packages/broker/src/fetching/fetch-reader.ts",
         from: "return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;",
         to: "return undefined;",
       },

@@ -172,6 +172,7 @@ function readOne(
     return;
   }
   const divergingEpoch = preferredReplica >= 0 || epochEnd === "unknown" ? undefined : epochEnd;
+  if (divergingEpoch !== undefined) reader.reportLostRecords(partition, target, divergingEpoch.endOffset);
   const sendsElsewhere = divergingEpoch !== undefined || preferredReplica >= 0;
   if (!sendsElsewhere && isFirst && isInside(partition, fetchOffset)) {
     const progressError = reader.noteProgress(partition, target);

@@ -76,6 +76,13 @@ export class FetchRequester {
     return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
   }
 
+  /** A follower's high watermark is outdated after a crash, so only the leader may know that its truncation is a loss. */
+  reportLostRecords(partition: HostedPartition, target: RequestedFetchPartition, from: number): void {
+    if (this.#replicaId < 0 || !partition.hasLedSince(target.lastFetchedEpoch)) return;
+    const fields = { partition: partition.log.name, follower: this.#replicaId, from, to: Number(target.fetchOffset) };
+    this.#services.world.logger.error("This leader has lost records, and a follower truncates them too", fields);
+  }
+
   /** Followers read the log's files alone: they learn of remote storage from the error. */
   read(partition: HostedPartition, request: ReadRequest, done: (result: ReadResult) => void): void {
     if (this.#replicaId >= 0) partition.log.read(request, done);

@@ -103,9 +103,8 @@ test("killed brokers rejoin at once, without waiting for their sessions to expir
     async (cluster, kafka) => {
       const epochs = () => [1, 2, 3].map((id) => cluster.imageOf(1).cluster.broker(id)?.epoch);
       const leaders = () =>
-        [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map(({ leader, leaderEpoch, isr }) => [
+        [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map(({ leader, isr }) => [
           leader,
-          leaderEpoch,
           [...isr].sort(),
         ]);
       const before = { epochs: epochs(), leaders: leaders() };
@@ -116,6 +115,7 @@ test("killed brokers rejoin at once, without waiting for their sessions to expir
       assert(tookMs < 5000, `it took ${tookMs} ms`);
       assert.deepStrictEqual({ epochs: epochs(), leaders: leaders() }, before);
       await readAll(kafka);
+      assert.deepStrictEqual(cluster.errors, []);
     },
   ));
 
@@ -193,8 +193,8 @@ for (const loss of ["deleted", "emptied"]) {
     }));
 }
 
-for (const followers of ["in sync", "out of sync"]) {
-  test(`followers that are ${followers} truncate the offsets that a killed leader has lost and used again`, () =>
+for (const when of ["in sync", "out of sync", "after its next restart"]) {
+  test(`followers that return ${when} truncate the offsets that a killed leader has lost and used again`, () =>
     withRecords(separate, async (cluster, kafka) => {
       const { simulation } = cluster;
       const host = simulatedHostName(1);
@@ -209,10 +209,12 @@ for (const followers of ["in sync", "out of sync"]) {
       simulation.kill(host);
       await cluster.start([1, 4]);
       await kafka.producer({ acks: 1, idempotent: false }).send("led", { value: "other" });
-      if (followers === "out of sync")
+      if (when === "out of sync")
         await cluster.until(() => cluster.imageOf(1).topics.topic("led")?.partitions.get(0)?.isr.length === 1);
-      await cluster.start([2, 3]);
+      if (when === "after its next restart") cluster.kill(1);
+      await cluster.start();
       assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["kept", "other"]);
+      if (when !== "after its next restart") assert.match(cluster.errors.join(), /This leader has lost records/);
       for (const id of [2, 3]) assert.deepStrictEqual(segmentOf(id), segmentOf(1), `the log of broker ${id}`);
     }));
 }

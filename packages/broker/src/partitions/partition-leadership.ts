@@ -131,6 +131,8 @@ export class PartitionLeadership {
   #isReassigning = false;
   /** The leader's log end offset when its epoch began. */
   epochStartOffset = 0;
+  /** This node has led all epochs from this one on. */
+  firstEpoch = -1;
 
   constructor(context: PartitionLeaderContext) {
     this.#context = context;
@@ -177,6 +179,7 @@ export class PartitionLeadership {
    */
   #beginEpoch(leaderEpoch: number, logEndOffset: number): void {
     const nowMs = this.#context.nowMs();
+    if (this.firstEpoch < 0 || leaderEpoch > this.#leaderEpoch + 1) this.firstEpoch = leaderEpoch;
     this.#leaderEpoch = leaderEpoch;
     this.epochStartOffset = logEndOffset;
     this.#followers = this.#followers.map(({ id }) => new Follower(id, this.isInSync(id) ? nowMs : never));

@@ -523,8 +523,8 @@ export class HostedPartition {
 
   /**
    * Returns the offset from which a follower has records of this epoch that the leader has lost; undefined if it has
-   * none. A killed leader continues its epoch, so the epochs do not show it once the offsets are used again. But
-   * before its first fetch, a follower cannot have anything that this process has appended.
+   * none. With Apache Kafka's controller a killed leader continues its epoch, so the epochs do not show it once the
+   * offsets are used again. But before its first fetch, a follower cannot have anything that this process has appended.
    */
   lostRecordsOffset(replicaId: number, fetchOffset: number): number | undefined {
     const leadership = this.#leadership;
@@ -534,6 +534,11 @@ export class HostedPartition {
     // An empty replica may begin behind the remote segments, without a fetch.
     const isRemoteEnd = log.isTiered && (fetchOffset < log.localStartOffset || log.hasSegmentAt(fetchOffset));
     return isRemoteEnd && !leadership.isInSync(replicaId) ? undefined : leadership.epochStartOffset;
+  }
+
+  /** Whether this node has led since that epoch, so that it must have all of its records. */
+  hasLedSince(leaderEpoch: number): boolean {
+    return this.#leadership !== undefined && this.#leadership.firstEpoch <= leaderEpoch;
   }
 
   /** Records a follower's progress. Returns an error code if the fetch does not count. */

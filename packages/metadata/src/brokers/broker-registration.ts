@@ -20,7 +20,12 @@ import { type BrokerRegistration, registerBrokerRecord, registerControllerRecord
 import { metadataVersionFeature } from "../image/features-image.ts";
 import { lostDirectoryId, migratingDirectoryId, unassignedDirectoryId } from "../image/partition-image.ts";
 import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
-import { isInIsr, isInIsrOrElr, leaderElectionRecords } from "../partitions/partition-elections.ts";
+import {
+  isInIsr,
+  isInIsrOrElr,
+  leaderElectionRecords,
+  newLeaderEpochRecords,
+} from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The response with an error message. The protocol has no field for it, but a broker in this process can log it. */
@@ -56,6 +61,8 @@ export const registerBroker: ControllerOperation<BrokerRegistrationRequest, Brok
     return {
       records: [
         ...(sameIncarnation === undefined ? newIncarnationRecords(state, request.brokerId, clean) : []),
+        // A killed broker continues. If it has lost records after all, new epochs show its followers where.
+        ...(sameIncarnation !== undefined && clean ? newLeaderEpochRecords(state, request.brokerId) : []),
         registerBrokerRecord(registration),
       ],
       response: { throttleTimeMs: 0, errorCode: errorCode.NONE, brokerEpoch: registration.epoch },

@@ -7,7 +7,12 @@ import type { ControllerState } from "../operation/control-operation.ts";
 import { isUncleanElectionEnabled, minInSyncReplicas } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { defaultDirectoryId, isActiveBroker, isOnlineDirectory } from "../replicas/broker-availability.ts";
-import { buildPartitionChange, type ElectionType, type PartitionChangeInput } from "./partition-change.ts";
+import {
+  buildPartitionChange,
+  type ElectionType,
+  emptyPartitionChange,
+  type PartitionChangeInput,
+} from "./partition-change.ts";
 
 /** Exactly one of `remove`, `add` and `uncleanShutdown` is set. The image does not contain the change yet. */
 export interface BrokerStateChange {
@@ -36,6 +41,19 @@ export function leaderElectionRecords(
       const target = { isr: partition.isr.filter(stays) };
       const message = elections.change({ topic, partitionIndex, partition }, { target, change });
       if (message !== undefined) records.push({ type: "PartitionChangeRecord", version: 2, message });
+    }
+  }
+  return records;
+}
+
+/** Returns the records that start a new leader epoch in each replicated partition that the broker leads. */
+export function newLeaderEpochRecords(state: ControllerState, leader: number): MetadataRecord[] {
+  const records: MetadataRecord[] = [];
+  for (const topic of state.image.topics.byName.values()) {
+    for (const [index, partition] of topic.partitions) {
+      if (partition.leader !== leader || partition.replicas.length === 1) continue;
+      const message = { ...emptyPartitionChange(topic.id, index), leader };
+      records.push({ type: "PartitionChangeRecord", version: 2, message });
     }
   }
   return records;

@@ -118,11 +118,14 @@ export async function registerBroker(
   const { controller, partitions, watch, lifecycle, replicaDirectories, replication, advertised } = parts;
   if (world.journal !== undefined) refuseOtherBrokers(partitions.visible, nodeId);
   else await checkBrokerIdNotInUse(world, config, partitions.visible, advertised, options.interNodeSecurity.atBrokers);
+  const previous = partitions.visible.cluster.broker(nodeId);
   await lifecycle.register();
   await partitions.store.registered(lifecycle.brokerEpoch);
   replicaDirectories.register({ controller, brokerEpoch: lifecycle.brokerEpoch });
   replication.begin({ controller, brokerEpoch: () => lifecycle.brokerEpoch });
-  const isRegistered = ({ cluster }: MetadataImage) => cluster.broker(nodeId)?.epoch === lifecycle.brokerEpoch;
+  // A killed broker keeps its epoch. Its new leader epochs come before its new registration.
+  const isRegistered = ({ cluster }: MetadataImage) =>
+    cluster.broker(nodeId) !== previous && cluster.broker(nodeId)?.epoch === lifecycle.brokerEpoch;
   await watch.until(partitions.visible, isRegistered);
   await lifecycle.becomeUnfenced();
   await watch.until(partitions.visible, ({ cluster }) => cluster.broker(nodeId)?.fenced === false);
