@@ -13,7 +13,7 @@ import type {
   RegistryFormatName,
   RowFormat,
 } from "./row-format.ts";
-import { createTypeChangeDetector } from "./typed/changed-types.ts";
+import { createTypeChangeDetector, detectTypesHeaderChanges } from "./typed/changed-types.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type RecordPart = "key" | "value";
@@ -56,11 +56,15 @@ function jsonFormatWithTypeChanges(
   options: FormatReadOptions,
 ): RowFormat {
   const format = jsonFormat(columns, isWrapped, options);
-  const changes = createTypeChangeDetector(columns, isWrapped, options.firstMeanings)(options.written, true);
-  if (changes.length === 0) return format;
+  const { written, firstMeanings } = options;
+  if (firstMeanings === undefined) return format;
+  const ofTypes = createTypeChangeDetector(columns, isWrapped, firstMeanings)(written, true);
+  let changes: readonly string[] | undefined;
   return {
     ...format,
     decode(bytes, row, from) {
+      // The format for records without the header also exists if there are none.
+      changes ??= [...ofTypes, ...detectTypesHeaderChanges(columns, isWrapped, written, firstMeanings)];
       for (const change of changes) options.report?.(change);
       format.decode(bytes, row, from);
     },

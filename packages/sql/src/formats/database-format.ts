@@ -11,10 +11,12 @@ import {
   isChangeOperation,
   isDebeziumEnvelope,
   isPlainObject,
+  type PlainObject,
   parseFloatExactly,
   placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
+  rowTypeOfSourceColumns,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -26,6 +28,7 @@ import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from 
 import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
+import { joinFieldPath } from "./typed/unread-fields.ts";
 
 /** The column of a stream that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
@@ -147,9 +150,19 @@ export function changeEventValueReader(
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
     // Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show.
     if (notes.assumedEncodings.size > 0 && isPlainObject(plain.source) && typeof plain.source.columns === "string")
-      for (const warning of notes.assumedEncodings) report(warning);
+      for (const warning of withoutUnscaledDecimals(notes.assumedEncodings, plain)) report(warning);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
+}
+
+/** Omits the warnings for a `numeric` without decimal places or a precision, whose usual text has only digits. */
+function withoutUnscaledDecimals(warnings: ReadonlySet<string>, envelope: PlainObject): readonly string[] {
+  const paths = (rowTypeOfSourceColumns(envelope)?.fields ?? []).flatMap(({ name, type }) => {
+    const item = type.kind === "list" ? type.items : type;
+    const isUnscaled = item.kind === "numeric" || (item.kind === "decimal" && item.scale <= 0);
+    return isUnscaled ? [joinFieldPath("", name.toUpperCase())] : [];
+  });
+  return [...warnings].filter((warning) => !paths.some((path) => warning.toUpperCase().startsWith(path)));
 }
 
 /** A key column hides the value's field of the same name. Reports such a field unless it repeats the key. */

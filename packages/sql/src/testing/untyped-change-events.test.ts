@@ -120,6 +120,9 @@ for (const [column, v, types, isReported] of [
   ["DECIMAL(10, 2)", "1234", { columns: "numeric(10,2)" }, true],
   ["DECIMAL(10, 2)", "1.23", { columns: "numeric(10,2)" }, false],
   ["DECIMAL(10, 0)", "1234", { columns: "numeric(10,0)" }, false],
+  ["DECIMAL(10, 2)", "1234", { columns: "numeric" }, false],
+  ["DECIMAL(12, 2)", "1234", { columns: "numeric(10,0)" }, false],
+  ["ARRAY<DECIMAL(10, 2)>", ["1234"], { columns: "numeric[]" }, false],
   ["DECIMAL(38, 18)", "1234", { columns: "numeric" }, false],
 ] as const)
   test(`${column} ${isReported ? "reports" : "accepts"} ${v} in a first record with ${JSON.stringify(types)}`, async (context) => {
@@ -147,3 +150,26 @@ for (const format of ["AVRO", "JSON"] as const)
       const problems = await problemsOfListedColumn(service, "ARRAY<BYTES>", { key: null, value, timestamp: 0 });
       assert.match(problems, isReported ? /^`V`\[\] is read as base64.* may be hexadecimal\.$/ : /^$/);
     });
+
+for (const [column, v, type, isReported] of [
+  ["BYTES", "61626364", "bytes as hex", true],
+  ["ARRAY<TIMESTAMP>", [1000], "list<timestamp(6)>", true],
+  ["BYTES", "YWJjZA==", "bytes", false],
+  ["VARCHAR", "61626364", "bytes as hex", false],
+  ["TIMESTAMP", 1000, "timestamp(3)", false],
+  ["TIMESTAMP", "1970-06-01T01:02:03", "timestamp(6) as text", false],
+] as const)
+  test(`${column} without an ENVELOPE ${isReported ? "reports" : "accepts"} a first header with ${type}`, async (context) => {
+    const service = await open(context);
+    await executeStatements(
+      service,
+      `CREATE STREAM t (after STRUCT<v ${column}>) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+      CREATE STREAM copy AS SELECT * FROM t;`,
+    );
+    service.write("t", change(v));
+    await executeStatements(service, "CREATE STREAM newer AS SELECT * FROM t;");
+    service.write("t", change(v, { type }));
+    assert.equal(new Set(service.records("COPY").map(({ value }) => String(value))).size, isReported ? 2 : 1);
+    assert.equal(service.problems.length, isReported ? 1 : 0);
+    for (const { reason } of service.problems) assert.match(reason, /`AFTER`->`V`.* from a value without a type/);
+  });

@@ -2,6 +2,7 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
+import { valueTypeOfSqlType } from "./sql-types.ts";
 import { joinFieldPath } from "./unread-fields.ts";
 
 /** How the data of each field is read, by the path of its column. */
@@ -18,21 +19,53 @@ export function createTypeChangeDetector(
   isWrapped: boolean,
   firstMeanings: FieldMeanings = new Map(),
 ): (written: AnnotatedType | undefined, isJson: boolean) => readonly string[] {
-  const single = isWrapped ? undefined : columns[0];
-  const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
+  const root = rootColumnOf(columns, isWrapped);
   return (written, isJson) => {
-    const fields = pairFieldsWithColumns(written, whole, single ? joinFieldPath("", single.name) : "");
+    const fields = pairFieldsWithColumns(written, root.column, root.path);
     const meanings = fields.flatMap(({ path, type, column }) => {
       const meaning = isJson && column.kind === "VARCHAR" ? meaningOfJsonText(type, column) : meaningOf(type, column);
       return meaning === undefined ? [] : [[path, meaning] as const];
     });
     return [...Map.groupBy(meanings, ([path]) => path)].flatMap(([path, branches]) => {
       const meaning = [...new Set(branches.map(([, each]) => each))].sort().join(" or ");
-      const first = firstMeanings.get(path) ?? meaning;
-      firstMeanings.set(path, first);
-      return first === meaning ? [] : [typeChangeWarning(path, first, meaning)];
+      return recordMeaning(firstMeanings, path, meaning);
     });
   };
+}
+
+/**
+ * Returns the reports for plain JSON whose header `samsa.types` has come or gone, as at the upgrade of a connector.
+ * Hexadecimal and microseconds are misread without it, so equal data gets two values, and as a key two rows.
+ */
+export function detectTypesHeaderChanges(
+  columns: readonly StructField[],
+  isWrapped: boolean,
+  written: AnnotatedType | undefined,
+  firstMeanings: FieldMeanings,
+): readonly string[] {
+  const root = rootColumnOf(columns, isWrapped);
+  const fields = pairFieldsWithColumns(written ?? valueTypeOfSqlType(root.column), root.column, root.path);
+  return fields.flatMap(({ path, type, column: { kind } }) => {
+    if (kind !== "BYTES" && kind !== "TIME" && kind !== "TIMESTAMP") return [];
+    const record = (meaning: string) => recordMeaning(firstMeanings, `${path} in JSON`, meaning);
+    if (written === undefined)
+      return record(`a value without a type (read as ${kind === "BYTES" ? "base64" : "milliseconds"})`);
+    if (type.kind === "bytes" && type.encoding === "hex") return record("bytes in hexadecimal");
+    return (unitOf(type) ?? "milliseconds") === "milliseconds" ? [] : record("a time that is not in milliseconds");
+  });
+}
+
+/** Returns the report if the first meaning was another one. */
+function recordMeaning(firstMeanings: FieldMeanings, path: string, meaning: string): readonly string[] {
+  const first = firstMeanings.get(path) ?? meaning;
+  firstMeanings.set(path, first);
+  return first === meaning ? [] : [typeChangeWarning(path, first, meaning)];
+}
+
+function rootColumnOf(columns: readonly StructField[], isWrapped: boolean): Omit<FieldOfColumn, "type"> {
+  const single = isWrapped ? undefined : columns[0];
+  if (single === undefined) return { path: "", column: { kind: "STRUCT", fields: columns } };
+  return { path: joinFieldPath("", single.name), column: single.type };
 }
 
 const numberMeaning = (unit: string): string => `a number (read as ${unit})`;
