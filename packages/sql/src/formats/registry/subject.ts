@@ -68,7 +68,8 @@ export class RegistrySubject {
   async ready(columns: readonly FormatColumn[], isWrapped: boolean): Promise<void> {
     const stored = await this.required();
     try {
-      const write = typedRowWriter(this.typeOf(stored), columns, isWrapped);
+      const isJson = this.#settings.name === "JSON_SR";
+      const write = typedRowWriter(this.typeOf(stored), columns, isWrapped, { isJson });
       const { encoder, prefix } = createSchemaWriter(stored, { message: this.#settings.fullName });
       const slab = new SlabAllocator();
       this.#write = (row: Row, from, report) =>

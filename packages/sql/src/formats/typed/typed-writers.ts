@@ -4,6 +4,7 @@ import { createConverter, createEncoder, findTypeMismatch, throwIfUnconvertible 
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { alignTypeToColumn, matchFieldsToColumns, namesBranches, nestedKindsByColumnKind } from "./aligned-types.ts";
+import { createJsonDoubleFormatter } from "./json-doubles.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 import { createWriteLossCheck } from "./write-losses.ts";
 
@@ -15,6 +16,7 @@ export function typedRowWriter(
   schema: AnnotatedType,
   columns: readonly StructField[],
   isWrapped: boolean,
+  { isJson = false }: { readonly isJson?: boolean } = {},
 ): (row: Row, from: number, report?: (loss: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
@@ -29,11 +31,12 @@ export function typedRowWriter(
     createNullFieldRemover(target),
   ];
   const checkLosses = createWriteLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
+  const formatDoubles = isJson ? createJsonDoubleFormatter(whole, target) : undefined;
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
     const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value))));
     if (report !== undefined) checkLosses?.(value, report);
-    return plain;
+    return formatDoubles?.(plain) ?? plain;
   };
 }
 
