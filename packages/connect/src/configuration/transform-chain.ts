@@ -125,8 +125,10 @@ export function createTransformChain(
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
     // A transform can make a nested object the key or the value.
-    const apply: Transform = (record, report) =>
-      condition?.(record) === negate ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
+    const apply: Transform = (record, report, onRevised) =>
+      condition?.(record) === negate
+        ? record
+        : mapKeyAndValue(transform(record, report, onRevised), withoutFreeFormSchema);
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
@@ -140,10 +142,10 @@ function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) 
 }
 
 function chained(steps: readonly Transform[]): Transform {
-  return (record, report) => {
+  return (record, report, onRevised) => {
     let current: ConnectRecord | undefined = record;
     for (const step of steps) {
-      current = step(current, report);
+      current = step(current, report, onRevised);
       if (current === undefined) return undefined;
     }
     return mapKeyAndValue(current, withoutInterimType);

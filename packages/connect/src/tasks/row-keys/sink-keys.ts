@@ -17,6 +17,7 @@ import {
   settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
+import { isReadDifferently, UpgradedKeyChecker } from "./upgraded-keys.ts";
 
 export interface SinkStateStorage {
   readonly offsetOf: SourceOffsetLookup;
@@ -55,6 +56,7 @@ export class SinkKeyFormatChecker {
   /** Whether the types of a key are part of its identity, as in MongoDB. */
   readonly #usesKeyTypes: boolean;
   readonly #formats: KeyFormatTracker;
+  readonly #upgraded: UpgradedKeyChecker | undefined;
   readonly #topics = new Map<string, TopicTables>();
   /** By topic: whether its text keys lose quotes. */
   readonly #quoting = new Map<string, boolean | "mixed">();
@@ -77,11 +79,11 @@ export class SinkKeyFormatChecker {
     this.#usesKeyTypes = "collection.format" in own;
     // The key of a MongoDB document has another meaning than that of a row.
     this.#usesTables = this.#usesKeyTypes || /^$|\$\{(?:schema|table)\}/.test(format);
-    this.#formats = new KeyFormatTracker({
-      configuration,
-      offsetOf: storage.offsetOf,
-      owner: { target: this.#target },
-    });
+    const options = { configuration, offsetOf: storage.offsetOf, owner: { target: this.#target } };
+    this.#formats = new KeyFormatTracker(options);
+    // Later releases store the setting with each new connector.
+    const isUpgraded = own["decode.keys"] === false && configuration.written["decode.keys"] === undefined;
+    this.#upgraded = isUpgraded ? new UpgradedKeyChecker(options) : undefined;
   }
 
   /** Returns `changed`, the result of the transforms; a tombstone gets its table and key type. `bytes`: its Kafka key. */
@@ -103,6 +105,7 @@ export class SinkKeyFormatChecker {
       } as const;
     };
     this.#formats.add({ given, changed, version: 0, frame: () => describeKeyFields(changed.key.value), aspects });
+    this.#upgraded?.add(given, changed, (part) => isReadDifferently(part, given, bytes, this.#configuration));
     const record = withLiteralQuotes(changed, bytes);
     if (this.#configuration.own["decode.keys"] === true) this.#checkQuotes(given.topic, record.key);
     return this.#usesTables && bytes !== null ? this.#withTable(given, record, bytes) : record;
@@ -112,7 +115,8 @@ export class SinkKeyFormatChecker {
   written(): void {
     const { formats, changedTopics, problems } = this.#formats.take();
     for (const problem of [...changedTopics.map(changedKeys), ...problems]) this.#report(problem);
-    for (const { partition, offset } of formats) this.#storage.store(partition, offset);
+    const reported = this.#upgraded?.take(this.#report) ?? [];
+    for (const { partition, offset } of [...formats, ...reported]) this.#storage.store(partition, offset);
   }
 
   /** Tasks that begin together store their forms of keys before they see each other's. The one that is replaced reports it. */
