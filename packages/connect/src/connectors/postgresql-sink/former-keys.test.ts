@@ -12,6 +12,10 @@ function formerValueOf(value: unknown, type: string, name: string, schema?: Sche
 
 test("a key of bytes has a former form only if it is base64 for a bytea column", () => {
   assert.equal(formerValueOf("YWJj", "bytes", "bytea"), "\\x59574a6a");
+  assert.equal(formerValueOf("AAAB", "bytes", "bytea"), "\\xAAAB");
+  assert.equal(formerValueOf("AB", "bytes as hex", "bytea"), undefined);
+  assert.deepEqual(formerValueOf(["YWJj"], "list<bytes>", "_bytea"), ["\\x59574a6a"]);
+  assert.equal(formerValueOf("", "bytes", "bytea"), undefined);
   assert.equal(formerValueOf("YWJj", "bytes", "text"), undefined);
   assert.equal(formerValueOf("616263", "bytes as hex", "bytea"), undefined);
   assert.equal(formerValueOf(Buffer.of(7), "bytes", "bytea"), undefined);

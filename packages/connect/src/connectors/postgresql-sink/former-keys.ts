@@ -20,9 +20,16 @@ export function formerKeyOf(key: Row, columns: ReadonlyMap<string, ColumnType>):
 
 function formerValueOf(given: TypedColumnValue, column: ColumnType, name: string): unknown {
   if (column.name === "float8") return widenedFloat32(given.value, given.schema);
+  if (column.name === "_bytea" && given.type?.kind === "list" && Array.isArray(given.value)) {
+    const item = { ...given, schema: given.schema?.items, type: given.type.items };
+    const items = given.value
+      .flat(Infinity)
+      .map((value) => formerValueOf({ ...item, value }, { ...column, name: "bytea" }, name));
+    return items.length === 0 || items.includes(undefined) ? undefined : items;
+  }
   if (column.name !== "bytea" || given.type?.kind !== "bytes") return undefined;
   const untyped = toPostgresValue({ ...given, type: undefined }, column, name);
-  return typeof untyped !== "string" || untyped.startsWith("\\x")
-    ? undefined
-    : `\\x${Buffer.from(untyped).toString("hex")}`;
+  if (typeof untyped !== "string" || untyped.toLowerCase() === toPostgresValue(given, column, name)) return undefined;
+  // Base64 such as AAAB was read as hexadecimal.
+  return untyped.startsWith("\\x") ? untyped : `\\x${Buffer.from(untyped).toString("hex")}`;
 }
