@@ -20,6 +20,7 @@ async function reported(
   value: unknown = { id: 1, v: 2 },
   type = "int4",
   moneyScale = 2,
+  laterValues: readonly unknown[] = [],
 ): Promise<string> {
   const columns = ["id", "v"].map((column) => ({
     ...{ column, name: type, typeText: type, baseTypeText: type, length: null },
@@ -40,8 +41,15 @@ async function reported(
       report: (problem) => problems.push(problem),
     },
   );
-  const record = { topic: "items", key: { value: key }, value: { value }, headers: [] } as unknown as SinkRecord;
-  await table.apply(sql as unknown as TransactionSql, [sinkRecordToRowChange(record, true)!], moneyScale);
+  for (const each of [value, ...laterValues]) {
+    const record = {
+      topic: "items",
+      key: { value: key },
+      value: { value: each },
+      headers: [],
+    } as unknown as SinkRecord;
+    await table.apply(sql as unknown as TransactionSql, [sinkRecordToRowChange(record, true)!], moneyScale);
+  }
   return problems.join();
 }
 
@@ -49,6 +57,14 @@ test("the PostgreSQL sink warns if the fields of a record's key differ from the 
   assert.match(await reported(["id"], { v: 2 }), /lacks the column id of the primary key/);
   assert.match(await reported(["id"], { id: 1, v: 2 }), /lacks the column v of the records' key/);
   assert.match(await reported([], { id: 1 }), /has no primary key/);
+});
+
+test("the PostgreSQL sink trusts the hexadecimal key of a deletion and its tombstone if source.columns says bytea", async () => {
+  const warning = (id: string, source: object) =>
+    reported(["id"], { id }, { op: "d", source, before: { id }, after: null }, "bytea", 2, [null]);
+  assert.equal(await warning("616263", { columns: "bytea" }), "");
+  assert.match(await warning("YWJj", { columns: "bytea" }), /may be base64/);
+  assert.match(await warning("616263", {}), /another form/);
 });
 
 test("the PostgreSQL sink gives no key warning if a record's key matches the primary key or has no column of the row", async () => {

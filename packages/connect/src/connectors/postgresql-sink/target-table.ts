@@ -10,8 +10,8 @@ import {
   type Row,
   type RowChange,
   type TypedColumnValue,
-  withDurations,
   withKeyColumns,
+  withSourceTypes,
 } from "../row-changes/row-change.ts";
 import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
 import { formerKeyOf, formerKeysWarning } from "./former-keys.ts";
@@ -119,10 +119,10 @@ export class TargetTable {
       const isTombstone = !given.isEnvelope && given.row === undefined;
       if (!isTombstone) this.#followsEnvelope = given.isEnvelope;
       const isOfEnvelopes = this.#followsEnvelope || given.source !== undefined;
-      // Only an envelope says that the number in its key is an interval.
+      // Only an envelope says that its key is an interval, bytes or money.
       const untyped = isTombstone && isOfEnvelopes ? given.key : undefined;
       const change = untyped
-        ? { ...given, key: withDurations(untyped, (name) => this.#columns.get(name)?.baseTypeText) }
+        ? { ...given, key: withSourceTypes(untyped, (name) => this.#columns.get(name)?.baseTypeText) }
         : given;
       // The envelope before it has deleted its row, and the primary key could match another one.
       if (isTombstone && this.#isWiderKey([...(change.key?.keys() ?? [])]) && this.#hasWiderKeys) continue;

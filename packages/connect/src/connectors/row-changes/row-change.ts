@@ -191,20 +191,21 @@ function durationSchemaOf(sourceType: string | undefined, value: unknown): Schem
   return Array.isArray(value) ? { type: "array", items: microDuration, optional: true } : microDuration;
 }
 
-/** Returns the key with the unit of its intervals. `sqlTypeOf` gets the name of a column. */
-export function withDurations(key: Row, sqlTypeOf: (name: string) => string | undefined): Row {
+/** Returns the key with the unit of its intervals, and the types that its texts do not show. `sqlTypeOf` gets the name of a column. */
+export function withSourceTypes(key: Row, sqlTypeOf: (name: string) => string | undefined): Row {
   return new Map(
-    [...key].map(([name, each]) => [
-      name,
-      { ...each, schema: durationSchemaOf(sqlTypeOf(name), each.value) ?? each.schema },
-    ]),
+    [...key].map(([name, each]): [string, TypedColumnValue] => {
+      const sourceType = sqlTypeOf(name);
+      if (sourceType === "bytea" || sourceType === "money") return [name, { ...each, sourceType }];
+      return [name, { ...each, schema: durationSchemaOf(sourceType, each.value) ?? each.schema }];
+    }),
   );
 }
 
 function envelopeKey(key: Row, columns: unknown, row: unknown, hasSchema: boolean): Row {
-  if (typeof columns !== "string" || !columns.includes("interval") || !isPlainObject(row)) return key;
+  if (typeof columns !== "string" || !/interval|bytea|money/.test(columns) || !isPlainObject(row)) return key;
   const [types, names] = [sourceTypesOf(columns, row, hasSchema), Object.keys(row)];
-  return withDurations(key, (name) => types?.[names.indexOf(name)]);
+  return withSourceTypes(key, (name) => types?.[names.indexOf(name)]);
 }
 
 const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();
