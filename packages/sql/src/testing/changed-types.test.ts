@@ -135,3 +135,25 @@ for (const [column, encoding, misread, others] of untyped)
     }
     assert.match(service.problems.map(({ reason }) => reason).join(), new RegExp(`may be ${encoding}`));
   });
+
+for (const [field, withValue] of [
+  ["E", (value: number) => value],
+  ["repeated E", (value: number) => [value]],
+  ["map<string, E>", (value: number) => ({ a: value })],
+] as const)
+  test(`a query reports a number in a Protobuf field of ${field} only if the enum lacks it`, async (context) => {
+    const service = openTestService();
+    context.after(() => service.close());
+    const schema = `syntax = "proto3"; message M { ${field} v = 1; } enum E { A = 0; B = 1; }`;
+    const serialize = await registerTestSerializer(service, "t-value", "PROTOBUF", schema);
+    await executeStatements(
+      service,
+      `CREATE STREAM t WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, VALUE_FORMAT = 'PROTOBUF');
+      CREATE STREAM copy WITH (VALUE_FORMAT = 'JSON') AS SELECT v FROM t;`,
+    );
+    for (const number of [1, 7]) {
+      service.write("t", { key: null, value: serialize({ v: withValue(number) }), timestamp: 0 });
+      assert.match(service.problems.map(({ reason }) => reason).join(), number === 7 ? /its enum lacks/ : /^$/);
+    }
+    assert.equal(service.records("COPY").length, 2);
+  });

@@ -1,5 +1,5 @@
 /** Reports what the values of a known type lose in their columns. */
-import type { AnnotatedType } from "@samsa/registry/types";
+import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { getOwnField, isPlainObject } from "@samsa/values";
 import { lossyInsertWarnings, lossyPrimaryKeyWarnings } from "../../values/insert-losses.ts";
 import { hasNullMapKey, nullMapKeyMessage } from "../../values/maps.ts";
@@ -22,13 +22,13 @@ export function createValueLossCheck(
   const texts = check.part === "primaryKey" ? withRoundedTypesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
   const hasMaps = formatSqlType(column).includes("MAP<");
-  const checkHex = check.hasAllFields === true ? createHexadecimalCheck(written, column, path, report) : undefined;
-  if (losses.length === 0 && readTexts === undefined && checkHex === undefined && !hasMaps) return undefined;
+  const checkStrings = createStringCheck({ type: written }, column, path, { check, report });
+  if (losses.length === 0 && readTexts === undefined && checkStrings === undefined && !hasMaps) return undefined;
   return (plain, value) => {
     if (plain === null) return;
     if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
     for (const loss of losses) report(loss);
-    checkHex?.(plain);
+    checkStrings?.(plain);
     if (readTexts === undefined) return;
     try {
       for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path, lossyPrimaryKeyWarnings))
@@ -45,19 +45,33 @@ export function reportHexadecimal(plain: unknown, path: string, report: FormatRe
     report?.(`${path} is read as base64, but its record names no encoding, and the value may be hexadecimal.`);
 }
 
-/** Undefined if no string is read as BYTES. */
-function createHexadecimalCheck(
-  written: AnnotatedType,
+/** Reports strings whose meaning is uncertain. Undefined if there is no enum, and no string that is read as BYTES. */
+function createStringCheck(
+  { type: written, encodedAs }: Pick<AnnotatedField, "type" | "encodedAs">,
   column: SqlType,
   path: string,
-  report: FormatReadOptions["report"],
+  options: FormatReadOptions,
 ): ((plain: unknown) => void) | undefined {
-  if (written.kind === "string" && column.kind === "BYTES") return (plain) => reportHexadecimal(plain, path, report);
+  const { report } = options;
+  if (written.kind === "string" && column.kind === "BYTES" && options.check?.hasAllFields === true)
+    return (plain) => reportHexadecimal(plain, path, report);
+  if (encodedAs === "enum" && column.kind === "VARCHAR")
+    return (plain) => {
+      if (typeof plain === "number")
+        report?.(`${path} has a number that its enum lacks, and is read as digits. As a key, it can get a second row.`);
+    };
   if (written.kind === "list" && column.kind === "ARRAY") {
-    const check = createHexadecimalCheck(written.items, column.items, `${path}[]`, report);
+    const check = createStringCheck({ type: written.items, encodedAs }, column.items, `${path}[]`, options);
     if (check === undefined) return undefined;
     return (plain) => {
       if (Array.isArray(plain)) for (const item of plain) check(item);
+    };
+  }
+  if (written.kind === "map" && column.kind === "MAP") {
+    const check = createStringCheck({ type: written.values, encodedAs }, column.values, `${path}[]`, options);
+    if (check === undefined) return undefined;
+    return (plain) => {
+      if (isPlainObject(plain)) for (const item of Object.values(plain)) check(item);
     };
   }
   if (written.kind !== "struct" || column.kind !== "STRUCT") return undefined;
@@ -65,7 +79,7 @@ function createHexadecimalCheck(
   const checks = column.fields.flatMap(({ name, type }, index) => {
     const field = fields[index];
     if (field === undefined) return [];
-    const check = createHexadecimalCheck(field.type, type, joinFieldPath(path, name), report);
+    const check = createStringCheck(field, type, joinFieldPath(path, name), options);
     return check === undefined ? [] : [{ property: field.property ?? field.name, check }];
   });
   if (checks.length === 0) return undefined;
