@@ -6,7 +6,7 @@
  * the partition's own log. Copying continues, or the future log replaces the partition's log if that is gone. No log is
  * removed unless another copy exists. Of several future logs the longest is kept.
  */
-import type { World } from "@samsa/env";
+import { FileSystemError, type World } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
@@ -31,6 +31,24 @@ export async function recoverFutureLogs(world: World, directories: readonly LogD
       kept.set(name, future);
       directory.futures.set(name, future);
     } else await discard(world, future);
+  }
+  for (const directory of directories) {
+    for (const [name, future] of directory.futures) {
+      if (directories.some(({ partitions }) => partitions.has(name))) await truncateAtGap(world, directory, future);
+    }
+  }
+}
+
+/** Copying continues at the end of the future log, so it would skip records that a power failure has removed before. */
+async function truncateAtGap(world: World, directory: LogDirectory, future: PartitionLog): Promise<void> {
+  if (future.gapOffset === undefined) return;
+  try {
+    await future.truncateTo(future.gapOffset);
+    future.forgetGap();
+  } catch (error) {
+    if (!(error instanceof FileSystemError)) throw error;
+    directory.futures.delete(future.name);
+    await discard(world, future);
   }
 }
 

@@ -749,6 +749,39 @@ for (const options of ["stop", "kill", "crash"] as const) {
   });
 }
 
+/** Kills the node during a move of 20 records. The future log lacks the offsets 4 to 7, as after a power failure. */
+async function withGapInFutureLog({ isSourceLost = false } = {}): Promise<MovingStore> {
+  const t = await filled(20);
+  t.agrees = false;
+  await t.move("/two");
+  await t.until(() => t.store.futures[0]?.logEndOffset === 20);
+  t.world.files.openNow(`${t.store.futures[0]?.directory}/00000000000000000004.log`, "write").truncateNow(0);
+  if (isSourceLost) await t.settle(t.world.files.removeTree("/one/a-0"));
+  await t.end("kill");
+  t.agrees = true;
+  return t;
+}
+
+for (const start of ["first", "second"]) {
+  test(`a replica move whose future log has a gap copies these records again after the ${start} start`, async () => {
+    const t = await withGapInFutureLog();
+    if (start === "second") await t.restart();
+    await t.settle(t.store.resumeMove("a", 0, t.assign));
+    await t.arrived("/two");
+    assert.deepStrictEqual(await t.values(), valuesUpTo(20));
+    await t.settle(t.store.close());
+  });
+}
+
+test("a future log with a gap that replaces a lost log keeps its records and reports the gap", async () => {
+  const t = await withGapInFutureLog({ isSourceLost: true });
+  const directoryId = t.directory("/two").id;
+  await t.settle(t.store.promoteFuture("a", 0, { topicId, directoryId }));
+  assert.deepStrictEqual(await t.values(), [...valuesUpTo(4), ...valuesUpTo(20, 8)]);
+  assert.strictEqual(t.log.gapOffset, 4);
+  await t.settle(t.store.close());
+});
+
 test("startup promotes the future log if a shutdown interrupted a replica move's directory swap", async () => {
   const t = await filled(20);
   t.agrees = false;

@@ -217,9 +217,8 @@ export class ReplicaMover {
     const { topic, topicId, partition, config, recoveryPoint, logStartOffset, highWatermark } = future;
     const found = { recoveryPoint, logStartOffset, highWatermark, isClean: future.failure === undefined };
     const options = { directory: path, topic, topicId, partition, config, ...found };
-    const log = new PartitionLog(
-      new PartitionLogState(directory.context, await loadPartition(directory.context, options)),
-    );
+    const loaded = await loadPartition(directory.context, options);
+    const log = new PartitionLog(new PartitionLogState(directory.context, { ...loaded, gapOffset: future.gapOffset }));
     directory.partitions.set(name, log);
     logger.info("interrupted move of a replica completed", { partition: name, directory: directory.path });
     return { log, directory };
