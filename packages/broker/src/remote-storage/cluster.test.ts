@@ -309,3 +309,52 @@ test("a new leader with outdated remote log metadata does not report a deleted r
     assert((value?.offset ?? 0) > 0);
   });
 });
+
+test("a follower whose gap is below its local segments by now still hides the records of an aborted transaction", async () => {
+  const t = new TieredCluster(
+    // The cleaner would checkpoint the recovery points.
+    { "log.cleaner.backoff.ms": "600000", "transaction.state.log.num.partitions": "1" },
+    3,
+    { partitions: 1 },
+  );
+  await t.run(async () => {
+    const { cluster, kafka, simulation } = t;
+    const host = simulatedHostName(1);
+    const segment = "/data/paid-0/00000000000000000002.log";
+    const configs = {
+      "remote.storage.enable": "true",
+      "internal.segment.bytes": "2048",
+      "local.retention.ms": "15000",
+      "min.insync.replicas": "2",
+    };
+    const admin = kafka.admin();
+    await admin.topics.create([{ name: "paid", assignments: [[2, 1]], configs }]);
+    const producer = kafka.producer();
+    const aborted = kafka.producer({ transactionalId: "payer" }).transaction(async (transaction) => {
+      transaction.send("paid", { value: "aborted".padEnd(900) });
+      await t.until(
+        () => simulation.files(host).content("/data/paid-0/00000000000000000000.log")?.includes("aborted") === true,
+      );
+      for (let count = 0; count < 5; count++) await producer.send("paid", { value: "kept".padEnd(900) });
+      throw new Error("abort");
+    });
+    await assert.rejects(aborted, /abort/);
+    await t.until(
+      () => simulation.files(host).content("/data/replication-offset-checkpoint")?.includes("paid 0 7") === true,
+    );
+    await t.until(() => t.segments.length >= 6);
+    for (const id of [1, 2]) cluster.kill(id);
+    (await simulation.restart(host).files.open(segment, "write")).truncateNow(0);
+    simulation.kill(host);
+    await cluster.start([1]);
+    await t.until(() => simulation.files(host).content(segment) === undefined);
+    await cluster.start();
+    await t.until(() => cluster.isWhole);
+    await admin.partitions.reassign([{ topic: "paid", partition: 0, replicas: [1] }]);
+    await t.until(() => cluster.inspect(2)?.image.topics.topic("paid")?.partitions.get(0)?.leader === 1);
+    for await (const { offset } of kafka.consumer({ topics: "paid", from: "earliest" })) {
+      assert.equal(offset, 1);
+      break;
+    }
+  });
+});

@@ -193,12 +193,8 @@ export class FollowerPartition {
     const { startOffset, endOffset } = await this.#options.leaderLog(this).offsets();
     const { log } = this.partition;
     const { gapOffset } = log;
-    if (gapOffset !== undefined) {
-      await this.#change(async (own) => {
-        await own.truncateTo(gapOffset);
-        own.forgetGap();
-      });
-    } else if (endOffset < log.logEndOffset) {
+    if (gapOffset !== undefined) await this.#truncateTo(gapOffset);
+    else if (endOffset < log.logEndOffset) {
       this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
         partition: log.name,
         leaderEnd: endOffset,
@@ -215,9 +211,11 @@ export class FollowerPartition {
     const producerSnapshot = isRemote
       ? await this.#options.remoteRecords?.producersAt(this.partition, offset)
       : undefined;
-    await this.#change((own) => {
-      this.#warnOfLostRecords(offset);
-      return own.truncateTo(offset, producerSnapshot);
+    await this.#change(async (own) => {
+      const isAtGap = offset === own.gapOffset;
+      if (!isAtGap) this.#warnOfLostRecords(offset);
+      await own.truncateTo(offset, producerSnapshot);
+      if (isAtGap) own.forgetGap();
     });
   }
 
