@@ -284,7 +284,7 @@ export class BrokerLifecycle {
 }
 
 const waitsForSession =
-  "This broker was not shut down cleanly. It can register when the controller has heard from all other brokers, or their sessions have expired (broker.session.timeout.ms)";
+  "The controller still has a session with this broker id, as after an unclean shutdown. Registering can take until it expires (broker.session.timeout.ms)";
 
 function problemOf(response: BrokerHeartbeatResponse | undefined): string | undefined {
   if (response === undefined || response.errorCode === errorCode.REQUEST_TIMED_OUT)
