@@ -252,18 +252,35 @@ async function createRollingTopic(kafka: Kafka): Promise<(...numbers: number[]) 
   };
 }
 
+/** Broker 1 loses power, and the second of three records with it. */
+async function crashWithGap(cluster: TestCluster, kafka: Kafka): Promise<void> {
+  const { simulation } = cluster;
+  const host = simulatedHostName(1);
+  const segment = "/data/led-0/00000000000000000000.log";
+  const send = await createRollingTopic(kafka);
+  await send(0);
+  const keptBytes = simulation.files(host).content(segment)?.length ?? 0;
+  await send(1, 2);
+  cluster.losePower(1);
+  (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
+  simulation.kill(host);
+}
+
 test("a replica that has lost the end of a closed segment in a power failure gets it from the leader", () =>
   withRecords(separate, async (cluster, kafka) => {
-    const { simulation } = cluster;
-    const host = simulatedHostName(1);
-    const segment = "/data/led-0/00000000000000000000.log";
-    const send = await createRollingTopic(kafka);
-    await send(0);
-    const keptBytes = simulation.files(host).content(segment)?.length ?? 0;
-    await send(1, 2);
-    cluster.losePower(1);
-    (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
-    simulation.kill(host);
+    await crashWithGap(cluster, kafka);
+    await cluster.start();
+    assert.deepStrictEqual((await valuesOfFirst(cluster, kafka)).map(Number), [0, 1, 2]);
+  }));
+
+test("a replica with a gap that stops cleanly before a leader responds gets the records after its next start", () =>
+  withRecords(separate, async (cluster, kafka) => {
+    const { network } = cluster.simulation;
+    await crashWithGap(cluster, kafka);
+    for (const id of [2, 3]) network.partition(simulatedHostName(1), simulatedHostName(id));
+    await cluster.start();
+    await cluster.stop(1);
+    network.healAll();
     await cluster.start();
     assert.deepStrictEqual((await valuesOfFirst(cluster, kafka)).map(Number), [0, 1, 2]);
   }));

@@ -631,6 +631,7 @@ export class HostedPartition {
       this.#inSyncCount = this.#leadership.inSyncCount;
     } else {
       this.#leadership = undefined;
+      this.log.forgetGap();
     }
     this.#advance(0);
     if (this.#leadership === undefined || this.#inSyncCount === this.#replicaCount) return;

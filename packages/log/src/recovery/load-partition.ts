@@ -81,10 +81,10 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   const storedEpochs = formatEpochEntries(epochs.entries);
   const load: PartitionLoadContext = { context, options, segments, snapshots, producers, epochs, isDamaged: false };
 
-  // A clean shutdown leaves no segment above the recovery point, but an older copy over newer files does.
-  const isOverwritten =
+  // After a clean shutdown, a segment above the recovery point follows a gap, or an older copy has replaced other files.
+  const hasUncheckedSegment =
     options.hasRecoveryPoint && segments.all.some((each) => each.baseOffset > options.recoveryPoint);
-  const isClean = options.isClean && !isOverwritten;
+  const isClean = options.isClean && !hasUncheckedSegment;
   if (!isClean) await recoverSegments(load);
   let logEndOffset = await readLogEndOffset(load);
   // Somebody may have deleted or truncated the files while the broker was down.

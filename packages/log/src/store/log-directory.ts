@@ -122,7 +122,10 @@ export class LogDirectory {
   isCordoned = false;
   #failure: FileSystemError | undefined;
   /** Each checkpoint is written once at a time, because the timer and the cleaner may request it concurrently. */
-  readonly #recoveryPoints = this.#checkpoint(recoveryPointCheckpointFileName, (log) => log.recoveryPoint);
+  readonly #recoveryPoints = this.#checkpoint(recoveryPointCheckpointFileName, (log) =>
+    // The next start must find a gap again, until it is repaired or accepted.
+    Math.min(log.recoveryPoint, log.gapOffset ?? log.recoveryPoint),
+  );
   readonly #highWatermarks = this.#checkpoint(highWatermarkCheckpointFileName, (log) => log.highWatermark);
   readonly #cleaned = this.#checkpoint(cleanerCheckpointFileName, (log) => log.cleanedUpTo);
   /** The first segment's name shows where a log starts, unless that is within the segment or in remote storage. */
