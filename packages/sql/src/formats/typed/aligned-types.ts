@@ -46,7 +46,7 @@ export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedT
   STRUCT: "struct",
 };
 
-function alignedFields(
+export function alignedFields(
   fields: readonly AnnotatedField[],
   columns: readonly StructField[],
   align: typeof alignTypeToColumn,
@@ -67,7 +67,7 @@ export function matchFieldsToColumns<F extends Field>(
   return matchFieldIndexes(fields, named).map((index) => fields[index]);
 }
 
-const numberKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "DOUBLE", "DECIMAL"];
+export const numberKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "DOUBLE", "DECIMAL"];
 const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "STRUCT"];
 
 function viewOf(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {

@@ -1,9 +1,22 @@
 /** Converts column values to the plain values of a schema's codec. */
 import { type AnnotatedField, type AnnotatedType, createNullFieldRemover } from "@samsa/registry/types";
-import { createConverter, createEncoder, findTypeMismatch, throwIfUnconvertible } from "@samsa/values";
+import {
+  createConverter,
+  createEncoder,
+  findTypeMismatch,
+  throwIfUnconvertible,
+  withReadableEncodings,
+} from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { alignTypeToColumn, matchFieldsToColumns, namesBranches, nestedKindsByColumnKind } from "./aligned-types.ts";
+import {
+  alignedFields,
+  alignTypeToColumn,
+  matchFieldsToColumns,
+  namesBranches,
+  nestedKindsByColumnKind,
+  numberKinds,
+} from "./aligned-types.ts";
 import { createJsonDoubleFormatter } from "./json-doubles.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 import { createWriteLossCheck } from "./write-losses.ts";
@@ -23,7 +36,8 @@ export function typedRowWriter(
   const aligned = alignTypeToColumn(schema.withEncodings?.(valueTypeOfSqlType(whole)) ?? schema, whole);
   if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
-  const target = writtenTypeOf(whole, aligned, "");
+  const written = writtenTypeOf(whole, aligned, "");
+  const target = isJson ? withExactJsonNumbers(written, whole) : written;
   requireConvertible(whole, target, "");
   const [toTarget, encode, withoutNulls] = [
     createConverter(valueTypeOfSqlType(whole), target),
@@ -38,6 +52,18 @@ export function typedRowWriter(
     if (report !== undefined) checkLosses?.(value, report);
     return formatDoubles?.(plain) ?? plain;
   };
+}
+
+/** A `number` of JSON Schema can have any digits, so it gets those of its column. */
+function withExactJsonNumbers(type: AnnotatedType, column: SqlType): AnnotatedType {
+  if (column.kind === "ARRAY" && type.kind === "list")
+    return { ...type, items: withExactJsonNumbers(type.items, column.items) };
+  if (column.kind === "MAP" && type.kind === "map")
+    return { ...type, values: withExactJsonNumbers(type.values, column.values) };
+  if (column.kind === "STRUCT" && type.kind === "struct")
+    return { ...type, fields: alignedFields(type.fields, column.fields, withExactJsonNumbers) };
+  const isNumber = type.kind.startsWith("float") && numberKinds.includes(column.kind);
+  return isNumber ? withReadableEncodings(valueTypeOfSqlType(column)) : type;
 }
 
 /**
