@@ -154,6 +154,10 @@ for (const format of ["AVRO", "JSON"] as const)
 for (const [column, v, type, isReported] of [
   ["BYTES", "61626364", "bytes as hex", true],
   ["ARRAY<TIMESTAMP>", [1000], "list<timestamp(6)>", true],
+  ["DECIMAL(10, 2)", "1234", "decimal(10,2) as bytes", true],
+  ["DECIMAL(10, 2)", "1234", "decimal(10,2) as text", false],
+  ["DECIMAL(10, 2)", 1234, "decimal(10,2) as number", false],
+  ["DECIMAL(20, 0)", 1234, "timestamp(6)", false],
   ["BYTES", "YWJjZA==", "bytes", false],
   ["VARCHAR", "61626364", "bytes as hex", false],
   ["TIMESTAMP", 1000, "timestamp(3)", false],

@@ -33,9 +33,16 @@ export function createTypeChangeDetector(
   };
 }
 
+const assumedEncodings: Partial<Record<SqlType["kind"], string>> = {
+  BYTES: "base64",
+  DECIMAL: "digits",
+  TIME: "milliseconds",
+  TIMESTAMP: "milliseconds",
+};
+
 /**
  * Returns the reports for plain JSON whose header `samsa.types` has come or gone, as at the upgrade of a connector.
- * Hexadecimal and microseconds are misread without it, so equal data gets two values, and as a key two rows.
+ * Other encodings and units are misread without it, so equal data gets two values, and as a key two rows.
  */
 export function detectTypesHeaderChanges(
   columns: readonly StructField[],
@@ -46,10 +53,12 @@ export function detectTypesHeaderChanges(
   const root = rootColumnOf(columns, isWrapped);
   const fields = pairFieldsWithColumns(written ?? valueTypeOfSqlType(root.column), root.column, root.path);
   return fields.flatMap(({ path, type, column: { kind } }) => {
-    if (kind !== "BYTES" && kind !== "TIME" && kind !== "TIMESTAMP") return [];
+    const assumed = assumedEncodings[kind];
+    if (assumed === undefined) return [];
     const record = (meaning: string) => recordMeaning(firstMeanings, `${path} in JSON`, meaning);
-    if (written === undefined)
-      return record(`a value without a type (read as ${kind === "BYTES" ? "base64" : "milliseconds"})`);
+    if (written === undefined) return record(`a value without a type (read as ${assumed})`);
+    if (kind === "DECIMAL")
+      return type.kind === "decimal" && type.encoding === "bytes" ? record("a decimal in base64") : [];
     if (type.kind === "bytes" && type.encoding === "hex") return record("bytes in hexadecimal");
     return (unitOf(type) ?? "milliseconds") === "milliseconds" ? [] : record("a time that is not in milliseconds");
   });
