@@ -46,17 +46,21 @@ async function open(serviceId: string, functions: SqlFunction[] = []) {
   };
 }
 
+async function register(topic: string, schemaType: string, schema: object): Promise<number> {
+  const response = await fetch(`${url}/subjects/${topic}-value/versions`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ schemaType, schema: JSON.stringify(schema) }),
+  });
+  return ((await response.json()) as { id: number }).id;
+}
+
 async function send(topic: string, format: string, type: string, partition: number): Promise<unknown> {
   if (format === "JSON") {
     const headers = { "samsa.types": JSON.stringify({ topic, value: `struct<v ${type}>` }) };
     return kafka.producer().send(topic, { value: '{"v":"abcd"}', headers, partition });
   }
-  const response = await fetch(`${url}/subjects/${topic}-value/versions`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ schema: JSON.stringify(avroRecordSchema({ v: type })) }),
-  });
-  const { id } = (await response.json()) as { id: number };
+  const id = await register(topic, "AVRO", avroRecordSchema({ v: type }));
   return kafka.producer().send(topic, { value: Buffer.of(0, 0, 0, 0, id, 2, 97), partition });
 }
 
@@ -88,6 +92,37 @@ for (const [topic, condition, format, more] of [
     const reported = () => assert.match(second.warnings.join(), /_COPY.*`V` has changed from a string to bytes/);
     await context.waitFor(reported, { timeout: 10_000 });
     assert.doesNotMatch(second.warnings.join(), /_NEWER/);
+  });
+
+for (const format of ["JSON", "JSON_SR"])
+  test(`a ${format} query of an earlier release reports hexadecimal after its records were deleted`, async (context) => {
+    const topic = `upgraded_${format}`;
+    const log = `_samsa-sql-${topic}-statements`;
+    await kafka.admin().topics.create([topic, log].map((name) => ({ name, partitions: 1 })));
+    const statements = [
+      `CREATE STREAM t (v BYTES, placed TIMESTAMP) WITH (KAFKA_TOPIC='${topic}', VALUE_FORMAT='${format}')`,
+      `CREATE STREAM ${topic}_copy WITH (VALUE_FORMAT='JSON') AS SELECT * FROM t`,
+    ];
+    await kafka.admin().topics.create([{ name: `${topic}_copy`.toUpperCase(), partitions: 1 }]);
+    const properties = { "auto.offset.reset": "earliest" };
+    for (const [at, statement] of statements.entries())
+      await kafka
+        .producer()
+        .send(log, { value: JSON.stringify({ version: 2, after: at - 1, id: `${at}`, statement, properties }) });
+    const id = await register(topic, "JSON", { type: "object", properties: { v: { type: "string" } } });
+    const value = Buffer.concat([Buffer.from(format === "JSON" ? [] : [0, 0, 0, 0, id]), Buffer.from('{"v":"abcd"}')]);
+    await kafka.producer().send(topic, { value });
+    {
+      await using first = await open(topic);
+      await first.waitForRows(`${topic}_copy`, 1);
+    }
+    await kafka.admin().records.delete([{ topic, partition: 0, offset: 1 }]);
+    const types = JSON.stringify({ topic, value: "struct<v bytes as hex, placed timestamp(3)>" });
+    await kafka.producer().send(topic, { value, headers: { "samsa.types": types } });
+    await using second = await open(topic);
+    const reported = () => assert.match(second.warnings.join(), /`V`.* \(read as base64\) to bytes/);
+    await context.waitFor(reported, { timeout: 10_000 });
+    assert.doesNotMatch(second.warnings.join(), /PLACED/);
   });
 
 test("a query reports a user-defined overload that was added after its creation", async () => {

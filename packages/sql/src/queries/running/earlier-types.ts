@@ -3,9 +3,10 @@ import type { Kafka } from "@samsa/client";
 import { rowTypeOfEnvelope } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import { createTypeChangeReporter } from "../../formats/documents.ts";
-import { type FieldMeanings, typeChangeWarning } from "../../formats/typed/changed-types.ts";
+import { detectTypesHeaderChanges, type FieldMeanings, typeChangeWarning } from "../../formats/typed/changed-types.ts";
 import { createRowReader, loadRecordSchemas } from "../../graph/row-reader.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { SqlSemanticsVersion } from "../../sources/statement-version.ts";
 import { fetchNewestRecords } from "../newest-records.ts";
 import type { OffsetRanges } from "../topic-records.ts";
 
@@ -30,31 +31,46 @@ export async function findChangesSinceRecords(
       // The query has reported this record when it read it.
     }
   }
-  return [...reader.notes.firstMeanings].flatMap(([path, earlier]) => {
+  return compareMeanings(reader.notes.firstMeanings, meanings);
+}
+
+function compareMeanings(earlierMeanings: FieldMeanings, meanings: FieldMeanings): string[] {
+  return [...earlierMeanings].flatMap(([path, earlier]) => {
     const meaning = meanings.get(path) ?? earlier;
     meanings.set(path, meaning);
     return meaning === earlier ? [] : [typeChangeWarning(path, earlier, meaning)];
   });
 }
 
-/** Without the records, the query may have read any version of the subjects. */
-export async function findChangesInSubjects(source: DataSource): Promise<string[]> {
+/**
+ * Without the records, the query may have read any version of the subjects. One of an earlier release has also read JSON
+ * without `samsa.types`.
+ */
+export async function findChangesWithoutRecords(
+  source: DataSource,
+  version: SqlSemanticsVersion,
+  meanings: FieldMeanings,
+): Promise<string[]> {
   const changes = new Set<string>();
   for (const part of ["key", "value"] as const) {
     const [format, columns] = [source[`${part}Format`], columnsWithRole(source, part)];
     const subject = format.schemas;
-    if (subject?.registry.isConfigured !== true || columns.length === 0) continue;
+    if (columns.length === 0 || subject?.registry.isConfigured === false) continue;
     const firstMeanings: FieldMeanings = new Map();
     const report = (change: string): void => void changes.add(change);
-    for (const stored of await subject.registry.versions(subject.name))
-      try {
-        const whole = subject.typeOf(stored);
-        const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
-        const isWrapped = source.envelope ? type?.kind === "struct" : hasWrappedColumns(format, columns, part);
-        createTypeChangeReporter(columns, isWrapped, { firstMeanings, report })(type, format.name === "JSON_SR");
-      } catch {
-        // This version lacks the message of VALUE_SCHEMA_FULL_NAME.
-      }
+    if (subject === undefined)
+      detectTypesHeaderChanges(columns, hasWrappedColumns(format, columns, part), undefined, firstMeanings);
+    else
+      for (const stored of await subject.registry.versions(subject.name))
+        try {
+          const whole = subject.typeOf(stored);
+          const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
+          const isWrapped = source.envelope ? type?.kind === "struct" : hasWrappedColumns(format, columns, part);
+          createTypeChangeReporter(columns, isWrapped, { firstMeanings, report })(type, format.name === "JSON_SR");
+        } catch {
+          // This version lacks the message of VALUE_SCHEMA_FULL_NAME.
+        }
+    if (version < 3 && format.name.startsWith("JSON")) compareMeanings(firstMeanings, meanings).forEach(report);
   }
   return [...changes];
 }

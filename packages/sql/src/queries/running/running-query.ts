@@ -21,7 +21,7 @@ import {
   recreatedTopicError,
 } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
-import { findChangesInSubjects, findChangesSinceRecords } from "./earlier-types.ts";
+import { findChangesSinceRecords, findChangesWithoutRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 
@@ -218,7 +218,7 @@ export class RunningQuery {
     if (ranges.size === 0) return;
     const changes =
       (await findChangesSinceRecords(this.#environment.admin, source, ranges, meanings)) ??
-      (committed.length === 0 ? [] : await findChangesInSubjects(source));
+      (committed.length === 0 ? [] : await findChangesWithoutRecords(source, this.#query.version, meanings));
     for (const reason of changes) this.problems.note({ doing: `comparing the types of ${source.topic}`, reason });
   }
 
