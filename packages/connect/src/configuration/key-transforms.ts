@@ -1,5 +1,8 @@
 /** Finds the transforms that decide the key of a record. */
+// biome-ignore lint/style/noRestrictedImports: a pure function
+import { isDeepStrictEqual } from "node:util";
 import { getOwnField, isPlainObject } from "@samsa/values";
+import type { Data } from "../connector/index.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord, Transform } from "../transforms/index.ts";
 
@@ -33,6 +36,30 @@ export function findKeyChangingTransforms(steps: readonly TransformStep[], recor
     if (isPlainObject(after.key.value)) taken.push(...Object.keys(after.key.value));
     return [[name, Object.entries(settings).filter(([setting]) => keySetting.test(setting))]];
   });
+}
+
+const convertsValues = ({ name }: TransformStep): boolean =>
+  name === "Cast" || name === "TimestampConverter" || name === "MaskField";
+
+/** Returns the name of a step that converts values, if the record would get another `key` without it. */
+export function findKeyConversion(
+  steps: readonly TransformStep[],
+  record: ConnectRecord,
+  key: Data,
+): string | undefined {
+  if (key === record.key) return undefined;
+  // Later conversions are omitted too, since they may need the result.
+  const differsWithout = (first: number): boolean => {
+    let other: ConnectRecord | undefined = record;
+    try {
+      for (const [at, step] of steps.entries())
+        if (other && (at < first || !convertsValues(step))) other = step.apply(other);
+    } catch {
+      return true;
+    }
+    return !isDeepStrictEqual(other?.key.value, key.value) || !isDeepStrictEqual(other?.key.schema, key.schema);
+  };
+  return steps.findLast((step, at) => convertsValues(step) && differsWithout(at))?.name;
 }
 
 function columnOf({ value: data }: ConnectRecord, name: string): unknown {

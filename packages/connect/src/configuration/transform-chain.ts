@@ -12,7 +12,7 @@ import {
   type TransformPlugin,
 } from "../transforms/index.ts";
 import { withoutFreeFormSchema, withoutInterimType } from "../transforms/structs.ts";
-import { findKeyChangingTransforms, type TransformStep } from "./key-transforms.ts";
+import { findKeyChangingTransforms, findKeyConversion, type TransformStep } from "./key-transforms.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
@@ -20,6 +20,7 @@ import { type RawSettings, readSettings } from "./read-settings.ts";
 export interface TransformChain {
   readonly apply: Transform;
   readonly keySteps: (record: ConnectRecord) => unknown[];
+  readonly keyConversion: (record: ConnectRecord, key: Data) => string | undefined;
   readonly hasCustomTransform: boolean;
   readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
@@ -125,14 +126,14 @@ export function createTransformChain(
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
     // A transform can make a nested object the key or the value.
-    const apply: Transform = (record, report, onRevised) =>
-      condition?.(record) === negate
-        ? record
-        : mapKeyAndValue(transform(record, report, onRevised), withoutFreeFormSchema);
+    const apply: Transform = (record, report) =>
+      condition?.(record) === negate ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
-  return { apply: chained(steps.map(({ apply }) => apply)), keySteps, hasCustomTransform, errors, definitions };
+  const keyConversion = (record: ConnectRecord, key: Data) => findKeyConversion(steps, record, key);
+  const apply = chained(steps.map((step) => step.apply));
+  return { apply, keySteps, keyConversion, hasCustomTransform, errors, definitions };
 }
 
 function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) => Data): ConnectRecord | undefined {
@@ -142,10 +143,10 @@ function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) 
 }
 
 function chained(steps: readonly Transform[]): Transform {
-  return (record, report, onRevised) => {
+  return (record, report) => {
     let current: ConnectRecord | undefined = record;
     for (const step of steps) {
-      current = step(current, report, onRevised);
+      current = step(current, report);
       if (current === undefined) return undefined;
     }
     return mapKeyAndValue(current, withoutInterimType);

@@ -25,6 +25,8 @@ export interface ConfiguredConnector {
   readonly tasks: readonly StringMap[];
   /** If it is a source, its tasks may not run until the leader has fenced the earlier ones. */
   readonly mustFence: boolean;
+  /** The first release or Kafka Connect has created it. */
+  readonly isUpgraded?: boolean | undefined;
 }
 
 export interface RestartRequest {
@@ -39,6 +41,7 @@ interface Stored {
   tasks: readonly StringMap[];
   /** The tasks were written after the last record that earlier ones are fenced. */
   isUnfenced: boolean;
+  isUpgraded?: boolean;
   readonly uncommitted: Map<number, StringMap>;
 }
 
@@ -71,10 +74,10 @@ export class ConfigStore {
   get(name: string): ConfiguredConnector | undefined {
     const stored = this.#connectors.get(name);
     if (stored?.config === undefined) return undefined;
-    const { config, target, tasks, isUnfenced } = stored;
+    const { config, target, tasks, isUnfenced, isUpgraded } = stored;
     // A single task fences its only predecessor itself.
     const mustFence = isUnfenced && Math.max(this.earlierTasks(name), tasks.length) > 1;
-    return { name, config, target, tasks, mustFence };
+    return { name, config, target, tasks, mustFence, isUpgraded };
   }
 
   /** How many tasks of the connector may have run before the current ones. A single one runs without a record. */
@@ -129,6 +132,7 @@ export class ConfigStore {
     const countBefore = stored.tasks.length;
     if (kind === "connector") {
       stored.config = value === undefined ? undefined : toStringMap(value.properties);
+      stored.isUpgraded = value?.["samsa.version"] === undefined;
       if (stored.config === undefined) this.#connectors.delete(name);
     } else if (kind === "target-state") stored.target = targetIn(asJsonObject(value));
     else if (kind === "tasks-fencing") {
@@ -165,8 +169,12 @@ function targetIn(value: Readonly<Record<string, unknown>>): TargetState {
   return state === "PAUSED" || state === "STOPPED" ? state : "STARTED";
 }
 
-export function connectorConfigRecord(name: string, config: StringMap | undefined): RecordToStore {
-  return { key: `connector-${name}`, value: config && { properties: config } };
+/** Kafka Connect and the first release ignore `samsa.version`. */
+export function connectorConfigRecord(name: string, config: StringMap | undefined, isUpgraded = false): RecordToStore {
+  return {
+    key: `connector-${name}`,
+    value: config && { properties: config, ...(isUpgraded ? {} : { "samsa.version": 2 }) },
+  };
 }
 
 /** Workers before Kafka 3.5 do not know STOPPED, and pause such a connector. */

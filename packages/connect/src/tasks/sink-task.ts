@@ -263,7 +263,7 @@ class SinkTask {
     const { configuration, progress } = context;
     this.#unchanged = new UnchangedValueChecker(configuration, progress.problem);
     this.#keys = isRowSink(configuration)
-      ? new SinkKeyFormatChecker(configuration, storage, progress.problem)
+      ? new SinkKeyFormatChecker(configuration, storage, progress.problem, context.isUpgraded)
       : undefined;
     const { framework } = configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];

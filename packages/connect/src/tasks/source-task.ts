@@ -142,6 +142,7 @@ class SourceTask {
     this.#keys = new SourceKeyFormatChecker(context.kafka, context.configuration, {
       offsets: options.storage.offsets,
       connectorName: context.connectorName,
+      isUpgraded: context.isUpgraded,
       hasConnector: options.hasConnector,
     });
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;

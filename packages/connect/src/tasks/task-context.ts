@@ -42,6 +42,8 @@ export interface TaskContext {
   readonly kafka: Kafka;
   readonly configuration: ConnectorConfiguration;
   readonly connectorName: string;
+  /** The first release or Kafka Connect has created the connector. */
+  readonly isUpgraded?: boolean | undefined;
   readonly task: number;
   /** The settings of the task: those of the connector, and what the connector has added for this task. */
   readonly settings: StringMap;

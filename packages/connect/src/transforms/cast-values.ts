@@ -54,22 +54,6 @@ export function castValue(type: SchemaType, data: Data): unknown {
   return type === "float" ? shortestFloat32(toFloat32(number)) : number;
 }
 
-/** Whether the first release had another result. It used JavaScript's conversions, and ignored types. */
-export function isRevisedCast(type: SchemaType, data: Data, result: unknown): boolean {
-  const value = isRawJsonNumber(data.value) ? Number(data.value.rawJSON) : data.value;
-  if (result === null) return false;
-  if (typeof value === "object")
-    return type === "string" && (ArrayBuffer.isView(value) || isDate(value) || decodedDecimalOf(data) !== undefined);
-  if (type === "string") return result !== String(value);
-  if (type === "boolean") return result !== (typeof value === "string" ? /^true$/i.test(value) : Boolean(value));
-  const number = Number(value);
-  // It refused such values.
-  if (Number.isNaN(number)) return false;
-  const bits = integerBits[type];
-  if (bits === undefined) return result !== (type === "float" ? Math.fround(number) : number);
-  return Number.isFinite(value) && String(result) !== String(BigInt.asIntN(bits, BigInt(Math.trunc(number))));
-}
-
 /** Whether the schema's time type decides how a Date is cast. Otherwise it is a timestamp, as without a schema. */
 function hasNumberOfDate(target: SchemaType, { type, name }: Schema, timeMs: number): boolean {
   if (target !== "string") return type !== "string" && typeOfConnectLogicalName(name) !== undefined;

@@ -1,6 +1,6 @@
 /** Kafka's `Cast`. */
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
-import { castValue, isBlankText, isRevisedCast } from "./cast-values.ts";
+import { castValue, isBlankText } from "./cast-values.ts";
 import {
   convertedSchemaOf,
   createConvertedType,
@@ -11,13 +11,7 @@ import {
   TransformedSchemaCache,
   withFields,
 } from "./structs.ts";
-import {
-  defineTransformPlugin,
-  kafkaTransformsPackage,
-  type OnRevised,
-  parseColonPair,
-  type TransformPlugin,
-} from "./transform.ts";
+import { defineTransformPlugin, kafkaTransformsPackage, parseColonPair, type TransformPlugin } from "./transform.ts";
 
 const typesByName: ReadonlyMap<string, SchemaType> = new Map([
   ["int8", "int8"],
@@ -58,18 +52,17 @@ function withoutDefault(field: NamedFieldData): NamedFieldData {
 }
 
 /** Returns the function that casts a value with its schema. */
-function caster(type: SchemaType, isWhole: boolean): (data: Data, onRevised?: OnRevised) => Data {
+function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
   const schemas = new TransformedSchemaCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
     const defaultValue = castDefault(type, schema);
     return { type, optional: schema.optional === true, ...(defaultValue === null ? {} : { default: defaultValue }) };
   };
-  return (data, onRevised) => {
+  return (data) => {
     const { schema } = data;
     const isFloat = type !== "string" && convertedSchemaOf(data) === floatSchema;
     const value = castValue(type, isFloat ? { ...data, schema: floatSchema } : data);
-    if (onRevised && isRevisedCast(type, data, value)) onRevised(value);
     if (type === "float" && !isWhole && schema === undefined) return { schema: optional, logical: floatType, value };
     return { schema: isWhole || schema === undefined ? optional : schemas.of(schema, () => changed(schema)), value };
   };
@@ -87,15 +80,14 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
     const [whole = ""] = spec;
     if (spec.length === 1 && !whole.includes(":")) {
       const castWhole = caster(typeNamed(whole), true);
-      return (record, _, onRevised) =>
-        record[side].value === null ? record : { ...record, [side]: castWhole(record[side], onRevised) };
+      return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
     }
     const pairs = spec.map((each) => parseColonPair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
     const schemas = new TransformedSchemaCache();
     const schemasWithoutDefaults = new TransformedSchemaCache();
     const names = pairs.map(([name]) => name);
-    return (record, report, onRevised) => {
+    return (record, report) => {
       if (record[side].value === null) return record;
       const data = {
         ...record[side],
@@ -103,10 +95,7 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
       };
       const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
         const field = getStructFieldData(data, name);
-        if (side === "key" && data.schema === undefined && !Object.hasOwn(data.value, name)) onRevised?.(null);
-        return data.schema !== undefined && field.schema === undefined
-          ? []
-          : [{ name, ...castField(field, onRevised) }];
+        return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
       });
       if (changed.some(({ name, value }) => value === null && isBlankWithDefault(getStructFieldData(data, name))))
         return { ...record, [side]: withFields(data, changed.map(withoutDefault), schemasWithoutDefaults) };

@@ -44,15 +44,13 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
       });
       return withFields(data, masked, schemas);
     };
-    return (record, report, onRevised) => {
+    return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
       // A toJSON among the properties can copy them into other fields, so it must not read the old values.
       const given = data.schema === undefined && hasOwnField(data.value, "toJSON") ? mask(data, fields) : data;
       const value = requireChangeableValue(given, fields, "MaskField", replacesNull, report);
       if (isChangeEvent(data) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
-      if (side === "key" && data.schema === undefined && !fields.every((name) => Object.hasOwn(value, name)))
-        onRevised?.(null);
       reportUnhiddenGetters(data, fields, "MaskField", report);
       const names = given === data ? fields : fields.filter((name) => Object.hasOwn(value, name));
       return { ...record, [side]: mask({ ...given, value }, names) };

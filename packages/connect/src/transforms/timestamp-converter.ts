@@ -28,7 +28,7 @@ import {
   toInterimType,
   withFields,
 } from "./structs.ts";
-import { defineTransformPlugin, kafkaTransformsPackage, type OnRevised, type TransformPlugin } from "./transform.ts";
+import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
 const nanosecondsPerMs = 1_000_000n;
 const unitNanoseconds: Readonly<Record<string, bigint>> = {
@@ -119,16 +119,6 @@ function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLik
   }
 }
 
-const gregorianStartMs = -12_219_292_800_000;
-
-/** The first release had no Julian dates, and read numbers by `unix.precision` unless they had a type of Connect. */
-function isRevisedTime({ schema, value }: Data, timeMs: number, { pattern, unit }: TimeForms): boolean {
-  if (pattern.length > 0 && timeMs < gregorianStartMs) return true;
-  if (typeof value !== "number" && typeof value !== "bigint") return false;
-  if ([dateSchema, timeSchema, timestampSchema].some(({ name }) => name === schema?.name)) return false;
-  return timeMs !== Math.floor(Number(value) / (Number(nanosecondsPerMs) / Number(unit)));
-}
-
 export const timestampConverter: TransformPlugin = defineTransformPlugin({
   names: ["TimestampConverter", `${kafkaTransformsPackage}TimestampConverter`],
   doc: "Converts times between text, Unix time and the types of Connect.",
@@ -171,22 +161,14 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     const schema: Schema = { ...targetSchema, optional: true };
     const type = createConvertedType(schema);
     const logical = toInterimType(type);
-    const converted = (data: Data, onRevised: OnRevised | undefined): unknown => {
-      if (data.value === null || isBlankText(data.value)) return null;
-      const timeMs = timeMsOf(data, forms);
-      const result = write(timeMs, forms);
-      if (onRevised && isRevisedTime(data, timeMs, forms)) onRevised(result);
-      return result;
-    };
+    const converted = (data: Data): unknown =>
+      data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
     const schemas = new TransformedSchemaCache();
-    return (record, report, onRevised) => {
+    return (record, report) => {
       const given = record[side];
       if (given.value === null) return record;
       if (field === "")
-        return {
-          ...record,
-          [side]: { ...(given.schema ? { schema } : { logical }), value: converted(given, onRevised) },
-        };
+        return { ...record, [side]: { ...(given.schema ? { schema } : { logical }), value: converted(given) } };
       const data = {
         ...given,
         value: requireChangeableValue(
@@ -199,7 +181,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       };
       const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;
-      const changed = { name: field, schema, logical: type, value: converted(found, onRevised) };
+      const changed = { name: field, schema, logical: type, value: converted(found) };
       return { ...record, [side]: withFields(data, [changed], schemas) };
     };
   },

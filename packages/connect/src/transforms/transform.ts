@@ -16,14 +16,8 @@ export interface ConnectRecord {
 
 /** Shows a problem in the task's status. The texts are stored, so they must not differ from record to record. */
 export type ReportProblem = (problem: string) => void;
-/** Gets each converted value for which the first release had another result. */
-export type OnRevised = (result: unknown) => void;
 /** Returns undefined to drop the record. It can be called twice for a record. */
-export type Transform = (
-  record: ConnectRecord,
-  report?: ReportProblem,
-  onRevised?: OnRevised,
-) => ConnectRecord | undefined;
+export type Transform = (record: ConnectRecord, report?: ReportProblem) => ConnectRecord | undefined;
 export type RecordPredicate = (record: ConnectRecord) => boolean;
 export type KeyOrValue = "key" | "value";
 

@@ -175,6 +175,7 @@ export class ConnectorTasks {
           kafka,
           configuration,
           connectorName: this.#name,
+          isUpgraded: storage.configurations.get(this.#name)?.isUpgraded,
           task,
           settings,
           counts,

@@ -344,7 +344,11 @@ test("a Connect worker takes over the connectors and offsets of a standalone wor
   );
   await waitUntil(kafka, () => opened.worker.storage.statuses.tasks("kept").get(0)?.workerId === "127.0.0.1:8083");
   assert.deepEqual(await end(), before, "nothing is configured anew");
-  await opened.worker.delete("kept");
+  for (const isUpgraded of [true, false]) {
+    await opened.worker.configure("kept", config);
+    assert.equal(opened.worker.connector("kept").isUpgraded, isUpgraded);
+    await opened.worker.delete("kept");
+  }
   await kafka.close();
 });
 

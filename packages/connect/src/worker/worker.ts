@@ -158,7 +158,8 @@ export class Worker {
     const errors = await validateConfiguration(this.#setup, name, configuration);
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
     const isCreated = await this.storage.configure(async (write) => {
-      const isNew = this.storage.configurations.get(name) === undefined;
+      const stored = this.storage.configurations.get(name);
+      const isNew = stored === undefined;
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);
       if (isNew && this.names.length >= connectorsMax)
         throw new ConnectError(
@@ -168,7 +169,7 @@ export class Worker {
       const state = isNew && how.initialState !== undefined ? [targetStateRecord(name, how.initialState)] : [];
       // Compaction removes the tombstone of a deleted connector, but leaves its tasks.
       const noTasks = isNew ? taskConfigRecords(name, []) : [];
-      await write([...noTasks, ...state, connectorConfigRecord(name, complete)]);
+      await write([...noTasks, ...state, connectorConfigRecord(name, complete, stored?.isUpgraded)]);
       return isNew;
     });
     // A client that requests the state next should not get that of the former tasks.

@@ -2,12 +2,14 @@
 import { type Clock, sleep } from "@samsa/env";
 import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type Type } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
-import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import type { Data, SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { logicalTypeNames } from "../../connector/logical-names.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
+import { decimalScaleOf, decimalToBytes } from "../../converters/decimals.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import {
@@ -17,7 +19,7 @@ import {
   settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
-import { isReadDifferently, UpgradedKeyChecker } from "./upgraded-keys.ts";
+import { isOrdinaryKeyField, UpgradedKeyChecker } from "./upgraded-keys.ts";
 
 export interface SinkStateStorage {
   readonly offsetOf: SourceOffsetLookup;
@@ -66,7 +68,12 @@ export class SinkKeyFormatChecker {
     { readonly key: Buffer; readonly table: SourceTable | undefined; readonly keyType: Type | undefined }
   >();
 
-  constructor(configuration: ConnectorConfiguration, storage: SinkStateStorage, report: (problem: string) => void) {
+  constructor(
+    configuration: ConnectorConfiguration,
+    storage: SinkStateStorage,
+    report: (problem: string) => void,
+    isUpgraded = false,
+  ) {
     this.#configuration = configuration;
     this.#storage = storage;
     this.#report = report;
@@ -81,8 +88,6 @@ export class SinkKeyFormatChecker {
     this.#usesTables = this.#usesKeyTypes || /^$|\$\{(?:schema|table)\}/.test(format);
     const options = { configuration, offsetOf: storage.offsetOf, owner: { target: this.#target } };
     this.#formats = new KeyFormatTracker(options);
-    // Later releases store the setting with each new connector.
-    const isUpgraded = own["decode.keys"] === false && configuration.written["decode.keys"] === undefined;
     this.#upgraded = isUpgraded ? new UpgradedKeyChecker(options) : undefined;
   }
 
@@ -105,7 +110,7 @@ export class SinkKeyFormatChecker {
       } as const;
     };
     this.#formats.add({ given, changed, version: 0, frame: () => describeKeyFields(changed.key.value), aspects });
-    this.#upgraded?.add(given, changed, (part) => isReadDifferently(part, given, bytes, this.#configuration));
+    this.#upgraded?.add(given, changed.key, (field, name) => this.#isOrdinary(field, name, given, bytes));
     const record = withLiteralQuotes(changed, bytes);
     if (this.#configuration.own["decode.keys"] === true) this.#checkQuotes(given.topic, record.key);
     return this.#usesTables && bytes !== null ? this.#withTable(given, record, bytes) : record;
@@ -129,6 +134,26 @@ export class SinkKeyFormatChecker {
         this.#quoting.set(topic, "mixed");
         this.#report(mixedQuotes(topic));
       }
+    }
+  }
+
+  /** A decimal such as 12.30 must not come from a JSON number, and the number of an interval needs its unit. */
+  #isOrdinary(field: Data, name: string | undefined, given: ConnectRecord, bytes: Buffer | null): boolean {
+    const { schema, value } = field;
+    const { keyFormat, plugin } = this.#configuration;
+    const mayLackUnit = plugin.name === "postgresql-sink" && schema?.name === undefined && typeof value !== "string";
+    if (mayLackUnit && isIntervalColumn(given.value.value, name)) return false;
+    if (schema?.name !== logicalTypeNames.decimal || typeof value !== "string") return isOrdinaryKeyField(field);
+    const isOfKey = (isPlainObject(given.key.value) ? Object.values(given.key.value) : [given.key.value]).includes(
+      value,
+    );
+    const keepsDigits = (isOfKey && /avro|protobuf/.test(keyFormat)) || String(Number(value)) === value;
+    if (keepsDigits && isOrdinaryKeyField(field)) return true;
+    try {
+      return bytes?.includes(`"${decimalToBytes(value, decimalScaleOf(schema)).toString("base64")}"`) === true;
+    } catch {
+      // Only a JSON number can have more digits than its scale.
+      return false;
     }
   }
 
@@ -191,6 +216,14 @@ function withLiteralQuotes(record: ConnectRecord, bytes: Buffer | null): Connect
   const { columns, value } = record.key;
   const isQuoted = columns === undefined && typeof value === "string" && value.startsWith('"');
   return isQuoted && value !== bytes?.toString() ? { ...record, key: { ...record.key, columns: { value } } } : record;
+}
+
+function isIntervalColumn(envelope: unknown, name = ""): boolean {
+  if (!isPlainObject(envelope) || !isPlainObject(envelope.source)) return false;
+  const columns = String(envelope.source.columns);
+  if (!columns.includes("interval")) return false;
+  const position = Object.keys(envelope.after ?? envelope.before ?? {}).indexOf(name);
+  return columns.split("|")[position]?.startsWith("interval") === true;
 }
 
 function tableIn(value: unknown): SourceTable | undefined {

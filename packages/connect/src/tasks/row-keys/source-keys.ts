@@ -24,7 +24,7 @@ import {
   settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
-import { isWrittenDifferently, UpgradedKeyChecker } from "./upgraded-keys.ts";
+import { UpgradedKeyChecker } from "./upgraded-keys.ts";
 
 /** Settings that can change the type of a key. Sources themselves handle ALTER TABLE and `message.key.columns`. */
 const typeSetting = /^(?:transforms|predicates)\b|\.(?:handling|precision)\.mode$/;
@@ -48,6 +48,7 @@ export interface KeyFormatToStore {
 export interface SourceKeyFormatCheckerOptions {
   readonly offsets: SourceOffsetStore;
   readonly connectorName: string;
+  readonly isUpgraded?: boolean | undefined;
   readonly hasConnector: (name: string) => boolean;
 }
 
@@ -62,32 +63,23 @@ export function createTopicRouting(offsets: SourceOffsetStore, { framework }: Co
 const storedFormats = (offsets: SourceOffsetStore): SourcePartition[] =>
   offsets.of(keyFormatsConnectorName).flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
 
-const makesKeys = ({ framework, own }: ConnectorConfiguration): boolean =>
-  framework.transforms.length > 0 || Boolean(own.key) || "message.key.columns" in own;
-
 export class SourceKeyFormatChecker {
   readonly #kafka: Kafka;
   readonly #configuration: ConnectorConfiguration;
   readonly #options: SourceKeyFormatCheckerOptions;
   readonly #formats: KeyFormatTracker;
   readonly #upgraded: UpgradedKeyChecker | undefined;
-  /** Marks a connector that has begun after the first release. It is stored with the first offsets. */
-  readonly #marks: KeyFormatToStore[];
   /** The formats that this task has written, which the store may not have read yet. */
   #written: readonly SourcePartition[] = [];
 
   constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeyFormatCheckerOptions) {
-    const { offsets, connectorName } = options;
+    const { offsets, isUpgraded } = options;
     this.#kafka = kafka;
     this.#configuration = configuration;
     this.#options = options;
     const offsetOf = (partition: SourcePartition) => offsets.get(keyFormatsConnectorName, partition);
     this.#formats = new KeyFormatTracker({ configuration, offsetOf });
-    const mark = { partition: { newConnector: connectorName }, offset: {} };
-    const isUnmarked = makesKeys(configuration) && offsetOf(mark.partition) === undefined;
-    const hasOffsets = offsets.of(connectorName).length > 0;
-    this.#upgraded = isUnmarked && hasOffsets ? new UpgradedKeyChecker({ configuration, offsetOf }) : undefined;
-    this.#marks = isUnmarked && !hasOffsets ? [mark] : [];
+    this.#upgraded = isUpgraded ? new UpgradedKeyChecker({ configuration, offsetOf }) : undefined;
   }
 
   /** Returns `changed`, with a header if it is the truncate record of one of several tables in its topic. */
@@ -112,7 +104,7 @@ export class SourceKeyFormatChecker {
 
   /** `changed`: the result of the transforms. `bytes`: its key. */
   add(given: ConnectRecord, changed: ConnectRecord, bytes: Buffer | null): void {
-    this.#upgraded?.add(given, changed, (part) => isWrittenDifferently(part, this.#configuration));
+    this.#upgraded?.add(given, changed.key);
     if (!isChangeEvent(given.value) || isTruncateEvent(given.value)) return;
     const { key, topic } = changed;
     const aspects = () => {
@@ -144,7 +136,7 @@ export class SourceKeyFormatChecker {
     const connector = this.#options.connectorName;
     const writers = formats.map(({ partition }) => ({ partition: { ...partition, connector }, offset: {} }));
     const reported = this.#upgraded?.take(report) ?? [];
-    return [...(await this.#outdated(formats)), ...formats, ...writers, ...reported, ...this.#marks.splice(0)];
+    return [...(await this.#outdated(formats)), ...formats, ...writers, ...reported];
   }
 
   /** Those of sinks have a target. */

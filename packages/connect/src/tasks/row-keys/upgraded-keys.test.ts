@@ -1,4 +1,4 @@
-/** Keys to which the first release gave another form, in sources and in sinks. */
+/** Keys to which the first release may have given another form, in sources and in sinks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Kafka } from "@samsa/client";
@@ -8,7 +8,9 @@ import { PluginRegistry } from "../../configuration/plugins.ts";
 import { noSecretProviders } from "../../configuration/secrets.ts";
 import type { Data, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames } from "../../connector/logical-names.ts";
+import { withUnusualKeyType } from "../../connector/types.ts";
 import { builtInConnectors } from "../../connectors/built-in.ts";
+import { registryTypeToConnectSchema } from "../../converters/registry/registry-types.ts";
 import type { StringMap } from "../../storage/configurations.ts";
 import { SourceOffsetStore } from "../../storage/offsets.ts";
 import { keyFormatsConnectorName } from "./key-formats.ts";
@@ -29,34 +31,35 @@ const storageOf = (offsets: SourceOffsetStore) => ({
     offsets.replay(JSON.stringify([keyFormatsConnectorName, partition]), offset && JSON.stringify(offset)),
 });
 
-/** `json`: both the key and the value. */
-async function sinkWarns(settings: StringMap, json: string, offsets = new SourceOffsetStore()): Promise<boolean> {
+const causeIn = (problems: readonly string[]) => /first release, because of (.*?)\./.exec(problems.join())?.[1];
+
+/** `json`: the key, and the value or, if it has the column `span`, the row of an envelope. */
+async function sinkCause(settings: StringMap, json: string, isUpgraded = true, offsets = new SourceOffsetStore()) {
   const config = { name: "a", "connector.class": "redis", url: "redis://127.0.0.1:1", topics: "users", ...settings };
   const configuration = await readConnectorConfiguration(config, context);
   const problems: string[] = [];
-  const keys = new SinkKeyFormatChecker(configuration, storageOf(offsets), (problem) => problems.push(problem));
+  const keys = new SinkKeyFormatChecker(configuration, storageOf(offsets), (each) => problems.push(each), isUpgraded);
   const bytes = Buffer.from(json);
   const data = await configuration.converters.key.fromBytes("users", bytes);
-  const given = { ...position, key: data, value: data };
+  const envelope = { op: "c", after: data.value, source: { columns: "integer|interval" } };
+  const given = { ...position, key: data, value: json.includes("span") ? { value: envelope } : data };
   keys.add(given, configuration.transform(given)!, bytes);
   keys.written();
-  return /first release/.test(problems.join());
+  return causeIn(problems);
 }
 
-const commitOffset = (offsets: SourceOffsetStore) => offsets.replay('["a",{}]', '{"position":1}');
-
-async function sourceWarns(settings: StringMap, key: Data, offsets: SourceOffsetStore): Promise<boolean> {
-  const config = { name: "a", "connector.class": "file-source", file: "a.jsonl", topic: "users", ...settings };
+async function sourceCause(key: Data, isUpgraded = true, offsets = new SourceOffsetStore()) {
+  const config = { name: "a", "connector.class": "file-source", file: "a.jsonl", topic: "users" };
   const configuration = await readConnectorConfiguration(config, context);
-  const options = { offsets, connectorName: "a", hasConnector: () => true };
+  const options = { offsets, connectorName: "a", hasConnector: () => true, isUpgraded };
   const keys = new SourceKeyFormatChecker({} as Kafka, configuration, options);
   const given = { ...position, key, value: key };
   keys.add(given, configuration.transform(given)!, Buffer.of(1));
   const problems: string[] = [];
   for (const { partition, offset } of await keys.take((problem) => problems.push(problem)))
     storageOf(offsets).store(partition, offset);
-  commitOffset(offsets);
-  return /first release/.test(problems.join());
+  assert.deepEqual(offsets.of("a"), []);
+  return causeIn(problems);
 }
 
 const typed = (schema: object, id: unknown): string =>
@@ -72,53 +75,55 @@ const toUnix = {
 };
 const decimal = { type: "bytes", name: logicalTypeNames.decimal, parameters: { scale: "2" } };
 
-test("a sink of the first release reports a key only if that release gave it another form", async () => {
-  const cases: readonly (readonly [StringMap, string, boolean])[] = [
-    [{}, '{"id":9223372036854775807,"at":1.50}', false],
-    [{}, '{"id":1704157323.123456789}', true],
-    [{}, typed(decimal, 12.3), true],
-    [{}, typed(decimal, 12.34), false],
-    [{}, typed(decimal, "BM4="), false],
-    [{ "connector.class": "postgresql-sink" }, typed(decimal, 12.3), false],
-    [cast("id:string"), '{"id":7}', false],
-    [cast("id:int64"), '{"id":"9223372036854775807"}', false],
-    [cast("id:int64"), typed(decimal, "BM4="), false],
-    [cast("id:string"), typed(decimal, "BM4="), false],
-    [cast("id:string"), typed(dateSchema, 19724), true],
-    [cast("id:string"), typed({ type: "double" }, 7), true],
-    [cast("id:string"), typed({ type: "bytes" }, "YWJj"), true],
-    [cast("shop:int32"), '{"id":7}', true],
-    [castValue("id:int32,price:float32"), '{"id":"7","price":"1.1"}', false],
-    [castValue("id:float32"), '{"id":"1.1"}', true],
-    [toUnix, typed(dateSchema, 19724), false],
-    [toUnix, typed({ type: "int64", name: "io.debezium.time.Timestamp" }, 7000), false],
-    [toUnix, typed({ type: "int64", name: "io.debezium.time.MicroTimestamp" }, 7000), true],
+test("a sink of the first release names the field or transform of a key that is not ordinary", async () => {
+  const postgres = { "connector.class": "postgresql-sink" };
+  const cases: readonly (readonly [StringMap, string, string?])[] = [
+    [{}, '{"id":9223372036854775807,"shop":"a","isOpen":true,"floor":0,"room":null}'],
+    [{}, "Oslo"],
+    [{}, typed(dateSchema, 19724)],
+    [{}, typed({ type: "bytes" }, "YWJj")],
+    [{}, typed(decimal, 12.34)],
+    [{}, typed(decimal, "BM4=")],
+    [{}, typed(decimal, 12.3), "their field id"],
+    [{}, typed({ type: "float" }, 7), "their field id"],
+    [{}, '{"id":7,"at":1704157323.123456789}', "their field at"],
+    [{}, '{"id":{"shop":7}}', "their field id"],
+    [{}, "[7]", "their type"],
+    [postgres, '{"id":7,"span":"P1D"}'],
+    [postgres, '{"id":7,"span":1000}', "their field span"],
+    [cast("shop:string"), typed(dateSchema, 19724)],
+    [cast("id:string"), typed(dateSchema, 19724), "the transform Cast"],
+    [cast("shop:int32"), '{"id":7}', "the transform Cast"],
+    [cast("id:float32"), '{"id":1.1}', "their field id"],
+    [castValue("price:float32"), '{"id":7,"price":"1.1"}'],
+    [castValue("id:string"), '{"id":1e21}', "the transform Cast"],
+    [toUnix, typed(dateSchema, 19724), "the transform TimestampConverter"],
   ];
-  for (const [settings, json, warns] of cases) {
-    assert.equal(await sinkWarns(settings, json), warns, `${JSON.stringify(settings)} ${json}`);
-    assert.equal(await sinkWarns({ ...settings, "decode.keys": "true" }, json), false);
+  for (const [settings, json, cause] of cases) {
+    assert.equal(await sinkCause(settings, json), cause, `${JSON.stringify(settings)} ${json}`);
+    assert.equal(await sinkCause(settings, json, false), undefined);
   }
 });
 
 test("a sink does not report the keys of the first release again after a restart", async () => {
   const offsets = new SourceOffsetStore();
-  for (const warns of [true, false]) assert.equal(await sinkWarns({}, typed(decimal, 12.3), offsets), warns);
+  for (const cause of ["their type", undefined]) assert.equal(await sinkCause({}, "[7]", true, offsets), cause);
 });
 
-test("a source reports a key with another form once, and only if the first release has stored its offsets", async () => {
-  for (const isUpgraded of [true, false])
-    for (const [settings, id] of [
-      [cast("id:float32"), 1.1],
-      [{ key: "id" }, -0],
-      [
-        { key: "id", "key.converter": "json-schema", "key.converter.schema.registry.url": "http://127.0.0.1:1" },
-        2 ** 60,
-      ],
-    ] as const) {
-      const offsets = new SourceOffsetStore();
-      if (isUpgraded) commitOffset(offsets);
-      assert.equal(await sourceWarns(settings, { value: { id: 7 } }, offsets), false);
-      assert.equal(await sourceWarns(settings, { value: { id } }, offsets), isUpgraded);
-      assert.equal(await sourceWarns(settings, { value: { id } }, offsets), false);
-    }
+test("a source reports a key that is not ordinary once, and only if the first release has created it", async () => {
+  const annotated = { kind: "decimal", precision: 9, scale: 2, base: { kind: "bytes" } } as const;
+  const keys: readonly Data[] = [
+    ...[-0, Number.NaN, 2 ** 60, new Date(0), { toJSON: () => 7 }].map((value) => ({ value })),
+    { schema: { type: "int32", name: "io.debezium.time.Year" }, value: 0 },
+    { schema: { ...decimal, type: "bytes", parameters: { scale: "-2" } }, value: "1200" },
+    { schema: withUnusualKeyType({ type: "string" } as const), value: "0/1" },
+    { schema: registryTypeToConnectSchema(annotated), value: "12.30" },
+    { logical: { kind: "json", encoding: "inline" }, value: { id: 7 } },
+  ];
+  for (const key of keys) {
+    const offsets = new SourceOffsetStore();
+    assert.equal(await sourceCause(key, false, offsets), undefined);
+    assert.equal(await sourceCause({ value: { id: 7 } }, true, offsets), undefined);
+    for (const cause of ["their type", undefined]) assert.equal(await sourceCause(key, true, offsets), cause);
+  }
 });

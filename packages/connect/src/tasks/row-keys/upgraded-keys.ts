@@ -1,105 +1,67 @@
 /**
- * Reports keys to which the first release gave another form, once for each topic.
+ * In a connector of the first release, reports each topic once whose keys are not known to have the same form as then.
  *
  * Their rows cannot be renamed, because the former key may be that of another row, as with a rounded number.
  */
-import { isPlainObject, isRawJsonNumber } from "@samsa/values";
-import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import { isPlainObject } from "@samsa/values";
 import type { Data, SourceOffset, SourcePartition } from "../../connector/index.ts";
-import { logicalTypeNames } from "../../connector/logical-names.ts";
-import { decimalScaleOf, decimalToBytes } from "../../converters/decimals.ts";
-import { isDate } from "../../converters/plain-forms.ts";
+import { unusualKeyTypes, valueTypeOfConnectData } from "../../connector/types.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
-import { type KeyFormatTrackerOptions, settingsMatchingPattern } from "./key-formats.ts";
+import { getStructFieldData } from "../../transforms/structs.ts";
+import type { KeyFormatTrackerOptions } from "./key-formats.ts";
 
-const upgradedKeys = (topic: string): string =>
-  `Samsa's first release gave some keys of ${topic} another form, such as a rounded number or another result of Cast or TimestampConverter. If it has written such rows, copies may have them twice and keep deleted ones. Delete the rows that this connector has written, and reset the offsets.`;
+const upgradedKeys = (topic: string, cause: string): string =>
+  `The keys of ${topic} may have had another form in Samsa's first release, because of ${cause}. Before you delete anything, check whether the copy has rows twice or keeps deleted ones. If so, delete what this connector has written, and reset the offsets.`;
+
+type FieldCheck = (field: Data, name?: string) => boolean;
 
 export class UpgradedKeyChecker {
   readonly #options: KeyFormatTrackerOptions;
-  readonly #convertsValues: boolean;
   readonly #found = new Set<string>();
-  readonly #unreported: string[] = [];
+  readonly #unreported: (readonly [topic: string, cause: string])[] = [];
 
   constructor(options: KeyFormatTrackerOptions) {
     this.#options = options;
-    const types = settingsMatchingPattern(options.configuration, /^transforms\..*\.type$/);
-    this.#convertsValues = types.some(([, type = ""]) => /Cast|TimestampConverter|MaskField/i.test(type));
   }
 
-  /** `changed`: the result of the transforms. `isRevised`: whether a converter gave a part of its key another form. */
-  add(given: ConnectRecord, changed: ConnectRecord, isRevised: (part: Data) => boolean): void {
+  /** `key`: that of `given` after the transforms. */
+  add(given: ConnectRecord, key: Data, isOrdinary: FieldCheck = isOrdinaryKeyField): void {
     if (this.#found.has(given.topic)) return;
-    const results: unknown[] = [];
-    if (this.#convertsValues && changed.key !== given.key)
-      this.#options.configuration.transform(given, undefined, (result) => results.push(result));
-    if (!hasPart(changed.key, (part) => results.includes(part.value) || isRevised(part))) return;
+    const transform = this.#options.configuration.keyConversion(given, key);
+    const cause = transform === undefined ? findUnusualPart(key, isOrdinary) : `the transform ${transform}`;
+    if (cause === undefined) return;
     this.#found.add(given.topic);
-    this.#unreported.push(given.topic);
+    this.#unreported.push([given.topic, cause]);
   }
 
   /** Returns what is to be stored. */
   take(report: (problem: string) => void): { readonly partition: SourcePartition; readonly offset: SourceOffset }[] {
-    return this.#unreported.splice(0).flatMap((topic) => {
+    return this.#unreported.splice(0).flatMap(([topic, cause]) => {
       const partition = { ...this.#options.owner, upgradedKeysOf: topic };
       if (this.#options.offsetOf(partition) !== undefined) return [];
-      report(upgradedKeys(topic));
+      report(upgradedKeys(topic, cause));
       return [{ partition, offset: {} }];
     });
   }
 }
 
-/** A custom source can yield an object that refers to itself and has a `toJSON`. */
-const depthMax = 4;
-
-function hasPart(data: Data, matches: (part: Data) => boolean, depth = 0): boolean {
-  const { schema, value } = data;
-  if (matches(data)) return true;
-  if (depth === depthMax || !(Array.isArray(value) || isPlainObject(value))) return false;
-  return Object.entries(value).some(([name, item]) => {
-    const inner = schema?.fields?.find(({ field }) => field === name) ?? schema?.items ?? schema?.values;
-    return hasPart({ schema: inner, value: item }, matches, depth + 1);
-  });
+function findUnusualPart(key: Data, isOrdinary: FieldCheck): string | undefined {
+  const { value } = key;
+  if (!isPlainObject(value) || "toJSON" in value || (valueTypeOfConnectData(key)?.kind ?? "struct") !== "struct")
+    return isOrdinary(key) ? undefined : "their type";
+  const name = Object.keys(value).find((each) => !isOrdinary(getStructFieldData(key, each), each));
+  return name === undefined ? undefined : `their field ${name}`;
 }
 
-/**
- * The first release rounded long numbers, and its JSON had a Date as `{}`, NaN as null, and -0 as 0. In Protobuf it
- * wrote no negative scale.
- */
-export function isWrittenDifferently({ schema, value }: Data, { keyFormat }: ConnectorConfiguration): boolean {
-  if (schema?.name === logicalTypeNames.decimal) return /protobuf/.test(keyFormat) && decimalScaleOf(schema) < 0;
-  if (typeof value !== "number") return isRawJsonNumber(value) || isDate(value);
-  if (/json-schema/.test(keyFormat) && Math.abs(value) > Number.MAX_SAFE_INTEGER) return true;
-  return (!Number.isFinite(value) || Object.is(value, -0)) && !/avro|protobuf/.test(keyFormat);
+/** Text, integers, booleans, bytes and plain decimals. UUIDs, dates and times are among the first two. */
+export function isOrdinaryKeyField(field: Data): boolean {
+  const { schema, value = null } = field;
+  const type = schema?.logical ?? valueTypeOfConnectData(field);
+  if (type && (unusualKeyTypes.has(type) || type.kind === "union" || type.kind === "float32")) return false;
+  if (type?.kind === "decimal" && type.scale < 0) return false;
+  if (typeof value === "object")
+    return value === null || ArrayBuffer.isView(value) || schema?.name === "io.debezium.data.VariableScaleDecimal";
+  if (typeof value !== "number") return ["string", "bigint", "boolean"].includes(typeof value);
+  if (value === 0) return Object.is(value, 0) && schema?.name !== "io.debezium.time.Year";
+  return Number.isSafeInteger(type?.kind === "decimal" || type?.kind === "numeric" ? Math.trunc(value) : value);
 }
-
-/** The first release read JSON numbers as doubles, also decimals, and gave a binary float32 the digits of a double. */
-export function isReadDifferently(
-  { schema, value }: Data,
-  given: ConnectRecord,
-  keyBytes: Buffer | null,
-  { keyFormat, plugin }: ConnectorConfiguration,
-): boolean {
-  if (isRawJsonNumber(value)) return true;
-  if (/avro|protobuf/.test(keyFormat)) {
-    // The sinks themselves find the former name of a float that is a column of the key.
-    const isNested = typeof value === "object" && value !== null && (Array.isArray(value) || value !== given.key.value);
-    return isNested && isPartOf(given.key, value) && hasPart({ schema, value }, isShortenedFloat);
-  }
-  if (schema?.name !== logicalTypeNames.decimal || typeof value !== "string") return false;
-  // In a column of numbers, 12.3 equals 12.30.
-  const compared = plugin.name === "postgresql-sink" ? value.replace(/\.0*$|(?<=\.\d+)0+$/, "") : value;
-  if (String(Number(value)) === compared || keyBytes === null || !isPartOf(given.key, value)) return false;
-  const scale = decimalScaleOf(schema);
-  try {
-    return !keyBytes.includes(`"${decimalToBytes(value, scale).toString("base64")}"`);
-  } catch {
-    // Only a JSON number can have more digits than its scale.
-    return true;
-  }
-}
-
-const isPartOf = (key: Data, part: unknown): boolean => hasPart(key, ({ value }) => value === part);
-
-const isShortenedFloat = ({ schema, value }: Data): boolean =>
-  schema?.type === "float" && typeof value === "number" && !Object.is(Math.fround(value), value);

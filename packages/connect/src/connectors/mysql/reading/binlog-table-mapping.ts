@@ -26,14 +26,12 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
   const [listed] = await readCatalogTables(database, table);
   if (listed === undefined) await reading.noteHiddenDefinition(table);
   const stored = tables.get(name) ?? {};
-  const roles = rolesOf(
-    columns,
-    await readCatalogColumns(database, table),
-    currentColumnRoles(listed?.roles ?? {}, stored),
-    stored,
-  );
+  const current = await readCatalogColumns(database, table);
+  const roles = rolesOf(columns, current, currentColumnRoles(listed?.roles ?? {}, stored), stored);
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
-  return buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
+  const unusual = new Set(current.filter((each) => each.isUnusualKey).map((each) => each.name));
+  const marked = columns.map((each) => ({ ...each, isUnusualKey: unusual.has(each.name) }));
+  return buildMysqlTableMapping(table, marked, roles, reading.shapeSettings);
 }
 
 /** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */

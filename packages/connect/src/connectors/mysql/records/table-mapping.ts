@@ -1,6 +1,6 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
-import { withLogicalColumnType } from "../../../connector/types.ts";
+import { withLogicalColumnType, withUnusualKeyType } from "../../../connector/types.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,
@@ -20,6 +20,8 @@ export interface MysqlColumn {
   readonly isNullable: boolean;
   /** Only known for columns of the catalog. */
   readonly isUcs2?: boolean;
+  /** The snapshots of the first release omitted it from keys, or gave it another form. */
+  readonly isUnusualKey?: boolean;
   /** The position in the primary key, from 0 on; -1 if it is not part of it. */
   readonly keyPosition: number;
 }
@@ -87,7 +89,8 @@ export function buildMysqlTableMapping(
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
-      fields.push({ ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name });
+      const field = { ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name };
+      fields.push(column.isUnusualKey && keys.includes(column.name) ? withUnusualKeyType(field) : field);
       types.push([column.name, codec.sqlType]);
     } else if (isWritten)
       warn(`The column ${name}.${column.name} is left out, because its type ${type.text} is not supported.`);
