@@ -214,7 +214,8 @@ async function lastKeys(kafka: Kafka, topic: string): Promise<WrittenKey[]> {
     const start = starts.find((each) => each.partition === partition)?.offset ?? end;
     if (start >= end || keys.length > 0) continue;
     const partitions = [{ topic, partition, offset: Math.max(start, end - comparedOffsets) }];
-    const consumer = kafka.consumer({ partitions, from: "earliest", until: "end" });
+    // The fetch after the last record waits in the broker, and delays that of the next topic.
+    const consumer = kafka.consumer({ partitions, from: "earliest", until: "end", fetchWaitMsMax: 1 });
     try {
       for await (const { key, headers } of consumer)
         if (key !== null) keys.push({ key: Buffer.from(key), hasTypes: typesHeaderName in headers });
