@@ -137,9 +137,10 @@ test("connections above a listener's connection creation rate are delayed", () =
   withTestNode(
     async (node) => {
       const began = node.simulation.nowMs;
-      for (let count = 0; count < 25; count++) await served(await node.connect());
+      // The 21st and the 22nd each delay the next by 500 ms. Later delays depend on the exact end of a sample.
+      for (let count = 0; count < 23; count++) await served(await node.connect());
       const waited = node.simulation.nowMs - began;
-      assert(waited > 2400 && waited < 2600, `${waited} ms`);
+      assert(waited > 900 && waited < 1100, `${waited} ms`);
     },
     { config: { properties: new Map([...testNodeConfig.properties, ["max.connection.creation.rate", "2"]]) } },
   ));

@@ -56,6 +56,8 @@ test("a broker keeps the remote segments of a topic that it does not know while 
     await move(t, remoteLogMetadataTopic, [1]);
     for (const id of [4, 5]) cut(1, id);
     const kafka = new Kafka({ brokers: t.cluster.bootstrapServers.slice(1), world: t.simulation.world("client") });
+    // Any broker can be named as the controller, and broker 1 would not respond.
+    network.partition("client", simulatedHostName(1));
     await kafka.admin().topics.create([{ name: "new", assignments: [[2]], configs: tieredConfigs }]);
     const producer = kafka.producer();
     await producer.send("new", { value: "first" });
