@@ -107,7 +107,7 @@ export async function readCatalogColumns(
       isNullable: isNullable === "YES",
       isUcs2: characterSet === "ucs2",
       isUnusualKey:
-        /^(?:(?:decimal|bigint).*zerofill|year\(2\)|inet)/.test(String(type)) ||
+        /^(?:(?:decimal|bigint).*zerofill|year\(2\)|inet|time\b)/.test(String(type)) ||
         (!indexes.has("PRIMARY") && primary.includes(name)),
       keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
     }),
