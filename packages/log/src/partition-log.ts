@@ -254,7 +254,7 @@ export class PartitionLog {
   }
 
   forgetGap(): void {
-    this.#state.gapOffset = undefined;
+    this.#state.forgetGap();
   }
 
   hasSegmentAt(baseOffset: number): boolean {

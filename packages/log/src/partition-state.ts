@@ -61,6 +61,7 @@ export interface LastReadPosition {
   readonly position: number;
 }
 
+const gapHolder = "gap";
 const nothing = (): void => {};
 const noFollowers = (): number => Number.POSITIVE_INFINITY;
 
@@ -150,6 +151,8 @@ export class PartitionLogState {
     this.recoveryPoint = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;
     this.gapOffset = loaded.gapOffset;
+    // The next start would not find the gap in segments that were merged or deleted.
+    if (loaded.gapOffset !== undefined) this.holds.set(gapHolder, loaded.gapOffset);
     this.directoryChanged = loaded.directoryChanged;
     this.isNameDurable = loaded.isNameDurable;
     this.#epochsDirty = loaded.epochsDirty;
@@ -179,6 +182,12 @@ export class PartitionLogState {
     const unstable = this.producers.firstUnstableOffset;
     if (unstable === undefined || unstable >= this.highWatermark) return this.highWatermark;
     return Math.max(unstable, this.logStartOffset);
+  }
+
+  forgetGap(): void {
+    if (this.gapOffset === undefined) return;
+    this.gapOffset = undefined;
+    this.holds.delete(gapHolder);
   }
 
   /** Limits the value to the range from log start to log end offset. */

@@ -275,6 +275,7 @@ export class HostedPartition {
   /** `min.insync.replicas` may be lower now, and waits for more replicas may be over. */
   updateConfig(config: LogConfig): void {
     this.log.updateConfig(config);
+    if (this.#leads && this.#replicaCount === 1) this.#acceptGap();
     this.#raiseHighWatermark();
   }
 
@@ -549,7 +550,7 @@ export class HostedPartition {
     const error = leadership.fetched(fetch);
     if (error !== errorCode.NONE) return error;
     // The others follow this log as it is. Truncating it later, as an in-sync follower, could lose more records.
-    this.log.forgetGap();
+    this.#acceptGap();
     this.#expandInSyncSet();
     if (fetch.endOffset !== before) this.#raiseHighWatermark();
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);
@@ -573,6 +574,8 @@ export class HostedPartition {
   checkInSyncSet(): void {
     const leadership = this.#leadership;
     if (leadership === undefined) return;
+    // A leader that commits records without its followers needs retention and compaction.
+    if (this.log.highWatermark > leadership.epochStartOffset) this.#acceptGap();
     this.#alter(leadership.shrinkInSyncSet(this.log.logEndOffset));
     // A replica that was about to be in sync may be gone for good.
     this.#raiseHighWatermark();
@@ -589,6 +592,11 @@ export class HostedPartition {
     // The high watermark comes first: it may have been held back by the replica that was just removed.
     this.#raiseHighWatermark();
     if (response.errorCode === errorCode.NONE) this.#expandInSyncSet();
+  }
+
+  /** A restore must see the gap, and fail. */
+  #acceptGap(): void {
+    if (!this.log.config.isBeingRestored) this.log.forgetGap();
   }
 
   #expandInSyncSet(): void {
@@ -631,7 +639,7 @@ export class HostedPartition {
       this.#inSyncCount = this.#leadership.inSyncCount;
     } else {
       this.#leadership = undefined;
-      this.log.forgetGap();
+      this.#acceptGap();
     }
     this.#advance(0);
     if (this.#leadership === undefined || this.#inSyncCount === this.#replicaCount) return;

@@ -310,7 +310,7 @@ test("a new leader with outdated remote log metadata does not report a deleted r
   });
 });
 
-test("a follower whose gap is below its local segments by now still hides the records of an aborted transaction", async () => {
+test("local retention stops at the gap of a follower, which hides aborted records after another restart", async () => {
   const t = new TieredCluster(
     // The cleaner would checkpoint the recovery points.
     { "log.cleaner.backoff.ms": "600000", "transaction.state.log.num.partitions": "1" },
@@ -347,7 +347,9 @@ test("a follower whose gap is below its local segments by now still hides the re
     (await simulation.restart(host).files.open(segment, "write")).truncateNow(0);
     simulation.kill(host);
     await cluster.start([1]);
-    await t.until(() => simulation.files(host).content(segment) === undefined);
+    await t.until(() => simulation.files(host).content("/data/paid-0/00000000000000000000.log") === undefined);
+    await cluster.stop(1);
+    assert.notEqual(simulation.files(host).content(segment), undefined);
     await cluster.start();
     await t.until(() => cluster.isWhole);
     await admin.partitions.reassign([{ topic: "paid", partition: 0, replicas: [1] }]);

@@ -773,6 +773,21 @@ for (const start of ["first", "second"]) {
   });
 }
 
+test("a replica with a gap is not moved until the gap is repaired or accepted, so that a start finds it again", async () => {
+  const t = await filled(20);
+  const segment = t.world.files.openNow("/one/a-0/00000000000000000004.log", "write");
+  segment.truncateNow(segment.sizeNow() / 2);
+  await t.end("kill");
+  await t.move("/two");
+  await t.settle(sleep(t.world.clock, 5000));
+  await t.restart();
+  assert.strictEqual(t.log.gapOffset, 6);
+  await t.settle(t.store.resumeMove("a", 0, t.assign));
+  t.log.forgetGap();
+  await t.arrived("/two");
+  await t.settle(t.store.close());
+});
+
 test("a future log with a gap that replaces a lost log keeps its records and reports the gap", async () => {
   const t = await withGapInFutureLog({ isSourceLost: true });
   const directoryId = t.directory("/two").id;

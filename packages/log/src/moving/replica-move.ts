@@ -124,6 +124,8 @@ export class ReplicaMove {
 
   /** Resolves to the new path of the old directory. */
   async #copyAndHandOver(): Promise<string> {
+    // The copy would have the gap within a segment, where the next start does not find it.
+    while (this.#options.log.gapOffset !== undefined) await this.#pause();
     for (let isFirst = true; ; isFirst = false) {
       try {
         if (isFirst) await this.#keepCommonPart();

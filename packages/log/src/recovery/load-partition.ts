@@ -8,7 +8,7 @@
  */
 import type { FileSystem } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
-import { crcValidationError } from "../batches/batch-check.ts";
+import { crcValidationError, relativeOffsetMax } from "../batches/batch-check.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { StoredBatchCheck } from "../batches/stored-batch-scans.ts";
@@ -159,7 +159,7 @@ export interface PartitionLoadContext {
   readonly producers: ProducerState;
   readonly epochs: LeaderEpochCache;
   isDamaged: boolean;
-  gapOffset?: number;
+  gapOffset?: number | undefined;
 }
 
 /** Returns undefined if the directory has none yet. */
@@ -270,11 +270,13 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
   const before = segments.at(first - 1);
   if (before !== undefined && startedAt === options.recoveryPoint) await rebuildIndexesBefore(load, before, startedAt);
   await loadProducerState(load, options.logStartOffset, startedAt);
+  let filled = { index: first, endOffset: startedAt };
   for (let index = first; index < segments.all.length; index++) {
     const segment = segments.at(index);
     if (segment === undefined) break;
     const { bytesLost, isCutOff, nextOffset } = await recoverSegment(load, segment);
     if (bytesLost > 0 && !isCutOff) load.isDamaged = true;
+    if (segment.sizeInBytes > 0) filled = { index, endOffset: nextOffset };
     const next = segments.at(index + 1);
     if (next === undefined) break;
     const goesOn = options.isGapless ? next.baseOffset === nextOffset : next.baseOffset >= nextOffset;
@@ -284,12 +286,27 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
       keepSnapshot(load, next.baseOffset);
     }
   }
+  await removeTrailingGap(load, filled.index, filled.endOffset);
+}
+
+/**
+ * Removes the empty segments after a gap, because followers could never reach the end of such a log. Without a recovery
+ * point, the gap may be from compaction, and its offsets must not be used again.
+ */
+async function removeTrailingGap(load: PartitionLoadContext, index: number, endOffset: number): Promise<void> {
+  const { options, segments, producers, gapOffset } = load;
+  if (gapOffset === undefined || segments.active.baseOffset <= endOffset) return;
+  if (!options.hasRecoveryPoint || endOffset < options.recoveryPoint) return;
+  await removeSegmentsAfter(load, index, endOffset);
+  producers.endOffset = -1;
+  if (gapOffset === endOffset) load.gapOffset = undefined;
 }
 
 /** Compaction stays below the checkpointed recovery point, so a gap above it counts as damage. */
 function reportGap(load: PartitionLoadContext, from: number, to: number): void {
   const { directory, logStartOffset } = load.options;
-  if (to <= Math.max(from, logStartOffset)) return;
+  // A roll skips offsets if they do not fit into one segment.
+  if (to <= Math.max(from, logStartOffset) || to - from > relativeOffsetMax) return;
   load.isDamaged = true;
   load.gapOffset ??= from;
   load.context.world.logger.warn("records may have been lost between two segments", { directory, from, to });

@@ -475,6 +475,48 @@ test("segments after an offset gap are kept, also without a cleaner checkpoint",
   assert.strictEqual((await t.append(again, "next")).baseOffset, 12);
 });
 
+/** Restarts with a log that has lost the content of some of its segments, which start at the offsets 0, 4 and 8. */
+async function withEmptiedSegments(t: TestStore, baseOffsets: readonly number[]): Promise<PartitionLog> {
+  await t.open();
+  const log = await t.create("a", 0);
+  for (const directory of t.store.directories) await t.settle(directory.checkpointAll());
+  for (let index = 0; index < 12; index++) await t.append(log, "x".repeat(900), { keys: ["k"] });
+  t.simulation.kill("disk");
+  t.world = t.simulation.restart("disk");
+  for (const offset of baseOffsets)
+    t.world.files.openNow(`/data/a-0/${`${offset}`.padStart(20, "0")}.log`, "write").truncateNow(0);
+  return (await t.open()).get("a", 0) ?? assert.fail("the log is missing");
+}
+
+test("a log with only empty segments after a gap ends with its last batch, so that followers can reach its end", async () => {
+  const t = new TestStore(["/data"]);
+  const log = await withEmptiedSegments(t, [4, 8]);
+  assert.deepStrictEqual([log.logEndOffset, log.gapOffset], [4, undefined]);
+  assert.strictEqual((await t.append(log, "next")).baseOffset, 4);
+});
+
+test("compaction stops at a gap until it is repaired or accepted", async () => {
+  const log = await withEmptiedSegments(new TestStore(["/data"]), [4]);
+  log.updateConfig({ ...smallTestLogConfig, cleanupCompact: true });
+  log.updateHighWatermark(12);
+  assert.strictEqual(log.cleanableRange(0)?.firstUncleanableOffset, 4);
+  log.forgetGap();
+  assert.strictEqual(log.cleanableRange(0)?.firstUncleanableOffset, 8);
+});
+
+test("a segment that was started for a distant offset does not count as a gap after a kill", async () => {
+  const t = new TestStore(["/data"]);
+  await t.open();
+  const log = await t.create("a", 0);
+  const records = buildTestBatch({ values: ["far"] });
+  recordBatch.setBaseOffset(records, 0, 2 ** 32);
+  await t.settle(new Promise((resolve) => log.appendAtOffsets({ records, owner: undefined }, resolve)));
+  t.simulation.kill("disk");
+  t.world = t.simulation.restart("disk");
+  const again = (await t.open()).get("a", 0);
+  assert.deepStrictEqual([again?.logEndOffset, again?.gapOffset], [2 ** 32 + 1, undefined]);
+});
+
 test("a shutdown does not wait for a compaction that was about to start", async () => {
   const t = new TestStore(["/data"]);
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 1000 } } });
