@@ -4,9 +4,11 @@
  * Invariants: the log ends at or above the end offset of the backup; no transaction stays open; no producer of
  * the cluster has or gets one of the producer ids, so that its batches cannot count as duplicates.
  */
+import { KafkaError } from "@samsa/client";
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { buildControlBatch, buildRecordBatch, iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
+import { StartError } from "../calling/start-error.ts";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
 import type { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
@@ -14,8 +16,8 @@ import type { PartitionBackup } from "./manifest.ts";
 
 export interface RestoreContext {
   readonly client: BackupClient;
-  readonly location: BackupLocation;
-  readonly transfer: ConcurrentTransferRunner;
+  readonly location: Pick<BackupLocation, "readRecords">;
+  readonly transfer: Pick<ConcurrentTransferRunner, "add">;
   /** The cluster had given out the producer ids below this one before the restore. */
   readonly usedProducerIds: number;
 }
@@ -33,18 +35,16 @@ export const remappedProducerIdBase = 2 ** 52;
 const api = { request: restoreRecordsRequest, response: restoreRecordsResponse };
 const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
 
-/** Resolves with the number of transactions that were open, and are aborted. */
-export async function restorePartition(context: RestoreContext, saved: PartitionToRestore): Promise<number> {
+/** Resolves with the end of the log, and the number of transactions that were open, and are aborted. */
+export async function restorePartition(
+  context: RestoreContext,
+  saved: PartitionToRestore,
+): Promise<{ endOffset: number; aborted: number }> {
   const { client, location, transfer, usedProducerIds } = context;
-  const { topic, topicId, partition, startOffset } = saved;
+  const { topic, startOffset } = saved;
   let endOffset = 0;
   const send = async (batches: Buffer, nextOffset: number, logStartOffset = -1): Promise<void> => {
-    const position = { topicId, partitionIndex: partition, previousEndOffset: endOffset, logStartOffset };
-    await client.send(`restoring ${topic}-${partition}`, saved, api, {
-      ...position,
-      timeoutMs: client.timeoutMs,
-      batches,
-    });
+    await sendBatches(client, saved, { batches, previousEndOffset: endOffset, logStartOffset });
     endOffset = nextOffset;
   };
   /** The epochs of the producers with an open transaction. */
@@ -79,7 +79,29 @@ export async function restorePartition(context: RestoreContext, saved: Partition
     last.push(buildRecordBatch({ records, baseOffset: baseOffset++ }));
   }
   await send(Buffer.concat(last), baseOffset, startOffset);
-  return open.size;
+  return { endOffset, aborted: open.size };
+}
+
+/** Rejects if the partition has lost records since it was written. */
+export function checkRestoredPartition(
+  client: BackupClient,
+  saved: PartitionToRestore,
+  endOffset: number,
+): Promise<void> {
+  return sendBatches(client, saved, { batches: Buffer.alloc(0), previousEndOffset: endOffset, logStartOffset: -1 });
+}
+
+async function sendBatches(
+  client: BackupClient,
+  saved: PartitionToRestore,
+  content: { readonly batches: Buffer; readonly previousEndOffset: number; readonly logStartOffset: number },
+): Promise<void> {
+  const { topic, topicId, partition } = saved;
+  const message = { topicId, partitionIndex: partition, timeoutMs: client.timeoutMs, ...content };
+  await client.send(`restoring ${topic}-${partition}`, saved, api, message).catch((error: unknown) => {
+    if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE") throw error;
+    throw new StartError(`${topic}-${partition} has lost restored records, perhaps in a power failure.`);
+  });
 }
 
 function prepareBatch(batch: Buffer, usedProducerIds: number, open: Map<number, number>): void {

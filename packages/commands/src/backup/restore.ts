@@ -19,7 +19,7 @@ import { BackupLocation } from "./backup-location.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
 import { reserveProducerIds, restoreGroup, restoreSecurityMetadata, restoreSettings } from "./restore-metadata.ts";
-import { restorePartition } from "./restore-partition.ts";
+import { checkRestoredPartition, type PartitionToRestore, restorePartition } from "./restore-partition.ts";
 import {
   formatTruncatedList,
   planRestore,
@@ -172,10 +172,16 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
         connectorsToPause: connectors.get(topic) ?? [],
       })),
     );
+    const endOffsets = new Map<PartitionToRestore, number>();
     await transfer.each(partitions, async (partition) => {
-      const aborted = await restorePartition({ client, location, transfer, usedProducerIds }, partition);
+      const { endOffset, aborted } = await restorePartition({ client, location, transfer, usedProducerIds }, partition);
       abortedTransactions += aborted;
+      endOffsets.set(partition, endOffset);
     });
+    // Brokers may have lost power while later partitions were written.
+    await transfer.each([...endOffsets], ([partition, endOffset]) =>
+      checkRestoredPartition(client, partition, endOffset),
+    );
     if (isWhole)
       await restoreSecurityMetadata(
         client,

@@ -61,7 +61,7 @@ async function append(
   const error = partition.checkLeader(-1);
   if (error !== errorCode.NONE) return error;
   if (!log.config.isBeingRestored) return errorCode.POLICY_VIOLATION;
-  if (log.logEndOffset < request.previousEndOffset) return errorCode.OFFSET_OUT_OF_RANGE;
+  if (log.logEndOffset < request.previousEndOffset || log.gapOffset !== undefined) return errorCode.OFFSET_OUT_OF_RANGE;
   if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
   const records = missingBatches(request.batches, partition);
   if (records === undefined) return errorCode.CORRUPT_MESSAGE;

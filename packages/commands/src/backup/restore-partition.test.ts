@@ -1,0 +1,45 @@
+/** Restores a partition into a simulated cluster whose brokers lose records meanwhile, as in a power failure. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { simulatedHostName } from "@samsa/broker/simulated";
+import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { buildRecordBatch } from "@samsa/protocol/records";
+import { SimulatedCommands } from "../testing/simulated-commands.ts";
+import { BackupClient, requireAllSucceeded } from "./backup-client.ts";
+import { checkRestoredPartition, restorePartition } from "./restore-partition.ts";
+
+for (const [loss, baseOffset] of Object.entries({ "a closed segment": 2, "its last segment": 4 })) {
+  for (const nodes of [1, 3]) {
+    test(`a restore with replication factor ${nodes} fails if a written partition has lost ${loss}`, () =>
+      SimulatedCommands.run({ nodes }, async (cluster) => {
+        const { simulation } = cluster;
+        const client = new BackupClient(cluster.kafka, { bootstrapServer: "", timeout: 60_000 });
+        const configs = { [unfinishedRestoreKey]: "backup", "internal.segment.bytes": "2048" };
+        const [topic] = requireAllSucceeded(
+          await client.admin.topics.create([{ name: "t", replicationFactor: nodes, configs }]),
+        );
+        const objects = [1, 2, 3, 4, 5, 6].map((endOffset) => ({ key: "", endOffset, sizeInBytes: 0, crc: 0 }));
+        const position = { topic: "t", topicId: topic?.id ?? "", partition: 0, startOffset: 0, endOffset: 6 };
+        const saved = { ...position, lastBatch: "", objects, connectorsToPause: [] };
+        const records = [{ timestamp: 1, key: null, value: Buffer.alloc(900) }];
+        const location = {
+          readRecords: async ({ endOffset }: { endOffset: number }) =>
+            buildRecordBatch({ baseOffset: endOffset - 1, records }),
+        };
+        const context = { client, location, transfer: { add() {} }, usedProducerIds: 0 };
+        const { endOffset } = await restorePartition(context, saved);
+        await checkRestoredPartition(client, saved, endOffset);
+
+        for (const id of cluster.ids) {
+          cluster.kill(id);
+          const { files } = simulation.restart(simulatedHostName(id));
+          files.openNow(`/data/t-0/${`${baseOffset}`.padStart(20, "0")}.log`, "write").truncateNow(0);
+          files.openNow("/data/recovery-point-offset-checkpoint", "write").truncateNow(0);
+          simulation.crash(simulatedHostName(id), { unsynced: "kept" });
+        }
+        await cluster.start();
+        while (!cluster.isWhole) await cluster.pause(100);
+        await assert.rejects(checkRestoredPartition(client, saved, endOffset), /has lost restored records/);
+      }));
+  }
+}
