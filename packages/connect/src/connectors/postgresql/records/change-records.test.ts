@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { unusualKeyTypes } from "../../../connector/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { CatalogColumn } from "../catalog/table-catalog.ts";
 import { fitsPlaceholder, PostgresRecordBuilder } from "./change-records.ts";
@@ -55,13 +56,18 @@ test("a numeric that is written as a double cannot hold the placeholder", () => 
 });
 
 /** A table with one column that is NOT NULL and outside the replica identity. */
-function mappingOf(name: string, defaultText: string | null = null, typeModifier = -1): PostgresTableMapping {
-  const current = { isNotNull: true, typeId: 1, defaultText } as CatalogColumn;
+function mappingOf(
+  name: string,
+  defaultText: string | null = null,
+  typeModifier = -1,
+  key?: Pick<CatalogColumn, "isPrimaryKey">,
+): PostgresTableMapping {
+  const current = { isNotNull: true, typeId: 1, defaultText, ...key } as CatalogColumn;
   const column = { name: "v", typeId: 1, typeModifier, current, isInOldRow: false, isReselected: false };
   const modes = { "decimal.handling.mode": "precise" };
   return buildPostgresTableMapping(
     { schema: "public", table: "orders", tableId: 1 },
-    { columns: [column], key: [], identity: [], isOldRowWhole: false },
+    { columns: [column], key: key ? ["v"] : [], identity: [], isOldRowWhole: false },
     { byId: new Map([[1, { name, domainModifier: undefined, labels: undefined, element: undefined }]]), texts: [] },
     { modes, isIncluded: () => true, keyColumnsOf: () => undefined } as unknown as TableMappingSettings,
   );
@@ -81,4 +87,10 @@ test("a schema has no default if PostgreSQL rounds the column's default", () => 
   const twoPlaces = (10 << 16) + 2 + 4;
   assert.deepEqual([defaultOf("int2", "1.5"), defaultOf("numeric", "1.234", twoPlaces)], [undefined, undefined]);
   assert.deepEqual([defaultOf("int2", "1.0"), defaultOf("numeric", "1.230", twoPlaces)], [1, "1.230"]);
+});
+
+test("a key column is marked as unusual if its type is unknown, or if it is outside the primary key", () => {
+  const isUnusual = (name: string, isPrimaryKey: boolean): boolean =>
+    unusualKeyTypes.has(mappingOf(name, null, -1, { isPrimaryKey }).keySchema!.fields![0]!.logical!);
+  assert.deepEqual([isUnusual("int4", true), isUnusual("int4", false), isUnusual("pg_lsn", true)], [false, true, true]);
 });
