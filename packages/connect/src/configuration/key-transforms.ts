@@ -5,6 +5,7 @@ import { getOwnField, isPlainObject } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord, Transform } from "../transforms/index.ts";
+import { getStructFieldData } from "../transforms/structs.ts";
 
 export interface TransformStep {
   readonly apply: Transform;
@@ -12,17 +13,26 @@ export interface TransformStep {
   readonly settings: Readonly<Record<string, unknown>>;
   /** It is a class `…$Key` or `…$Value`, so it reads nothing else of the record. */
   readonly hasSide: boolean;
+  /** It may have state, so checks must not call it. */
+  readonly isCustom: boolean;
 }
 
 /** Of a transform without a side. Its other settings are about topics, headers and values. */
 const keySetting = /key|^fields$/;
 
-/** Returns the names and settings of the steps that change the key, or a field that a later step takes for it. */
-export function findKeyChangingTransforms(steps: readonly TransformStep[], record: ConnectRecord): unknown[] {
+/**
+ * Returns the names and settings of the steps that change the key, or a field that a later step takes for it.
+ * Without `results`, which has one for each step, the steps run again.
+ */
+export function findKeyChangingTransforms(
+  steps: readonly TransformStep[],
+  record: ConnectRecord,
+  results?: readonly ConnectRecord[],
+): unknown[] {
   const applied: { readonly step: TransformStep; readonly before: ConnectRecord; readonly after: ConnectRecord }[] = [];
   for (const step of steps) {
     const before = applied.at(-1)?.after ?? record;
-    const after = step.apply(before);
+    const after = results ? results[applied.length] : step.apply(before);
     if (after === undefined) break;
     applied.push({ step, before, after });
   }
@@ -48,18 +58,45 @@ export function findKeyConversion(
   key: Data,
 ): string | undefined {
   if (key === record.key) return undefined;
+  if (castsDefaultOrFloat32(steps, key)) return "Cast";
   // Later conversions are omitted too, since they may need the result.
   const differsWithout = (first: number): boolean => {
     let other: ConnectRecord | undefined = record;
     try {
       for (const [at, step] of steps.entries())
-        if (other && (at < first || !convertsValues(step))) other = step.apply(other);
+        if (other && !step.isCustom && (at < first || !convertsValues(step))) other = step.apply(other);
     } catch {
       return true;
     }
+    if (other && steps[first]?.name === "Cast")
+      return !isDeepStrictEqual(withIntegersAsText(other.key), withIntegersAsText(key));
     return !isDeepStrictEqual(other?.key.value, key.value) || !isDeepStrictEqual(other?.key.schema, key.schema);
   };
+  // The first release had no custom transforms, so a key that depends on one is not from that release.
+  if (steps.some(({ isCustom }) => isCustom) && differsWithout(steps.length)) return undefined;
   return steps.findLast((step, at) => convertsValues(step) && differsWithout(at))?.name;
+}
+
+/** The first release had the same results for casts between integers and their digits. */
+function withIntegersAsText(key: Data): unknown {
+  const asText = ({ schema, value }: Data): unknown => {
+    const isPlain = (schema?.name ?? schema?.default) === undefined && /^(?:int|string)/.test(schema?.type ?? "string");
+    const isExact = typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value);
+    return isPlain && isExact ? String(value) : [schema, value];
+  };
+  if (!isPlainObject(key.value)) return asText(key);
+  return Object.keys(key.value).map((name) => [name, asText(getStructFieldData(key, name))]);
+}
+
+/** Such a cast may change nothing, but the first release removed the default and wrote all digits of a float32. */
+function castsDefaultOrFloat32(steps: readonly TransformStep[], key: Data): boolean {
+  const isAffected = (entry: string): boolean => {
+    const [field = "", type = ""] = entry.split(":").map((part) => part.trim());
+    const isExtracted = steps.some(({ name, settings }) => name === "ExtractField" && settings.field === field);
+    const { schema, value } = isExtracted ? key : getStructFieldData(key, field);
+    return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
+  };
+  return steps.some(({ name, settings: { spec } }) => name === "Cast" && Array.isArray(spec) && spec.some(isAffected));
 }
 
 function columnOf({ value: data }: ConnectRecord, name: string): unknown {

@@ -112,7 +112,8 @@ export function createTransformChain(
       continue;
     }
     const { plugin, side } = found;
-    hasCustomTransform ||= !builtInTransforms.includes(plugin);
+    const isCustom = !builtInTransforms.includes(plugin);
+    hasCustomTransform ||= isCustom;
     const read = readSettings(plugin.config, given, prefix);
     const when = readSettings(transformSettings, given, prefix);
     errors.push(...read.errors, ...when.errors);
@@ -128,11 +129,12 @@ export function createTransformChain(
     // A transform can make a nested object the key or the value.
     const apply: Transform = (record, report) =>
       condition?.(record) === negate ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
-    steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
+    steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true, isCustom });
   }
-  const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record);
+  const results = hasCustomTransform ? new WeakMap<ConnectRecord, ConnectRecord[]>() : undefined;
+  const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record, results?.get(record));
   const keyConversion = (record: ConnectRecord, key: Data) => findKeyConversion(steps, record, key);
-  const apply = chained(steps.map((step) => step.apply));
+  const apply = chained(steps, results);
   return { apply, keySteps, keyConversion, hasCustomTransform, errors, definitions };
 }
 
@@ -142,12 +144,15 @@ function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) 
   return key === record.key && value === record.value ? record : { ...record, key, value };
 }
 
-function chained(steps: readonly Transform[]): Transform {
+/** `results` gets what each step has returned for a record. */
+function chained(steps: readonly TransformStep[], results?: WeakMap<ConnectRecord, ConnectRecord[]>): Transform {
   return (record, report) => {
+    results?.set(record, []);
     let current: ConnectRecord | undefined = record;
     for (const step of steps) {
-      current = step(current, report);
+      current = step.apply(current, report);
       if (current === undefined) return undefined;
+      results?.get(record)?.push(current);
     }
     return mapKeyAndValue(current, withoutInterimType);
   };

@@ -69,6 +69,8 @@ const castValue = (spec: string) => ({
   ...cast(spec),
   ...{ transforms: "a,b", "transforms.a.type": "Cast", "transforms.b.type": "ValueToKey", "transforms.b.fields": "id" },
 });
+const thenExtract = { transforms: "a,c", "transforms.c.type": "ExtractField$Key", "transforms.c.field": "id" };
+const serial = { type: "int32", optional: false, default: 0 };
 const toUnix = {
   ...{ transforms: "a", "transforms.a.type": "TimestampConverter$Key" },
   ...{ "transforms.a.field": "id", "transforms.a.target.type": "unix" },
@@ -94,7 +96,18 @@ test("a sink of the first release names the field or transform of a key that is 
     [cast("shop:string"), typed(dateSchema, 19724)],
     [cast("id:string"), typed(dateSchema, 19724), "the transform Cast"],
     [cast("shop:int32"), '{"id":7}', "the transform Cast"],
-    [cast("id:float32"), '{"id":1.1}', "their field id"],
+    [cast("id:float32"), '{"id":1.1}', "the transform Cast"],
+    [cast("id:float32"), '{"id":2147483600}', "the transform Cast"],
+    [{ ...cast("id:float32"), ...thenExtract }, '{"id":2147483600}', "the transform Cast"],
+    [cast("id:int32"), typed({ type: "int32", optional: false }, 7)],
+    [cast("id:int32"), typed(serial, 7), "the transform Cast"],
+    [{ ...castValue("price:float32"), ...thenExtract }, typed(serial, 2147483600)],
+    [castValue("id:int32"), '{"id":"7"}'],
+    [castValue("id:string"), '{"id":7}'],
+    [castValue("id:int32"), typed({ type: "string" }, "7")],
+    [castValue("id:string"), typed({ type: "double" }, 7), "the transform Cast"],
+    [castValue("id:string"), typed(serial, 7), "the transform Cast"],
+    [castValue("id:float32"), '{"id":"2147483600"}', "the transform Cast"],
     [castValue("price:float32"), '{"id":7,"price":"1.1"}'],
     [castValue("id:string"), '{"id":1e21}', "the transform Cast"],
     [toUnix, typed(dateSchema, 19724), "the transform TimestampConverter"],

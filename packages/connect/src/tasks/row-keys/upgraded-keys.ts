@@ -11,7 +11,7 @@ import { getStructFieldData } from "../../transforms/structs.ts";
 import type { KeyFormatTrackerOptions } from "./key-formats.ts";
 
 const upgradedKeys = (topic: string, cause: string): string =>
-  `The keys of ${topic} may have had another form in Samsa's first release, because of ${cause}. Before you delete anything, check whether the copy has rows twice or keeps deleted ones. If so, delete what this connector has written, and reset the offsets.`;
+  `The keys of ${topic} may have had another form in Samsa's first release, because of ${cause}. Ignore this if that release never ran the connector, as when it comes from Kafka Connect. Before you delete anything, check whether the copy has rows twice or keeps deleted ones. If so, delete what this connector has written, and reset the offsets.`;
 
 type FieldCheck = (field: Data, name?: string) => boolean;
 
