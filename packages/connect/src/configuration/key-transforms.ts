@@ -6,6 +6,7 @@ import type { Data } from "../connector/index.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord, Transform } from "../transforms/index.ts";
 import { getStructFieldData } from "../transforms/structs.ts";
+import { parseColonPair } from "../transforms/transform.ts";
 
 export interface TransformStep {
   readonly apply: Transform;
@@ -91,12 +92,25 @@ function withIntegersAsText(key: Data): unknown {
 /** Such a cast may change nothing, but the first release removed the default and wrote all digits of a float32. */
 function castsDefaultOrFloat32(steps: readonly TransformStep[], key: Data): boolean {
   const isAffected = (entry: string): boolean => {
-    const [field = "", type = ""] = entry.split(":").map((part) => part.trim());
-    const isExtracted = steps.some(({ name, settings }) => name === "ExtractField" && settings.field === field);
-    const { schema, value } = isExtracted ? key : getStructFieldData(key, field);
-    return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
+    const [cast = "", type = ""] = entry.split(":").map((part) => part.trim());
+    return namesOfField(steps, cast).some((field) => {
+      const isExtracted = steps.some(({ name, settings }) => name === "ExtractField" && settings.field === field);
+      const { schema, value } = isExtracted ? key : getStructFieldData(key, field);
+      return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
+    });
   };
   return steps.some(({ name, settings: { spec } }) => name === "Cast" && Array.isArray(spec) && spec.some(isAffected));
+}
+
+/** Returns the name, and those that `ReplaceField` gives the field. */
+function namesOfField(steps: readonly TransformStep[], field: string): string[] {
+  const names = [field];
+  for (const { name, settings } of steps) {
+    if (name !== "ReplaceField" || !Array.isArray(settings.renames)) continue;
+    for (const [from, to] of settings.renames.map((each) => parseColonPair(each, "renames")))
+      if (names.includes(from)) names.push(to);
+  }
+  return names;
 }
 
 function columnOf({ value: data }: ConnectRecord, name: string): unknown {
