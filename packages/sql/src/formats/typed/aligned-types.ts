@@ -46,7 +46,31 @@ export const nestedKindsByColumnKind: Partial<Record<SqlType["kind"], AnnotatedT
   STRUCT: "struct",
 };
 
-export function alignedFields(
+/** Replaces the members of an aligned type, except in unions and in the keys of maps. */
+export function mapScalarTypes(type: AnnotatedType, column: SqlType, replace: typeof alignTypeToColumn): AnnotatedType {
+  const inner: typeof replace = (member, own) => mapScalarTypes(member, own, replace);
+  if (column.kind === "ARRAY" && type.kind === "list") return { ...type, items: inner(type.items, column.items) };
+  if (column.kind === "MAP" && type.kind === "map") return { ...type, values: inner(type.values, column.values) };
+  if (column.kind !== "STRUCT" || type.kind !== "struct") return replace(type, column);
+  return { ...type, fields: alignedFields(type.fields, column.fields, inner) };
+}
+
+/** Like `mapScalarTypes`, but replaces the members of the column. */
+export function mapScalarColumns(
+  type: AnnotatedType,
+  column: SqlType,
+  replace: (type: AnnotatedType, column: SqlType) => SqlType,
+): SqlType {
+  const inner = (member: AnnotatedType | undefined, own: SqlType): SqlType =>
+    member === undefined ? own : mapScalarColumns(member, own, replace);
+  if (column.kind === "ARRAY" && type.kind === "list") return { ...column, items: inner(type.items, column.items) };
+  if (column.kind === "MAP" && type.kind === "map") return { ...column, values: inner(type.values, column.values) };
+  if (column.kind !== "STRUCT" || type.kind !== "struct") return replace(type, column);
+  const fields = matchFieldsToColumns(type.fields, column.fields);
+  return { ...column, fields: column.fields.map((own, at) => ({ ...own, type: inner(fields[at]?.type, own.type) })) };
+}
+
+function alignedFields(
   fields: readonly AnnotatedField[],
   columns: readonly StructField[],
   align: typeof alignTypeToColumn,

@@ -14,7 +14,7 @@ import {
 import { findCast, findScalarCast, identityConversion, type ValueConversion } from "../../values/casts.ts";
 import { formatSqlType, type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { alignTypeToColumn, matchFieldsToColumns } from "./aligned-types.ts";
+import { alignTypeToColumn, mapScalarColumns, matchFieldsToColumns } from "./aligned-types.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /** Throws an Error with the path, the original and the reason if the value does not fit. */
@@ -29,7 +29,7 @@ export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => Pla
 /** `path` names the value in errors. */
 export function typedValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
   const from = alignTypeToColumn(written, column);
-  const exact = exactType(from, column);
+  const exact = mapScalarColumns(from, column, exactType);
   const decode = createDecoder(from, valueTypeOfSqlType(exact));
   const finish = findCast(exact, column, lastStep) ?? identityConversion;
   return (plain) => {
@@ -71,16 +71,7 @@ const exactKinds: readonly Type["kind"][] = ["int64", "uint64", "decimal", "nume
 /** A DOUBLE column rounds exact numbers, as it does in expressions. They are decoded as text first, and so is base64. */
 function exactType(from: Type, column: SqlType): SqlType {
   if (column.kind === "DOUBLE") return exactKinds.includes(from.kind) ? varcharType : column;
-  if (column.kind === "BYTES" && from.kind === "string") return varcharType;
-  if (from.kind === "list" && column.kind === "ARRAY") return { ...column, items: exactType(from.items, column.items) };
-  if (from.kind === "map" && column.kind === "MAP") return { ...column, values: exactType(from.values, column.values) };
-  if (from.kind !== "struct" || column.kind !== "STRUCT") return column;
-  const fields = matchFieldsToColumns(from.fields, column.fields);
-  const exact = column.fields.map((own, index) => {
-    const type = fields[index]?.type;
-    return type === undefined ? own : { ...own, type: exactType(type, own.type) };
-  });
-  return { ...column, fields: exact };
+  return column.kind === "BYTES" && from.kind === "string" ? varcharType : column;
 }
 
 function lastStep(from: SqlType, to: SqlType): ValueConversion | undefined {

@@ -7,11 +7,13 @@ import {
   throwIfUnconvertible,
   withReadableEncodings,
 } from "@samsa/values";
+import { findCast, identityConversion } from "../../values/casts.ts";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import {
-  alignedFields,
   alignTypeToColumn,
+  mapScalarColumns,
+  mapScalarTypes,
   matchFieldsToColumns,
   namesBranches,
   nestedKindsByColumnKind,
@@ -36,63 +38,73 @@ export function typedRowWriter(
   const aligned = alignTypeToColumn(schema.withEncodings?.(valueTypeOfSqlType(whole)) ?? schema, whole);
   if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
-  const written = writtenTypeOf(whole, aligned, "");
-  const target = isJson ? withExactJsonNumbers(written, whole) : written;
+  const written = writtenTypeOf(whole, aligned, "", isJson);
+  const target = isJson ? mapScalarTypes(written, whole, exactJsonNumber) : written;
   requireConvertible(whole, target, "");
-  const [toTarget, encode, withoutNulls] = [
-    createConverter(valueTypeOfSqlType(whole), target),
-    createEncoder(target),
+  const rounded = mapScalarColumns(target, whole, decimalAsDouble);
+  const encoded = mapScalarTypes(target, rounded, floatAsDouble);
+  const [round, toTarget, encode, withoutNulls] = [
+    findCast(whole, rounded, (from, to) => (from.kind === to.kind ? identityConversion : findCast(from, to))) ??
+      identityConversion,
+    createConverter(valueTypeOfSqlType(rounded), encoded),
+    createEncoder(encoded),
     createNullFieldRemover(target),
   ];
   const checkLosses = createWriteLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
   const formatDoubles = isJson ? createJsonDoubleFormatter(whole, target) : undefined;
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
-    const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value))));
+    const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value === null ? null : round(value)))));
     if (report !== undefined) checkLosses?.(value, report);
     return formatDoubles?.(plain) ?? plain;
   };
 }
 
 /** A `number` of JSON Schema can have any digits, so it gets those of its column. */
-function withExactJsonNumbers(type: AnnotatedType, column: SqlType): AnnotatedType {
-  if (column.kind === "ARRAY" && type.kind === "list")
-    return { ...type, items: withExactJsonNumbers(type.items, column.items) };
-  if (column.kind === "MAP" && type.kind === "map")
-    return { ...type, values: withExactJsonNumbers(type.values, column.values) };
-  if (column.kind === "STRUCT" && type.kind === "struct")
-    return { ...type, fields: alignedFields(type.fields, column.fields, withExactJsonNumbers) };
+function exactJsonNumber(type: AnnotatedType, column: SqlType): AnnotatedType {
   const isNumber = type.kind.startsWith("float") && numberKinds.includes(column.kind);
   return isNumber ? withReadableEncodings(valueTypeOfSqlType(column)) : type;
 }
 
+function decimalAsDouble(type: AnnotatedType, column: SqlType): SqlType {
+  return column.kind === "DECIMAL" && type.kind.startsWith("float") ? { kind: "DOUBLE" } : column;
+}
+
+/** A conversion would refuse most computed values. The codec rounds them, and refuses an overflow. */
+function floatAsDouble(type: AnnotatedType, column: SqlType): AnnotatedType {
+  return column.kind === "DOUBLE" && type.kind === "float32" ? { ...type, kind: "float64" } : type;
+}
+
 /**
- * Returns the aligned type with only the branches that are written. Throws if a column has no field of its own, because
- * conversions would ignore it. `path` is empty or ends with a dot.
+ * Returns the aligned type with only the fields and branches that are written. Throws if a column has no field of its
+ * own, because conversions would ignore it. `path` is empty or ends with a dot.
  */
-function writtenTypeOf(column: SqlType, type: AnnotatedType, path: string): AnnotatedType {
+function writtenTypeOf(column: SqlType, type: AnnotatedType, path: string, isJson: boolean): AnnotatedType {
   if (column.kind === "ARRAY" && type.kind === "list")
-    return { ...type, items: writtenTypeOf(column.items, type.items, path) };
+    return { ...type, items: writtenTypeOf(column.items, type.items, path, isJson) };
   if (column.kind === "MAP" && type.kind === "map") {
-    const keys = writtenTypeOf(column.keys, type.keys, path);
-    return { ...type, keys, values: writtenTypeOf(column.values, type.values, path) };
+    const keys = writtenTypeOf(column.keys, type.keys, path, isJson);
+    return { ...type, keys, values: writtenTypeOf(column.values, type.values, path, isJson) };
   }
   if (type.kind === "union") {
     const isNamed = column.kind === "STRUCT" && namesBranches(column, type);
     const { branches } = type;
     return {
       ...type,
-      branches: isNamed ? writtenFields(column.fields, branches, path) : writtenBranches(column, branches, path),
+      branches: isNamed
+        ? writtenFields(column.fields, branches, path, isJson)
+        : writtenBranches(column, branches, path, isJson),
     };
   }
   if (column.kind !== "STRUCT" || type.kind !== "struct") return type;
-  return { ...type, fields: writtenFields(column.fields, type.fields, path) };
+  return { ...type, fields: writtenFields(column.fields, type.fields, path, isJson) };
 }
 
 function writtenFields(
   columns: readonly StructField[],
   all: readonly AnnotatedField[],
   path: string,
+  isJson: boolean,
 ): AnnotatedField[] {
   const fields = matchFieldsToColumns(all, columns);
   const types = new Map<AnnotatedField, AnnotatedType>();
@@ -100,14 +112,17 @@ function writtenFields(
     const field = fields[index];
     if (field === undefined) throw new Error(`it has no field for the column ${path}${name}`);
     if (types.has(field)) throw new Error(`several columns match the field ${path}${field.name}`);
-    types.set(field, writtenTypeOf(type, field.type, `${path}${name}.`));
+    types.set(field, writtenTypeOf(type, field.type, `${path}${name}.`, isJson));
   }
   const missing = all.find((field) => field.isRequired === true && !types.has(field));
   if (missing !== undefined) throw new Error(`${path}${missing.name} is required, and there is no such column`);
   // A field that differs from a written one only in case would get the same value.
   const names = new Set(columns.map(({ name }) => name.toUpperCase()));
+  // Null would replace a default, but Avro cannot omit a field without one.
+  const needsNull = (field: AnnotatedField) =>
+    !isJson && field.default === undefined && !names.has(field.name.toUpperCase());
   return all
-    .filter((field) => types.has(field) || !names.has(field.name.toUpperCase()))
+    .filter((field) => types.has(field) || needsNull(field))
     .map((field) => ({ ...field, type: types.get(field) ?? field.type }));
 }
 
@@ -116,13 +131,14 @@ function writtenBranches(
   column: SqlType,
   branches: readonly AnnotatedField[],
   path: string,
+  isJson: boolean,
 ): readonly AnnotatedField[] {
   let failure: unknown;
   for (const branch of branches) {
     try {
       const aligned = alignTypeToColumn(branch.type, column);
       if (aligned.kind !== nestedKindsByColumnKind[column.kind]) continue;
-      const type = writtenTypeOf(column, aligned, path);
+      const type = writtenTypeOf(column, aligned, path, isJson);
       requireConvertible(column, type, path);
       return [{ ...branch, type }];
     } catch (error) {

@@ -1,8 +1,10 @@
-/** Finds what a schema cannot keep: NULLs that become a default, such as 0 or an empty list, and changed texts. */
+/** Finds what a schema cannot keep: NULLs that become a default, rounded numbers, and changed texts. */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
+import { createConverter, createValuePrinter, UnconvertibleValue } from "@samsa/values";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
+import { valueTypeOfSqlType } from "./sql-types.ts";
 
 type Check = (value: SqlValue, report: (loss: string) => void) => void;
 
@@ -10,6 +12,8 @@ type Check = (value: SqlValue, report: (loss: string) => void) => void;
 export function createWriteLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
   if (column.kind === "VARCHAR" && type.kind === "bytes") return base64Check(path);
   if (column.kind === "VARCHAR") return "digits" in type ? cutTimeCheck(type.digits, path) : undefined;
+  if (column.kind === "DOUBLE") return type.kind === "float32" ? roundingCheck(column, type, path) : undefined;
+  if (column.kind === "DECIMAL") return type.kind.startsWith("float") ? roundingCheck(column, type, path) : undefined;
   if (column.kind === "ARRAY" && type.kind === "list") {
     const check = createWriteLossCheck(column.items, type.items, `${path}[]`);
     if (check === undefined) return undefined;
@@ -49,6 +53,15 @@ function base64Check(path: string): Check {
   return (text, report) => {
     const read = typeof text === "string" ? Buffer.from(text, "base64").toString("base64") : text;
     if (read !== text) report(`${path} has a field of bytes in base64, so '${text}' becomes '${read}'.`);
+  };
+}
+
+function roundingCheck(column: SqlType, type: AnnotatedType, path: string): Check {
+  const own = valueTypeOfSqlType(column);
+  const [convertExactly, print] = [createConverter(own, type), createValuePrinter(own)];
+  return (value, report) => {
+    if (convertExactly(value) instanceof UnconvertibleValue)
+      report(`${path} has a field of ${type.kind}, so ${print(value)} is rounded.`);
   };
 }
 

@@ -1,0 +1,67 @@
+/** Rows that are written with a producer's schema, whose fields differ from the columns. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import type { SchemaType } from "@samsa/registry/schemas";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+import { avroRecordSchema, registerTestSerializer } from "./schema-records.ts";
+
+async function openCopy(context: TestContext, column: string, type: SchemaType, schema: string | object) {
+  const service = openTestService();
+  context.after(() => service.close());
+  const serialize = await registerTestSerializer(service, "copy-value", type, schema);
+  await executeStatements(
+    service,
+    `CREATE STREAM t (v ${column}) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+    CREATE STREAM copy (v ${column}) WITH (KAFKA_TOPIC = 'copy', VALUE_FORMAT = '${type === "JSON" ? "JSON_SR" : type}');
+    INSERT INTO copy SELECT * FROM t;`,
+  );
+  /** Asserts the plain value that is written for the JSON, and returns the reports. */
+  return (json: string, expected: object | undefined): string => {
+    const count = service.records("copy").length;
+    service.write("t", { key: null, value: Buffer.from(`{"v":${json}}`), timestamp: 0 });
+    const written = service.records("copy")[count]?.value;
+    assert.deepEqual(written && Buffer.from(written), expected && serialize(expected));
+    const reasons = service.problems.splice(0).map(({ reason }) => reason);
+    return reasons.join();
+  };
+}
+
+test("a nullable Avro field without a column gets its default, and a NULL column stays null", async (context) => {
+  const fields = [
+    { name: "v", type: ["int", "null"], default: 2 },
+    { name: "currency", type: ["string", "null"], default: "EUR" },
+    { name: "note", type: ["null", "string"] },
+  ];
+  const assertCopy = await openCopy(context, "INT", "AVRO", { type: "record", name: "R", fields });
+  assert.equal(assertCopy("null", { v: null, currency: "EUR", note: null }), "");
+});
+
+test("a nullable property of a JSON Schema without a column is omitted", async (context) => {
+  const type = ["string", "null"];
+  const properties = { v: { type }, currency: { type, default: "EUR" }, size: { type, enum: ["S"] } };
+  const assertCopy = await openCopy(context, "VARCHAR", "JSON", { type: "object", properties });
+  assert.equal(assertCopy("null", { v: null }), "");
+});
+
+for (const [column, type, schema, json] of [
+  ["DOUBLE", "AVRO", avroRecordSchema({ v: ["null", "float"] }), "@"],
+  ["DECIMAL(38, 18)", "AVRO", avroRecordSchema({ v: "double" }), "@"],
+  ["MAP<VARCHAR, DOUBLE>", "AVRO", avroRecordSchema({ v: { type: "map", values: "float" } }), '{"a":@}'],
+  ["ARRAY<DECIMAL(38, 18)>", "PROTOBUF", 'syntax = "proto3"; message M { repeated float v = 1; }', "[@]"],
+] as const)
+  test(`${column} with more digits than its float in ${type} is rounded and reported`, async (context) => {
+    const assertCopy = await openCopy(context, column, type, schema);
+    const reportsOf = (text: string) => assertCopy(text, { v: JSON.parse(text) });
+    assert.equal(reportsOf(json.replace("@", "19.99")), "");
+    assert.match(reportsOf(json.replace("@", "0.333333333333333333")), /^V.* 0\.3{16,} is rounded/);
+  });
+
+test("a DOUBLE beyond the range of its float is skipped and reported", async (context) => {
+  const assertCopy = await openCopy(context, "DOUBLE", "AVRO", avroRecordSchema({ v: "float" }));
+  assert.match(assertCopy("1e300", undefined), /1e\+300/);
+});
+
+test("a DOUBLE for a union of float and double is not rounded", async (context) => {
+  const assertCopy = await openCopy(context, "DOUBLE", "AVRO", avroRecordSchema({ v: ["float", "double"] }));
+  assert.equal(assertCopy(String(1 / 3), { v: { double: 1 / 3 } }), "");
+});
