@@ -418,6 +418,11 @@ test("JSON Schema's multipleOf is checked with decimal arithmetic, without float
   for (const price of [19.991, 1e-9]) assert.throws(() => write(cents, price), /must be multiple of 0\.01/);
 });
 
+test("JSON Schema's multipleOf accepts a multiple beyond 2^53 that no double holds", () => {
+  for (const value of [9007199254740993n, -9007199254740993n]) write(json({ type: "integer", multipleOf: 3 }), value);
+  assert.throws(() => write(json({ type: "integer", multipleOf: 100 }), 9007199254740993n), /must be multiple of 100/);
+});
+
 const writeText = (source: SchemaSource, text: string): Buffer => write(source, createJsonTextParser(source)(text));
 
 test("JSON input selects the branch of an Avro union by its full name, or by a short name that only one has", () => {

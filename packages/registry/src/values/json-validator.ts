@@ -123,6 +123,9 @@ const multipleOf: KeywordDefinition = {
 function isMultiple(value: number, divisor: number): boolean {
   // Integers beyond 2^53 arrive rounded, so their digits cannot decide.
   if (Number.isInteger(value / divisor) && Math.abs(value / divisor) < 1e21) return true;
+  const [size, remainder] = [Math.abs(value), Math.abs(value % divisor)];
+  const distance = Math.min(remainder, divisor - remainder);
+  if (size > Number.MAX_SAFE_INTEGER && size <= 2 ** 64 && distance <= (size * Number.EPSILON) / 2) return true;
   const [decimal, unit] = [parseDecimal(String(value)), parseDecimal(String(divisor))];
   if (decimal === undefined || unit === undefined || unit.digits === 0n) return false;
   const digits = rescaleDecimalExactly(decimal, unit.scale);
