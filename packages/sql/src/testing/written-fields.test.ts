@@ -58,10 +58,32 @@ for (const [column, type, schema, json] of [
 
 test("a DOUBLE beyond the range of its float is skipped and reported", async (context) => {
   const assertCopy = await openCopy(context, "DOUBLE", "AVRO", avroRecordSchema({ v: "float" }));
-  assert.match(assertCopy("1e300", undefined), /1e\+300/);
+  const reports = assertCopy("1e300", undefined);
+  assert.match(reports, /1e\+300/);
+  assert.doesNotMatch(reports, /rounded/);
 });
 
 test("a DOUBLE for a union of float and double is not rounded", async (context) => {
   const assertCopy = await openCopy(context, "DOUBLE", "AVRO", avroRecordSchema({ v: ["float", "double"] }));
   assert.equal(assertCopy(String(1 / 3), { v: { double: 1 / 3 } }), "");
+});
+
+test("a DECIMAL beyond 64 bits is written to a JSON integer, unless that is Connect's int64", async (context) => {
+  const open = (keywords: object) =>
+    openCopy(context, "DECIMAL(22, 2)", "JSON", { properties: { v: { type: "integer", ...keywords } } });
+  const v = 2n ** 64n - 1n;
+  const assertCopy = await open({ title: "org.apache.kafka.connect.data.Decimal" });
+  assert.equal(assertCopy(String(v), { v }), "");
+  assert.match(assertCopy("1.5", undefined), /1\.50/);
+  const assertNarrowCopy = await open({ "connect.type": "int64" });
+  assert.match(assertNarrowCopy(String(v), undefined), /outside the range of int64/);
+});
+
+test("a VARCHAR with a number or ISO 8601 is written to a JSON time in microseconds", async (context) => {
+  const v = { type: "integer", title: "io.debezium.time.MicroTimestamp" };
+  const assertCopy = await openCopy(context, "VARCHAR", "JSON", { properties: { v } });
+  assert.equal(assertCopy("1700000000123456", { v: 1700000000123456 }), "");
+  assert.equal(assertCopy("-1", { v: -1 }), "");
+  assert.equal(assertCopy('"2023-11-14T22:13:20.123456"', { v: 1700000000123456 }), "");
+  assert.match(assertCopy('"soon"', undefined), /is not a valid timestamp/);
 });

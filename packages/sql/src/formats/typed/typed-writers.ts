@@ -20,6 +20,7 @@ import {
   numberKinds,
 } from "./aligned-types.ts";
 import { createJsonDoubleFormatter } from "./json-doubles.ts";
+import { createJsonTimeNormalizer } from "./json-times.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 import { createWriteLossCheck } from "./write-losses.ts";
 
@@ -52,16 +53,20 @@ export function typedRowWriter(
   ];
   const checkLosses = createWriteLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
   const formatDoubles = isJson ? createJsonDoubleFormatter(whole, target) : undefined;
+  const normalizeTimes = isJson ? createJsonTimeNormalizer(whole, target) : identityConversion;
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
-    const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value === null ? null : round(value)))));
+    const converted = toTarget(value === null ? null : round(normalizeTimes(value)));
+    const plain = withoutNulls(encode(throwIfUnconvertible(converted)));
     if (report !== undefined) checkLosses?.(value, report);
     return formatDoubles?.(plain) ?? plain;
   };
 }
 
-/** A `number` of JSON Schema can have any digits, so it gets those of its column. */
+/** A `number` or `integer` of JSON Schema can have any digits, so it gets those of its column. */
 function exactJsonNumber(type: AnnotatedType, column: SqlType): AnnotatedType {
+  if (column.kind === "DECIMAL" && type.kind === "int64" && type.connect?.type !== "int64")
+    return { kind: "decimal", precision: column.precision, scale: 0, encoding: "number" };
   const isNumber = type.kind.startsWith("float") && numberKinds.includes(column.kind);
   return isNumber ? withReadableEncodings(valueTypeOfSqlType(column)) : type;
 }

@@ -60,8 +60,10 @@ function roundingCheck(column: SqlType, type: AnnotatedType, path: string): Chec
   const own = valueTypeOfSqlType(column);
   const [convertExactly, print] = [createConverter(own, type), createValuePrinter(own)];
   return (value, report) => {
-    if (convertExactly(value) instanceof UnconvertibleValue)
-      report(`${path} has a field of ${type.kind}, so ${print(value)} is rounded.`);
+    if (!(convertExactly(value) instanceof UnconvertibleValue)) return;
+    // The codec refuses an overflow.
+    if (column.kind === "DOUBLE" && !Number.isFinite(Math.fround(value as number))) return;
+    report(`${path} has a field of ${type.kind}, so ${print(value)} is rounded.`);
   };
 }
 
