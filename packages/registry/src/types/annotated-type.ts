@@ -63,6 +63,8 @@ export interface AnnotatedField extends Field {
   readonly type: AnnotatedType;
   /** False if the schema forbids null. Such a field may still be omitted, unless it is required. */
   readonly isNullable?: boolean | undefined;
+  /** Only for a JSON property that may be null, but not absent. */
+  readonly needsExplicitNull?: true;
   /** False if a null is omitted, and then read as the default value. */
   readonly hasPresence?: boolean | undefined;
   /** The field number of Protobuf. */

@@ -225,7 +225,12 @@ function numberOf(own: AnnotatedType, candidates: Candidates): AnnotatedType {
 }
 
 function timeOf(own: AnnotatedType, candidates: Candidates, listed: Type): AnnotatedType {
-  const all = Array.from(candidates, ([{ title, type }, isCertain]) => {
+  // A title beside alternatives applies to each of them.
+  const outerTitles = new Map<unknown, unknown>();
+  for (const { title, oneOf, anyOf } of candidates.keys())
+    for (const alternative of [oneOf, anyOf].flat()) outerTitles.set(alternative, title);
+  const all = Array.from(candidates, ([schema, isCertain]) => {
+    const { title = outerTitles.get(schema), type } = schema;
     const named = typeOfConnectLogicalName(String(title));
     const time = isTime(named) && named !== undefined && !("encoding" in named && named.encoding === "text");
     const isNumber = [type].flat().some((name) => name === "integer" || name === "number");

@@ -201,6 +201,7 @@ export class JsonSchemaTypeMapper {
         isRequired: requiredNames.has(name) && !isNullable,
         // Nothing may be known of a recursive type yet, so null is only written if the property is required.
         isNullable: isNullable && (!isInline(type) || requiredNames.has(name)),
+        ...(isNullable && requiredNames.has(name) ? { needsExplicitNull: true } : {}),
         default: value,
         doc: typeof description === "string" ? description : undefined,
       };

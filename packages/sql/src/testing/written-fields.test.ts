@@ -87,3 +87,16 @@ test("a VARCHAR with a number or ISO 8601 is written to a JSON time in microseco
   assert.equal(assertCopy('"2023-11-14T22:13:20.123456"', { v: 1700000000123456 }), "");
   assert.match(assertCopy('"soon"', undefined), /is not a valid timestamp/);
 });
+
+test("a required nullable JSON property without a column is written as null", async (context) => {
+  const type = ["string", "null"];
+  const properties = { v: { type }, note: { type }, size: { type } };
+  const assertCopy = await openCopy(context, "VARCHAR", "JSON", { properties, required: ["note"] });
+  assert.equal(assertCopy('"a"', { v: "a", note: null }), "");
+});
+
+test("a DATE is written to a JSON integer whose title is beside its alternatives", async (context) => {
+  const date = { title: "org.apache.kafka.connect.data.Date", oneOf: [{ type: "null" }, { type: "integer" }] };
+  const assertCopy = await openCopy(context, "DATE", "JSON", { properties: { v: { anyOf: [date] } } });
+  assert.equal(assertCopy("19000", { v: 19000 }), "");
+});

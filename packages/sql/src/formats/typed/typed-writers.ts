@@ -123,9 +123,9 @@ function writtenFields(
   if (missing !== undefined) throw new Error(`${path}${missing.name} is required, and there is no such column`);
   // A field that differs from a written one only in case would get the same value.
   const names = new Set(columns.map(({ name }) => name.toUpperCase()));
-  // Null would replace a default, but Avro cannot omit a field without one.
+  // Null would replace a default, but Avro cannot omit a field without one, nor JSON a required one.
   const needsNull = (field: AnnotatedField) =>
-    !isJson && field.default === undefined && !names.has(field.name.toUpperCase());
+    (isJson ? field.needsExplicitNull === true : field.default === undefined) && !names.has(field.name.toUpperCase());
   return all
     .filter((field) => types.has(field) || needsNull(field))
     .map((field) => ({ ...field, type: types.get(field) ?? field.type }));
