@@ -3,7 +3,7 @@
  * them, and a field is known from its first value on.
  */
 import { sanitizeName } from "@samsa/registry/types";
-import { isRawJsonNumber, parseFloatExactly, printUnquotedJson } from "@samsa/values";
+import { isRawJsonNumber } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
 import { isDate } from "../plain-forms.ts";
@@ -33,9 +33,8 @@ export function widenSchema(known: Schema | undefined, value: unknown, isSanitiz
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
   if (known?.name === logicalTypeNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");
-  if (known?.type === "double") return known;
-  if (known?.type === "float")
-    return parseFloatExactly(printUnquotedJson(value), "float32") === undefined ? { type: "double", optional } : known;
+  // Readers with a float field could not read a version that has a double there.
+  if (known?.type === "double" || known?.type === "float") return known;
   if (known === undefined && Object.is(value, -0)) return { type: "double", optional };
   const isInteger = typeof value === "bigint" || Number.isSafeInteger(value);
   return isInteger ? among(known, ["int64", "int32", "int16", "int8"], "int64") : { type: "double", optional };

@@ -331,16 +331,6 @@ test("the Protobuf converter keeps field numbers when it extends a schema for sc
   await assert.rejects(written("recursive", "int32 a = 1; int32 b = 2; M next = 3;", { b: 7 }), /other numbers/);
 });
 
-test("the Avro converter keeps a schemaless number exact even if the registered float field would round it", async () => {
-  const fields = [{ name: "size", type: "float" }];
-  registry.add("floats-value", JSON.stringify({ type: "record", name: "R", fields }));
-  const converter = converterNamed("avro");
-  for (const size of [12.3, 16_777_217, 0.123456789012]) {
-    const { value } = await converter.fromBytes("", await converter.toBytes("floats", { value: { size } }));
-    assert.deepEqual(value, { size });
-  }
-});
-
 test("a schemaless value that the registry converter refuses does not change the schema of later values", async () => {
   const converter = converterNamed("avro");
   await assert.rejects(async () => converter.toBytes("refused", { value: { "a b": 1, a_b: 2 } }), /exists already/);

@@ -74,7 +74,8 @@ const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
 
 /**
  * Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. `isForReading`: a
- * nested free-form object is a map whose values have no schema, which no registry format could write.
+ * nested free-form object is a map whose values have no schema, which no registry format could write. For writing,
+ * it is a struct without fields.
  */
 export function registryTypeToConnectSchema(
   given: AnnotatedType,
@@ -82,10 +83,12 @@ export function registryTypeToConnectSchema(
   optional = false,
 ): Schema | undefined {
   const type = withoutDebeziumLogicalType(given);
-  const inner = (member: AnnotatedType, optional: boolean): Schema | undefined =>
-    isForReading && member.isObject
+  const inner = (member: AnnotatedType, optional: boolean): Schema | undefined => {
+    if (!member.isObject) return registryTypeToConnectSchema(member, isForReading, optional);
+    return isForReading
       ? { type: "map", optional, keys: { type: "string" }, logical: { kind: "json", encoding: "inline" } }
-      : registryTypeToConnectSchema(member, isForReading, optional);
+      : { type: "struct", optional, fields: [] };
+  };
   const { name, version, parameters } = type.connect ?? {};
   const named = { optional, ...(name && { name }), ...(version && { version }), ...(parameters && { parameters }) };
   switch (type.kind) {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
+import { toRawJsonNumber } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { RegistrationQueue } from "../registration-queue.ts";
 import { RegistryConverter } from "./registry-converter.ts";
@@ -196,4 +197,47 @@ test("a Protobuf message that has lost a field keeps its name and numbers when a
   await writeAddresses(["work", "home"], "city", "zip");
   const text = registry.versions.findLast(({ subject }) => subject === "shared-value")?.schema ?? "";
   assert.deepEqual(text.match(/(city|zip) = \d+/g), ["city = 2", "zip = 4"]);
+});
+
+for (const [type, text] of [
+  ["AVRO", '{"type":"record","name":"R","fields":[{"name":"sizes","type":{"type":"array","items":"float"}}]}'],
+  ["PROTOBUF", 'syntax = "proto3"; message R { repeated float sizes = 1; }'],
+] as const)
+  test(`a producer's ${type} float field keeps its type if it rounds a number, which is logged once`, async () => {
+    const topic = `floats-${type}`;
+    registry.add(`${topic}-value`, text, { schemaType: type });
+    const write = createTask(type, topic);
+    const logged = (): string[] => warnings.filter((each) => each.includes(topic));
+    assert.deepEqual(await write({ sizes: [12.3, Number.NaN] }), { sizes: [12.3, Number.NaN] });
+    assert.deepEqual(logged(), []);
+    const sizes = [52.520_006_6, toRawJsonNumber("0.33333333333333331")];
+    assert.deepEqual(await write({ sizes }), { sizes: [52.520_008, 0.333_333_34] });
+    assert.deepEqual(logged(), [`The field sizes of ${topic} is a float in its schema, so its numbers are rounded.`]);
+    await assert.rejects(write({ sizes: [1e300] }), /the schema has float/);
+  });
+
+test("a number of a producer's JSON Schema gets all digits of a value without a schema", async () => {
+  const properties = { size: { type: "number" }, ratio: { type: "number", "connect.type": "float32" } };
+  registry.add("digits-value", JSON.stringify({ type: "object", properties }), { schemaType: "JSON" });
+  const write = createTask("JSON", "digits");
+  for (const size of [2n ** 53n + 1n, toRawJsonNumber("0.1234567890123456789")])
+    assert.deepEqual(await write({ size, ratio: 1 / 3 }), { size, ratio: 1 / 3 });
+});
+
+test("a producer's JSON Schema is used for values whose free-form object is empty or missing", async () => {
+  const properties = { id: { type: "integer" }, note: { type: "string" }, labels: { type: ["object", "null"] } };
+  registry.add("labels-value", JSON.stringify({ type: "object", properties }), { schemaType: "JSON" });
+  const write = createTask("JSON", "labels");
+  assert.deepEqual(await write({ id: 1 }), { id: 1, note: null, labels: null });
+  assert.deepEqual(await write({ id: 2, labels: {} }), { id: 2, note: null, labels: {} });
+});
+
+test("a number in a producer's Protobuf wrapper is written like one in a plain field", async () => {
+  const text = `syntax = "proto3"; import "google/protobuf/wrappers.proto";
+    message R { google.protobuf.FloatValue a = 1; google.protobuf.DoubleValue b = 2; }`;
+  registry.add("wrappers-value", text, { schemaType: "PROTOBUF" });
+  const third = { value: toRawJsonNumber("0.33333333333333331") };
+  const read = await createTask("PROTOBUF", "wrappers")({ a: third, b: third });
+  assert.deepEqual(read, { a: { value: Math.fround(1 / 3) }, b: { value: 1 / 3 } });
+  assert.match(warnings.join(), /The field a\.value of wrappers is a float/);
 });

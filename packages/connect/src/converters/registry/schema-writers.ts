@@ -282,12 +282,10 @@ export class SchemaWriterCache {
   }
 
   #valueWriter(topic: string, schema: Schema, type: AnnotatedType, isInferred: boolean): (value: unknown) => unknown {
-    const { replacesNull, warn } = this.#options;
-    const onLostNull = (field: string): void =>
-      warn(
-        `The field ${field} of ${topic} is null, which its schema cannot keep. Readers get its default or empty value.`,
-      );
-    return registryValueWriter(schema, type, { replacesNull, isInferred, onLostNull });
+    const { replacesNull, format, warn } = this.#options;
+    const onLoss = (path: readonly string[], loss: string): void =>
+      warn(`${path.length === 0 ? "A key or value" : `The field ${path.join(".")}`} of ${topic} ${loss}.`);
+    return registryValueWriter(schema, type, { replacesNull, isInferred, isJson: format.type === "JSON", onLoss });
   }
 
   #typeOf(subject: string, text: string): Promise<ValueType<unknown>> {

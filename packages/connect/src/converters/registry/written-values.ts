@@ -4,6 +4,7 @@ import {
   createDecoder,
   createEncoder,
   isRawJsonNumber,
+  parseFloatExactly,
   printJson,
   type Type,
   throwIfUnconvertible,
@@ -22,14 +23,16 @@ import {
 import { endOfDay, typeOfDecodedValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
+const lostNull = "is null, which its schema cannot keep. Readers get its default or empty value";
 
 interface WriteOptions {
   /** A field that is null gets its default. */
   readonly replacesNull: boolean;
   /** The values have no schema of their own. */
   readonly isInferred: boolean;
-  /** Called once with the path of each field whose null the format cannot keep. */
-  readonly onLostNull: (field: string) => void;
+  readonly isJson: boolean;
+  /** Called once for each field and kind of loss. `loss` completes the sentence "The field …". */
+  readonly onLoss: (path: readonly string[], loss: string) => void;
 }
 
 /** `type` is that of the registered schema. */
@@ -58,6 +61,21 @@ function encoding(from: Type, to: Type): ValueMapper {
   return (value) => encode(throwIfUnconvertible(decode(value)));
 }
 
+/** A number without a schema is a double. The codec rounds it, and refuses an overflow. */
+function roundingFloatWriter({ onLoss }: WriteOptions): ValueMapper {
+  const toDouble = encoding({ kind: "float64" }, { kind: "float64" });
+  let isReported = false;
+  return (value) => {
+    const number = typeof value === "bigint" || isRawJsonNumber(value) ? toDouble(value) : value;
+    if (typeof number !== "number") return number;
+    if (!isReported && parseFloatExactly(String(number), "float32") === undefined) {
+      isReported = true;
+      onLoss([], "is a float in its schema, so its numbers are rounded");
+    }
+    return withoutDoubleRounding(number);
+  };
+}
+
 function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   switch (type.kind) {
     case "struct":
@@ -65,10 +83,9 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
         (schema.fields ?? []).map((field, index) => {
           const written = type.fields[index];
           if (written === undefined) throw new Error(`The schema has no field ${field.field}.`);
-          const onLostNull = (path: string): void => options.onLostNull(`${field.field}.${path}`);
-          const write = registryValueWriter(field, written.type, { ...options, onLostNull });
-          const change =
-            written.hasPresence === false ? reportingNull(write, () => options.onLostNull(field.field)) : write;
+          const onLoss: WriteOptions["onLoss"] = (path, loss) => options.onLoss([field.field, ...path], loss);
+          const write = registryValueWriter(field, written.type, { ...options, onLoss });
+          const change = written.hasPresence === false ? reportingNull(write, () => onLoss([], lostNull)) : write;
           const alias = options.isInferred && written.name !== field.field ? written.name : undefined;
           return { from: field.field, to: written.property ?? written.name, alias, change };
         }),
@@ -91,6 +108,13 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       return encoding({ kind: "numeric" }, type);
     case "float32":
     case "float64": {
+      if (type.encoding === "wrapper") {
+        const fields = [{ name: "value", type: { kind: type.kind } }];
+        return presentWriterOf(schema, { kind: "struct", fields }, options);
+      }
+      // A `number` of JSON Schema can have any digits.
+      if (options.isInferred && options.isJson) return (value) => value;
+      if (options.isInferred && type.kind === "float32") return roundingFloatWriter(options);
       const exactly = encoding(type, type);
       return (value) => {
         if (typeof value === "number" && type.kind === "float32") return withoutDoubleRounding(value);
