@@ -43,3 +43,32 @@ for (const [loss, baseOffset] of Object.entries({ "a closed segment": 2, "its la
       }));
   }
 }
+
+for (const [nodes, moment] of [
+  [1, "after"],
+  [3, "before"],
+] as const) {
+  test(`a partition with replication factor ${nodes} keeps its start offset if its leader is killed ${moment} the check`, () =>
+    SimulatedCommands.run({ nodes }, async (cluster) => {
+      const client = new BackupClient(cluster.kafka, { bootstrapServer: "", timeout: 60_000 });
+      const configs = { [unfinishedRestoreKey]: "backup" };
+      const [topic] = requireAllSucceeded(
+        await client.admin.topics.create([{ name: "t", replicationFactor: nodes, configs }]),
+      );
+      const objects = [{ key: "", endOffset: 3, sizeInBytes: 0, crc: 0 }];
+      const position = { topic: "t", topicId: topic?.id ?? "", partition: 0, startOffset: 2, endOffset: 3 };
+      const saved = { ...position, lastBatch: "", objects, connectorsToPause: [] };
+      const records = [1, 2, 3].map((timestamp) => ({ timestamp, key: null, value: null }));
+      const location = { readRecords: async () => buildRecordBatch({ baseOffset: 0, records }) };
+      await restorePartition({ client, location, transfer: { add() {} }, usedProducerIds: 0 }, saved);
+      if (moment === "after") await checkRestoredPartition(client, saved, 3);
+      cluster.kill(await client.leaderOf(saved, client.deadline()));
+      if (moment === "before") await checkRestoredPartition(client, saved, 3);
+      else await cluster.start();
+
+      const set = { [unfinishedRestoreKey]: "", "retention.ms": "-1" };
+      requireAllSucceeded(await client.admin.configs.alter([{ type: "topic", name: "t", set }]));
+      const [earliest] = await client.admin.records.offsets([{ topic: "t", partition: 0 }], "earliest");
+      assert.equal(earliest?.offset, 2);
+    }));
+}

@@ -82,13 +82,17 @@ export async function restorePartition(
   return { endOffset, aborted: open.size };
 }
 
-/** Rejects if the partition has lost records since it was written. */
+/** Rejects if the partition has lost records since it was written. Repeats the start offset for a new leader. */
 export function checkRestoredPartition(
   client: BackupClient,
   saved: PartitionToRestore,
   endOffset: number,
 ): Promise<void> {
-  return sendBatches(client, saved, { batches: Buffer.alloc(0), previousEndOffset: endOffset, logStartOffset: -1 });
+  return sendBatches(client, saved, {
+    batches: Buffer.alloc(0),
+    previousEndOffset: endOffset,
+    logStartOffset: saved.startOffset,
+  });
 }
 
 async function sendBatches(

@@ -50,7 +50,7 @@ export class LogStartOffsetUpdater {
    */
   async increment(offset: number): Promise<void> {
     this.#raiseStart(Math.min(offset, this.#state.highWatermark));
-    if (this.#state.mayHaveCopies) await this.checkpointUnlessFull();
+    if (this.#needsCheckpoint) await this.checkpointUnlessFull();
     await this.#changes.alone(() => this.#removeBelowStart(), { keepsAppends: true });
   }
 
@@ -64,11 +64,16 @@ export class LogStartOffsetUpdater {
     this.checkpoint().catch(() => {});
   }
 
-  /** Does nothing for a log without copies. Rejects with `FileSystemError`. */
+  /** Nothing would repeat the deletion of records that a restore has brought back with their batch. */
+  get #needsCheckpoint(): boolean {
+    return this.#state.mayHaveCopies || this.#state.config.isBeingRestored;
+  }
+
+  /** Does nothing for a log without copies, unless it is being restored. Rejects with `FileSystemError`. */
   async checkpoint(): Promise<void> {
     const state = this.#state;
     const { logStartOffset } = state;
-    if (!state.mayHaveCopies || logStartOffset === this.#checkpointed) return;
+    if (!this.#needsCheckpoint || logStartOffset === this.#checkpointed) return;
     this.#checkpointed = undefined;
     await state.context.checkpointLogStartOffsets();
     if (state.isClosed || state.logStartOffset < logStartOffset) return;
