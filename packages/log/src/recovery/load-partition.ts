@@ -305,8 +305,8 @@ async function removeTrailingGap(load: PartitionLoadContext, index: number, endO
 /** Compaction stays below the checkpointed recovery point, so a gap above it counts as damage. */
 function reportGap(load: PartitionLoadContext, from: number, to: number): void {
   const { directory, logStartOffset } = load.options;
-  // A roll skips offsets if they do not fit into one segment.
-  if (to <= Math.max(from, logStartOffset) || to - from > relativeOffsetMax) return;
+  // A roll skips offsets if the last one of its batch does not fit into the segment. The batch may start below that limit.
+  if (to <= Math.max(from, logStartOffset) || to - from > relativeOffsetMax / 2) return;
   load.isDamaged = true;
   load.gapOffset ??= from;
   load.context.world.logger.warn("records may have been lost between two segments", { directory, from, to });

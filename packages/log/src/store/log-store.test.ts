@@ -508,13 +508,13 @@ test("a segment that was started for a distant offset does not count as a gap af
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
-  const records = buildTestBatch({ values: ["far"] });
-  recordBatch.setBaseOffset(records, 0, 2 ** 32);
+  const records = buildTestBatch({ values: ["near", "far"] });
+  recordBatch.setBaseOffset(records, 0, 2 ** 31 - 1);
   await t.settle(new Promise((resolve) => log.appendAtOffsets({ records, owner: undefined }, resolve)));
   t.simulation.kill("disk");
   t.world = t.simulation.restart("disk");
   const again = (await t.open()).get("a", 0);
-  assert.deepStrictEqual([again?.logEndOffset, again?.gapOffset], [2 ** 32 + 1, undefined]);
+  assert.deepStrictEqual([again?.logEndOffset, again?.gapOffset], [2 ** 31 + 1, undefined]);
 });
 
 test("a shutdown does not wait for a compaction that was about to start", async () => {
