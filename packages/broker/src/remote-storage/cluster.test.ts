@@ -360,3 +360,31 @@ test("local retention stops at the gap of a follower, which hides aborted record
     }
   });
 });
+
+test("a new replica continues after a remote segment that has lost its records and leader epochs", async () => {
+  const t = new TieredCluster({ "log.cleaner.backoff.ms": "600000" }, 3, { partitions: 1 });
+  await t.run(async () => {
+    const { cluster, kafka, simulation } = t;
+    const host = simulatedHostName(1);
+    const segment = "/data/paid-0/00000000000000000000.log";
+    const admin = kafka.admin();
+    await admin.topics.create([{ name: "paid", assignments: [[1]], configs: { "internal.segment.bytes": "2048" } }]);
+    const producer = kafka.producer();
+    for (let count = 0; count < 3; count++) await producer.send("paid", { value: "x".repeat(900) });
+    cluster.kill(1);
+    const { files } = simulation.restart(host);
+    files.openNow(segment, "write").truncateNow(0);
+    await files.removeTree("/data/paid-0/leader-epoch-checkpoint");
+    simulation.kill(host);
+    await cluster.start();
+    const set = { "remote.storage.enable": "true", "local.retention.bytes": "1" };
+    await admin.configs.alter([{ type: "topic", name: "paid", set }]);
+    await t.until(() => simulation.files(host).content(segment) === undefined);
+    await admin.partitions.reassign([{ topic: "paid", partition: 0, replicas: [2] }]);
+    await t.until(() => cluster.inspect(2)?.image.topics.topic("paid")?.partitions.get(0)?.leader === 2);
+    for await (const { offset } of kafka.consumer({ topics: "paid", from: "earliest" })) {
+      assert.equal(offset, 2);
+      break;
+    }
+  });
+});

@@ -204,8 +204,10 @@ export class RemoteStorage implements RemoteLogAccess {
     const remote = await this.#whenLoaded(identity);
     // The leader may have replayed the record of the copy first.
     if (remote?.copyWith(offset, epoch) === undefined) await this.#topic.caughtUp(identity);
-    const segment = remote?.copyWith(offset, epoch);
-    if (segment === undefined) throw new Error(`no segment in remote storage has offset ${offset} of epoch ${epoch}`);
+    // An empty segment at the start of a log may have no epochs. Only such copies match an empty history.
+    const segment = remote?.copyWith(offset, epoch) ?? remote?.at(offset, { leaderEpochs: [] });
+    if (segment === undefined || segment.startOffset > offset)
+      throw new Error(`no segment in remote storage has offset ${offset} of epoch ${epoch}`);
     return this.#reader.stateBehind(identity, segment);
   }
 
