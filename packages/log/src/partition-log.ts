@@ -275,6 +275,9 @@ export class PartitionLog {
    */
   async openClosedSegment(offset: number): Promise<ClosedSegment | undefined> {
     const state = this.#state;
+    // After a power failure, the offsets of an unflushed segment can be used again. A full disk must not stop the copy.
+    if (!state.isClosed && state.segments.floorIndex(state.recoveryPoint) < state.segments.all.length - 1)
+      await new Promise((resolve) => this.flush(resolve));
     if (state.isClosed || state.failure !== undefined) return undefined;
     return openClosedSegment(state, { offset, upTo: state.lastStableOffset });
   }

@@ -495,6 +495,16 @@ test("a log with only empty segments after a gap ends with its last batch, so th
   assert.strictEqual((await t.append(log, "next")).baseOffset, 4);
 });
 
+test("a closed segment is flushed before it is opened for copying", async () => {
+  const t = new TestStore(["/data"]);
+  const log = await withEmptiedSegments(t, []);
+  log.updateHighWatermark(12);
+  assert.strictEqual(log.recoveryPoint, 0);
+  const segment = await t.settle(log.openClosedSegment(0));
+  assert.deepStrictEqual([segment?.endOffset, log.recoveryPoint], [4, 12]);
+  segment?.release();
+});
+
 test("compaction stops at a gap until it is repaired or accepted", async () => {
   const log = await withEmptiedSegments(new TestStore(["/data"]), [4]);
   log.updateConfig({ ...smallTestLogConfig, cleanupCompact: true });
