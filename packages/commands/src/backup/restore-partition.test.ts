@@ -47,6 +47,7 @@ for (const [loss, baseOffset] of Object.entries({ "a closed segment": 2, "its la
 for (const [nodes, moment] of [
   [1, "after"],
   [3, "before"],
+  [3, "after"],
 ] as const) {
   test(`a partition with replication factor ${nodes} keeps its start offset if its leader is killed ${moment} the check`, () =>
     SimulatedCommands.run({ nodes }, async (cluster) => {
@@ -64,7 +65,7 @@ for (const [nodes, moment] of [
       if (moment === "after") await checkRestoredPartition(client, saved, 3);
       cluster.kill(await client.leaderOf(saved, client.deadline()));
       if (moment === "before") await checkRestoredPartition(client, saved, 3);
-      else await cluster.start();
+      else if (nodes === 1) await cluster.start();
 
       const set = { [unfinishedRestoreKey]: "", "retention.ms": "-1" };
       requireAllSucceeded(await client.admin.configs.alter([{ type: "topic", name: "t", set }]));

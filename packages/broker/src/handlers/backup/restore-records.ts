@@ -14,6 +14,7 @@ import { clusterResource } from "../../authorization/authorizer.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import { defineHandler } from "../handler.ts";
 import { DelayedProduce } from "../records/delayed-produce.ts";
+import { waitForLowWatermark } from "../records/low-watermark.ts";
 import { persistDisklessLogStartOffsets } from "../records/store-log-start-offsets.ts";
 
 export const restoreRecordsHandler = defineHandler({
@@ -47,6 +48,9 @@ export const restoreRecordsHandler = defineHandler({
       error =
         (await finish(partition, request)) ||
         (await persistDisklessLogStartOffsets({ partitions, world }, request.timeoutMs));
+    const offset = Number(request.logStartOffset);
+    if (error === errorCode.NONE && offset > 0)
+      error = await waitForLowWatermark(world.clock, { partition, offset, timeoutMs: request.timeoutMs });
     exchange.respond({ errorCode: error });
   },
 });

@@ -5,16 +5,15 @@
  * 2: flexible. Refused for internal topics and topics whose only policy is compaction; those without any policy are
  * allowed. Records below the start offset are no longer served; segments that lie completely below it are deleted.
  */
-import type { Clock } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { type DeleteRecordsRequest, deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import type { HostedPartition } from "../../partitions/partition.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
+import { waitForLowWatermark } from "./low-watermark.ts";
 import { persistDisklessLogStartOffsets } from "./store-log-start-offsets.ts";
 
 const highWatermarkOffset = -1;
@@ -76,28 +75,9 @@ async function deleteBefore(
   }
   const journalError = await persistDisklessLogStartOffsets(services, timeoutMs);
   if (journalError !== errorCode.NONE) return failed(partitionIndex, journalError);
-  if (partition.lowWatermark < requested) {
-    const error = await replicasBegin(services.world.clock, { partition, offset: requested, timeoutMs });
-    if (error !== errorCode.NONE) return failed(partitionIndex, error);
-  }
+  const replicaError = await waitForLowWatermark(services.world.clock, { partition, offset: requested, timeoutMs });
+  if (replicaError !== errorCode.NONE) return failed(partitionIndex, replicaError);
   return { partitionIndex, lowWatermark: partition.lowWatermark, errorCode: errorCode.NONE };
-}
-
-/** Resolves with an error code if the replicas do not reach the offset in time. */
-function replicasBegin(
-  clock: Clock,
-  { partition, offset, timeoutMs }: { partition: HostedPartition; offset: number; timeoutMs: number },
-): Promise<number> {
-  return new Promise((resolve) => {
-    const timer = clock.setTimer(Math.max(0, timeoutMs), () => {
-      partition.forgetWait(wait);
-      resolve(errorCode.REQUEST_TIMED_OUT);
-    });
-    const wait = partition.whenAllBeginAt(offset, (error) => {
-      timer.cancel();
-      resolve(error);
-    });
-  });
 }
 
 function failed(partitionIndex: number, error: number) {
