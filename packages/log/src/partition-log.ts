@@ -275,9 +275,9 @@ export class PartitionLog {
    */
   async openClosedSegment(offset: number): Promise<ClosedSegment | undefined> {
     const state = this.#state;
+    const endOffset = state.segments.at(state.segments.floorIndex(offset) + 1)?.baseOffset ?? 0;
     // After a power failure, the offsets of an unflushed segment can be used again. A full disk must not stop the copy.
-    if (!state.isClosed && state.segments.floorIndex(state.recoveryPoint) < state.segments.all.length - 1)
-      await new Promise((resolve) => this.flush(resolve));
+    if (!state.isClosed && state.recoveryPoint < endOffset) await new Promise((resolve) => this.flush(resolve));
     if (state.isClosed || state.failure !== undefined) return undefined;
     return openClosedSegment(state, { offset, upTo: state.lastStableOffset });
   }

@@ -505,6 +505,21 @@ test("a closed segment is flushed before it is opened for copying", async () => 
   segment?.release();
 });
 
+test("a flushed segment is opened for copying without a flush of later segments", async () => {
+  const t = new TestStore(["/data"]);
+  const log = await withEmptiedSegments(t, []);
+  log.updateConfig(smallTestLogConfig);
+  log.updateHighWatermark(12);
+  await t.settle(new Promise((resolve) => log.flush(resolve)));
+  log.flush = () => assert.fail("the copy waits for a flush");
+  await t.append(log, "small");
+  await t.append(log, "x".repeat(900));
+  assert.deepStrictEqual([log.recoveryPoint, log.hasSegmentAt(13)], [12, true]);
+  const segment = await t.settle(log.openClosedSegment(0));
+  assert.strictEqual(segment?.endOffset, 4);
+  segment?.release();
+});
+
 test("compaction stops at a gap until it is repaired or accepted", async () => {
   const log = await withEmptiedSegments(new TestStore(["/data"]), [4]);
   log.updateConfig({ ...smallTestLogConfig, cleanupCompact: true });
