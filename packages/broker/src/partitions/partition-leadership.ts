@@ -235,10 +235,11 @@ export class PartitionLeadership {
     return Math.min(...this.#followers.map(({ endOffset }) => endOffset));
   }
 
-  /** The lowest log start offset of all live replicas. */
-  lowWatermark(logStartOffset: number): number {
+  /** The lowest log start offset of all live replicas. A restore only waits for those that are in sync. */
+  lowWatermark(logStartOffset: number, { isBeingRestored }: { readonly isBeingRestored: boolean }): number {
     let lowest = logStartOffset;
     for (const { id, startOffset } of this.#followers) {
+      if (isBeingRestored && !this.isInSync(id)) continue;
       const isAlive = this.#context.broker(id)?.fenced === false;
       if (isAlive && startOffset < lowest) lowest = startOffset;
     }

@@ -487,7 +487,7 @@ export class HostedPartition {
 
   /** The lowest log start offset of all live replicas. */
   get lowWatermark(): number {
-    return this.#leadership?.lowWatermark(this.log.logStartOffset) ?? this.log.logStartOffset;
+    return this.#leadership?.lowWatermark(this.log.logStartOffset, this.log.config) ?? this.log.logStartOffset;
   }
 
   /**

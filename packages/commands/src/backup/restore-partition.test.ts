@@ -73,3 +73,18 @@ for (const [nodes, moment] of [
       assert.equal(earliest?.offset, 2);
     }));
 }
+
+test("a restore with a start offset finishes while a live follower is out of sync", () =>
+  SimulatedCommands.run({ nodes: { 1: ["broker"], 2: ["broker"], 3: ["controller"] } }, async (cluster) => {
+    const client = new BackupClient(cluster.kafka, { bootstrapServer: "", timeout: 60_000 });
+    const configs = { [unfinishedRestoreKey]: "backup", "min.insync.replicas": "1" };
+    const [topic] = requireAllSucceeded(
+      await client.admin.topics.create([{ name: "t", assignments: [[1, 2]], configs }]),
+    );
+    cluster.simulation.network.partition(simulatedHostName(1), simulatedHostName(2));
+    const position = { topic: "t", topicId: topic?.id ?? "", partition: 0, startOffset: 3, endOffset: 3 };
+    const saved = { ...position, lastBatch: "", objects: [], connectorsToPause: [] };
+    const location = { readRecords: () => assert.fail("the partition is empty") };
+    const restored = await restorePartition({ client, location, transfer: { add() {} }, usedProducerIds: 0 }, saved);
+    assert.equal(restored.endOffset, 3);
+  }));
