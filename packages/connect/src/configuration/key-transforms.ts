@@ -95,7 +95,10 @@ function castsDefaultOrFloat32(steps: readonly TransformStep[], key: Data): bool
     const [cast = "", type = ""] = entry.split(":").map((part) => part.trim());
     return namesOfField(steps, cast).some((field) => {
       const isExtracted = steps.some(({ name, settings }) => name === "ExtractField" && settings.field === field);
-      const { schema, value } = isExtracted ? key : getStructFieldData(key, field);
+      // `HoistField` can wrap an extracted field again.
+      const [hoisted] = isPlainObject(key.value) ? Object.keys(key.value) : [];
+      const keyField = isExtracted ? hoisted : field;
+      const { schema, value } = keyField === undefined ? key : getStructFieldData(key, keyField);
       return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
     });
   };

@@ -71,6 +71,7 @@ const castValue = (spec: string) => ({
 });
 const thenExtract = { transforms: "a,c", "transforms.c.type": "ExtractField$Key", "transforms.c.field": "id" };
 const thenRename = { transforms: "a,c", "transforms.c.type": "ReplaceField$Key", "transforms.c.renames": "id:no" };
+const thenHoist = { transforms: "a,c,d", "transforms.d.type": "HoistField$Key", "transforms.d.field": "no" };
 const serial = { type: "int32", optional: false, default: 0 };
 const toUnix = {
   ...{ transforms: "a", "transforms.a.type": "TimestampConverter$Key" },
@@ -104,6 +105,8 @@ test("a sink of the first release names the field or transform of a key that is 
     [cast("id:int32"), typed(serial, 7), "the transform Cast"],
     [{ ...cast("id:int32"), ...thenRename }, typed(serial, 7), "the transform Cast"],
     [{ ...cast("id:int32"), ...thenRename }, '{"id":7}'],
+    [{ ...cast("id:int32"), ...thenExtract, ...thenHoist }, typed(serial, 7), "the transform Cast"],
+    [{ ...cast("id:int32"), ...thenExtract, ...thenHoist }, '{"id":7}'],
     [{ ...castValue("price:float32"), ...thenExtract }, typed(serial, 2147483600)],
     [castValue("id:int32"), '{"id":"7"}'],
     [castValue("id:string"), '{"id":7}'],
