@@ -59,7 +59,6 @@ export function findKeyConversion(
   key: Data,
 ): string | undefined {
   if (key === record.key) return undefined;
-  if (castsDefaultOrFloat32(steps, key)) return "Cast";
   // Later conversions are omitted too, since they may need the result.
   const differsWithout = (first: number): boolean => {
     let other: ConnectRecord | undefined = record;
@@ -75,6 +74,7 @@ export function findKeyConversion(
   };
   // The first release had no custom transforms, so a key that depends on one is not from that release.
   if (steps.some(({ isCustom }) => isCustom) && differsWithout(steps.length)) return undefined;
+  if (castsDefaultOrFloat32(steps, record, key)) return "Cast";
   return steps.findLast((step, at) => convertsValues(step) && differsWithout(at))?.name;
 }
 
@@ -89,31 +89,34 @@ function withIntegersAsText(key: Data): unknown {
   return Object.keys(key.value).map((name) => [name, asText(getStructFieldData(key, name))]);
 }
 
-/** Such a cast may change nothing, but the first release removed the default and wrote all digits of a float32. */
-function castsDefaultOrFloat32(steps: readonly TransformStep[], key: Data): boolean {
-  const isAffected = (entry: string): boolean => {
-    const [cast = "", type = ""] = entry.split(":").map((part) => part.trim());
-    return namesOfField(steps, cast).some((field) => {
-      const isExtracted = steps.some(({ name, settings }) => name === "ExtractField" && settings.field === field);
-      // `HoistField` can wrap an extracted field again.
-      const [hoisted] = isPlainObject(key.value) ? Object.keys(key.value) : [];
-      const keyField = isExtracted ? hoisted : field;
-      const { schema, value } = keyField === undefined ? key : getStructFieldData(key, keyField);
-      return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
-    });
-  };
-  return steps.some(({ name, settings: { spec } }) => name === "Cast" && Array.isArray(spec) && spec.some(isAffected));
+/**
+ * Such a cast may change nothing, but the first release removed the default and wrote all digits of a float32. Later
+ * steps can rename or move the field, so it gets another value here, which shows whether it reaches the key.
+ */
+function castsDefaultOrFloat32(steps: readonly TransformStep[], record: ConnectRecord, key: Data): boolean {
+  if (!steps.some(({ name }) => name === "Cast")) return false;
+  let other = record;
+  try {
+    for (const { apply, name, settings, isCustom } of steps) {
+      const before = other;
+      if (!isCustom) other = apply(before) ?? before;
+      if (name !== "Cast" || other === before || !Array.isArray(settings.spec)) continue;
+      const side = other.key === before.key ? "value" : "key";
+      other = { ...other, [side]: settings.spec.reduce<Data>(withOtherCastValue, other[side]) };
+    }
+  } catch {
+    return true;
+  }
+  return !isDeepStrictEqual(other.key.value, key.value);
 }
 
-/** Returns the name, and those that `ReplaceField` gives the field. */
-function namesOfField(steps: readonly TransformStep[], field: string): string[] {
-  const names = [field];
-  for (const { name, settings } of steps) {
-    if (name !== "ReplaceField" || !Array.isArray(settings.renames)) continue;
-    for (const [from, to] of settings.renames.map((each) => parseColonPair(each, "renames")))
-      if (names.includes(from)) names.push(to);
-  }
-  return names;
+/** `entry` is one of the setting `spec`. */
+function withOtherCastValue(data: Data, entry: string): Data {
+  if (!isPlainObject(data.value)) return data;
+  const [field, type] = parseColonPair(entry, "spec");
+  const { schema, value } = getStructFieldData(data, field);
+  const isAffected = schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
+  return isAffected ? { ...data, value: { ...data.value, [field]: Number(value) === 1 ? 0 : 1 } } : data;
 }
 
 function columnOf({ value: data }: ConnectRecord, name: string): unknown {

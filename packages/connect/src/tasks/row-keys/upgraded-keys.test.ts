@@ -71,6 +71,10 @@ const castValue = (spec: string) => ({
 });
 const thenExtract = { transforms: "a,c", "transforms.c.type": "ExtractField$Key", "transforms.c.field": "id" };
 const thenRename = { transforms: "a,c", "transforms.c.type": "ReplaceField$Key", "transforms.c.renames": "id:no" };
+const thenFlatten = {
+  ...{ transforms: "a,c,d", "transforms.c.type": "HoistField$Key", "transforms.c.field": "of" },
+  "transforms.d.type": "Flatten$Key",
+};
 const thenHoist = { transforms: "a,c,d", "transforms.d.type": "HoistField$Key", "transforms.d.field": "no" };
 const serial = { type: "int32", optional: false, default: 0 };
 const toUnix = {
@@ -103,6 +107,7 @@ test("a sink of the first release names the field or transform of a key that is 
     [{ ...cast("id:float32"), ...thenExtract }, '{"id":2147483600}', "the transform Cast"],
     [cast("id:int32"), typed({ type: "int32", optional: false }, 7)],
     [cast("id:int32"), typed(serial, 7), "the transform Cast"],
+    [{ ...cast("id:int32"), ...thenFlatten }, typed(serial, 7), "the transform Cast"],
     [{ ...cast("id:int32"), ...thenRename }, typed(serial, 7), "the transform Cast"],
     [{ ...cast("id:int32"), ...thenRename }, '{"id":7}'],
     [{ ...cast("id:int32"), ...thenExtract, ...thenHoist }, typed(serial, 7), "the transform Cast"],
