@@ -2,18 +2,19 @@
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
 import { getOwnField, isPlainObject } from "@samsa/values";
-import type { Data } from "../connector/index.ts";
+import type { Data, Schema } from "../connector/index.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
-import type { ConnectRecord, Transform } from "../transforms/index.ts";
+import type { ConnectRecord, KeyOrValue, RecordPredicate, Transform } from "../transforms/index.ts";
 import { getStructFieldData } from "../transforms/structs.ts";
 import { parseColonPair } from "../transforms/transform.ts";
 
 export interface TransformStep {
   readonly apply: Transform;
+  readonly skips: RecordPredicate;
   readonly name: string;
   readonly settings: Readonly<Record<string, unknown>>;
-  /** It is a class `…$Key` or `…$Value`, so it reads nothing else of the record. */
-  readonly hasSide: boolean;
+  /** Of a class `…$Key` or `…$Value`, which reads nothing else of the record. */
+  readonly side: KeyOrValue | undefined;
   /** It may have state, so checks must not call it. */
   readonly isCustom: boolean;
 }
@@ -38,12 +39,12 @@ export function findKeyChangingTransforms(
     applied.push({ step, before, after });
   }
   const taken: string[] = [];
-  return applied.toReversed().flatMap(({ step: { name, settings, hasSide }, before, after }): unknown[] => {
+  return applied.toReversed().flatMap(({ step: { name, settings, side }, before, after }): unknown[] => {
     if (before.key === after.key) {
       const isUsed = taken.some((field) => !Object.is(columnOf(before, field), columnOf(after, field)));
       return isUsed ? [[name, settings]] : [];
     }
-    if (hasSide) return [[name, settings]];
+    if (side) return [[name, settings]];
     if (isPlainObject(after.key.value)) taken.push(...Object.keys(after.key.value));
     return [[name, Object.entries(settings).filter(([setting]) => keySetting.test(setting))]];
   });
@@ -52,13 +53,14 @@ export function findKeyChangingTransforms(
 const convertsValues = ({ name }: TransformStep): boolean =>
   name === "Cast" || name === "TimestampConverter" || name === "MaskField";
 
-/** Returns the name of a step that converts values, if the record would get another `key` without it. */
+/** Returns the name of a step that may have given the record another `key` in the first release. */
 export function findKeyConversion(
   steps: readonly TransformStep[],
   record: ConnectRecord,
   key: Data,
 ): string | undefined {
-  if (key === record.key) return undefined;
+  const convertsKeyTime = steps.some(({ name, side }) => name === "TimestampConverter" && side === "key");
+  if (key === record.key && !convertsKeyTime) return undefined;
   // Later conversions are omitted too, since they may need the result.
   const differsWithout = (first: number): boolean => {
     let other: ConnectRecord | undefined = record;
@@ -74,8 +76,9 @@ export function findKeyConversion(
   };
   // The first release had no custom transforms, so a key that depends on one is not from that release.
   if (steps.some(({ isCustom }) => isCustom) && differsWithout(steps.length)) return undefined;
-  if (castsDefaultOrFloat32(steps, record, key)) return "Cast";
-  return steps.findLast((step, at) => convertsValues(step) && differsWithout(at))?.name;
+  return steps.findLast(
+    (step, at) => changedFieldReachesKey(steps, step, record, key) || (convertsValues(step) && differsWithout(at)),
+  )?.name;
 }
 
 /** The first release had the same results for casts between integers and their digits. */
@@ -89,20 +92,25 @@ function withIntegersAsText(key: Data): unknown {
   return Object.keys(key.value).map((name) => [name, asText(getStructFieldData(key, name))]);
 }
 
-/**
- * Such a cast may change nothing, but the first release removed the default and wrote all digits of a float32. Later
- * steps can rename or move the field, so it gets another value here, which shows whether it reaches the key.
- */
-function castsDefaultOrFloat32(steps: readonly TransformStep[], record: ConnectRecord, key: Data): boolean {
-  if (!steps.some(({ name }) => name === "Cast")) return false;
+/** Later steps can rename or move a field, so it gets another value here, which shows whether it reaches the key. */
+function changedFieldReachesKey(
+  steps: readonly TransformStep[],
+  checked: TransformStep,
+  record: ConnectRecord,
+  key: Data,
+): boolean {
+  const { name, side, settings } = checked;
+  const findFields = fieldsChangedSinceRelease.get(name);
+  if (findFields === undefined || side === undefined) return false;
   let other = record;
   try {
-    for (const { apply, name, settings, isCustom } of steps) {
+    for (const step of steps) {
       const before = other;
-      if (!isCustom) other = apply(before) ?? before;
-      if (name !== "Cast" || other === before || !Array.isArray(settings.spec)) continue;
-      const side = other.key === before.key ? "value" : "key";
-      other = { ...other, [side]: settings.spec.reduce<Data>(withOtherCastValue, other[side]) };
+      if (!step.isCustom) other = step.apply(before) ?? before;
+      if (step !== checked) continue;
+      const fields = step.skips(before) ? [] : findFields(before[side], settings);
+      if (fields.length === 0) return false;
+      other = { ...other, [side]: fields.reduce<Data>(withOtherValue, other[side]) };
     }
   } catch {
     return true;
@@ -110,13 +118,39 @@ function castsDefaultOrFloat32(steps: readonly TransformStep[], record: ConnectR
   return !isDeepStrictEqual(other.key.value, key.value);
 }
 
-/** `entry` is one of the setting `spec`. */
-function withOtherCastValue(data: Data, entry: string): Data {
+function withOtherValue(data: Data, field: string): Data {
   if (!isPlainObject(data.value)) return data;
-  const [field, type] = parseColonPair(entry, "spec");
-  const { schema, value } = getStructFieldData(data, field);
-  const isAffected = schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null);
-  return isAffected ? { ...data, value: { ...data.value, [field]: Number(value) === 1 ? 0 : 1 } } : data;
+  return { ...data, value: { ...data.value, [field]: Number(data.value[field]) === 1 ? 0 : 1 } };
+}
+
+/** By transform: the fields of its result that may keep their values now, but had another form in the first release. */
+const fieldsChangedSinceRelease = new Map<string, (given: Data, settings: TransformStep["settings"]) => string[]>([
+  ["Cast", (given, { spec }) => (Array.isArray(spec) ? castDefaultsAndFloats(given, spec) : [])],
+  // It added the field to a struct that lacks it.
+  [
+    "TimestampConverter",
+    ({ schema }, { field }) => (field && schema?.fields?.every((each) => each.field !== field) ? [String(field)] : []),
+  ],
+  ["Flatten", ({ schema }, { delimiter }) => (schema ? formerlyRequiredFields(schema, String(delimiter), false) : [])],
+]);
+
+/** The first release removed the default and wrote all digits of a float32. */
+function castDefaultsAndFloats(given: Data, spec: readonly string[]): string[] {
+  return spec.flatMap((entry) => {
+    if (!entry.includes(":")) return [];
+    const [field, type] = parseColonPair(entry, "spec");
+    const { schema, value } = getStructFieldData(given, field);
+    return schema?.default !== undefined || (type.toLowerCase() === "float32" && value !== null) ? [field] : [];
+  });
+}
+
+/** In the first release, only the nearest struct made a flattened field optional. */
+function formerlyRequiredFields(struct: Schema, delimiter: string, isInOptional: boolean): string[] {
+  return (struct.fields ?? []).flatMap((each) => {
+    if (each.type !== "struct") return isInOptional && !struct.optional && !each.optional ? [each.field] : [];
+    const inner = formerlyRequiredFields(each, delimiter, isInOptional || struct.optional === true);
+    return inner.map((name) => each.field + delimiter + name);
+  });
 }
 
 function columnOf({ value: data }: ConnectRecord, name: string): unknown {

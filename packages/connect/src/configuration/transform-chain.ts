@@ -126,10 +126,18 @@ export function createTransformChain(
     if (read.errors.length > 0) continue;
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
+    const skips: RecordPredicate = (record) => condition?.(record) === negate;
     // A transform can make a nested object the key or the value.
     const apply: Transform = (record, report) =>
-      condition?.(record) === negate ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
-    steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true, isCustom });
+      skips(record) ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
+    steps.push({
+      apply,
+      skips,
+      name: plugin.names[0],
+      settings: read.values,
+      side: plugin.hasSides ? side : undefined,
+      isCustom,
+    });
   }
   const results = hasCustomTransform ? new WeakMap<ConnectRecord, ConnectRecord[]>() : undefined;
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record, results?.get(record));

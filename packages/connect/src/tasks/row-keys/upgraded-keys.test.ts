@@ -81,6 +81,13 @@ const toUnix = {
   ...{ transforms: "a", "transforms.a.type": "TimestampConverter$Key" },
   ...{ "transforms.a.field": "id", "transforms.a.target.type": "unix" },
 };
+const ifTombstone = { predicates: "p", "predicates.p.type": "RecordIsTombstone", "transforms.a.predicate": "p" };
+const flatten = { transforms: "a", "transforms.a.type": "Flatten$Key" };
+const nested = (schema: object, optional: boolean) => ({
+  type: "struct",
+  optional,
+  fields: [{ ...schema, field: "id" }],
+});
 const decimal = { type: "bytes", name: logicalTypeNames.decimal, parameters: { scale: "2" } };
 
 test("a sink of the first release names the field or transform of a key that is not ordinary", async () => {
@@ -122,6 +129,12 @@ test("a sink of the first release names the field or transform of a key that is 
     [castValue("price:float32"), '{"id":7,"price":"1.1"}'],
     [castValue("id:string"), '{"id":1e21}', "the transform Cast"],
     [toUnix, typed(dateSchema, 19724), "the transform TimestampConverter"],
+    [{ ...toUnix, "transforms.a.field": "day" }, typed(serial, 7), "the transform TimestampConverter"],
+    [{ ...toUnix, "transforms.a.field": "day", ...thenExtract }, typed(serial, 7)],
+    [{ ...toUnix, "transforms.a.field": "day", "transforms.a.type": "TimestampConverter" }, typed(serial, 7)],
+    [{ ...toUnix, "transforms.a.field": "day", ...ifTombstone }, typed(serial, 7)],
+    [flatten, typed(nested(nested(serial, false), true), { id: { id: 7 } }), "the transform Flatten"],
+    [flatten, typed(nested(nested(serial, true), false), { id: { id: 7 } })],
   ];
   for (const [settings, json, cause] of cases) {
     assert.equal(await sinkCause(settings, json), cause, `${JSON.stringify(settings)} ${json}`);
