@@ -6,11 +6,10 @@ import type { SqlValue } from "../values/sql-value.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
 import type { FormatColumn, FormatReadOptions } from "./row-format.ts";
-import { createTypeChangeDetector } from "./typed/changed-types.ts";
+import { createTypeChangeDetector, rootColumnOf } from "./typed/changed-types.ts";
 import { valueTypeOfSqlType } from "./typed/sql-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import { type ColumnsReader, typedColumnsReader, typedValueReader } from "./typed/typed-readers.ts";
-import { joinFieldPath } from "./typed/unread-fields.ts";
 import { invalidUtf8Warning } from "./utf8-text.ts";
 
 export interface DecodedDocument {
@@ -100,10 +99,8 @@ export function createDocumentRowReader(
     const read = single
       ? intoRow(typedValueReader(written, single.type, single.name))
       : typedColumnsReader(written, columns, options.guard);
-    const [type, path] = single
-      ? [single.type, joinFieldPath("", single.name)]
-      : [{ kind: "STRUCT", fields: columns } as const, ""];
-    const check = createValueLossCheck(written, type, path, options);
+    const { column, path } = rootColumnOf(columns, isWrapped);
+    const check = createValueLossCheck(written, column, path, options);
     if (check === undefined) return read;
     return (plain, row, from) => {
       read(plain, row, from);

@@ -71,7 +71,7 @@ function recordMeaning(firstMeanings: FieldMeanings, path: string, meaning: stri
   return first === meaning ? [] : [typeChangeWarning(path, first, meaning)];
 }
 
-function rootColumnOf(columns: readonly StructField[], isWrapped: boolean): Omit<FieldOfColumn, "type"> {
+export function rootColumnOf(columns: readonly StructField[], isWrapped: boolean): Omit<FieldOfColumn, "type"> {
   const single = isWrapped ? undefined : columns[0];
   if (single === undefined) return { path: "", column: { kind: "STRUCT", fields: columns } };
   return { path: joinFieldPath("", single.name), column: single.type };
