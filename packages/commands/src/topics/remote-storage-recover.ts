@@ -1,5 +1,5 @@
 /** `samsa remote-storage recover`: brings topics back from remote storage alone, or lists those that can be. */
-import { type Kafka, KafkaError } from "@samsa/client";
+import { type Admin, type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { errorCode } from "@samsa/protocol";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
@@ -23,6 +23,7 @@ export interface RecoverTopicsOptions extends ClusterOptions {
 
 /** The pause between two lines about the progress. */
 const progressMs = 5000;
+const retryMs = 100;
 const presentText = "the topic already exists in this cluster";
 const api = { request: recoverTopicsRequest, response: recoverTopicsResponse };
 const states = ["recoverable", "waiting", "recovering", "recovered", "refused", "present"] as const;
@@ -77,19 +78,32 @@ export async function recoverTopics(
     const response = await repeat(terminal, kafka, request, options);
     const topics = response.topics.map(topicOf);
     const recovered = topics.filter(({ state }) => state === "recovered");
-    // The partitions can be read when their leaders know the segments.
-    const readable = recovered.flatMap(({ topic, partitions }) =>
-      partitions.map(({ partition }) => ({ topic, partition })),
+    const problems = await waitUntilReadable(
+      admin,
+      recovered,
+      new Deadline(kafka.cluster.world.clock, options.timeout ?? 0),
     );
-    const offsets = readable.length === 0 ? [] : await admin.records.offsets(readable, "earliest");
     printResult(terminal, options, topics, () => shown(topics, validateOnly));
     for (const { topic, state, error } of validateOnly ? [] : topics) {
       if (error !== null) terminal.writeError(`${topic}: ${error}.`);
       else if (state === "present" && options.all !== true) terminal.writeError(`${topic}: ${presentText}.`);
     }
-    for (const message of new Set(offsets.flatMap(({ error }) => error?.message ?? []))) terminal.writeError(message);
+    for (const message of new Set(problems)) terminal.writeError(message);
     for (const remark of remarksOn(recovered, withSchemas)) terminal.writeMessage(remark);
   });
+}
+
+/** Resolves when the leaders know the segments, with the errors of the partitions that cannot be read. */
+async function waitUntilReadable(admin: Admin, topics: readonly StoredTopic[], deadline: Deadline): Promise<string[]> {
+  if (topics.length === 0) return [];
+  const all = topics.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
+  for (;;) {
+    const errors = (await admin.records.offsets(all, "earliest")).flatMap(({ error }) => error ?? []);
+    // The controller has created the topics, but a broker may not know them yet.
+    if (deadline.isOver || errors.every(({ code }) => code !== "UNKNOWN_TOPIC_OR_PARTITION"))
+      return errors.map(({ message }) => message);
+    await deadline.sleep(retryMs);
+  }
 }
 
 /** Polls the same broker until no recovery is in progress, and shows the progress. */

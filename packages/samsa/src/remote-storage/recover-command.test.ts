@@ -9,6 +9,8 @@ import { setImmediate } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { callCommand } from "@samsa/commands/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
+import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
@@ -88,7 +90,7 @@ test("remote-storage recover restores schemas with their ids, and recovers no to
   }
 });
 
-test("remote-storage recover lists and recovers topics, and gives the reason for each rejected topic", async () => {
+test("remote-storage recover lists and recovers topics, and gives the reason for each rejected topic", async (context) => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
   await writeTieredFixtureFiles(createRealWorld({ logger: silentLogger }).files, "bucket/", folder);
   // Whatever the date is, the cluster that has written them is gone.
@@ -108,8 +110,20 @@ test("remote-storage recover lists and recovers topics, and gives the reason for
     assert.match(stderr, /packed: its settings are not in remote storage/);
     assert.match(stderr, /offsets of consumer groups are not in remote storage/);
     assert.match(stderr, /No schemas were restored for packed.*ACLs, users/s);
+    // A broker can learn of a new topic later than the command.
+    const { decode } = metadataResponse;
+    let lateResponses = 2;
+    context.mock.method(metadataResponse, "decode", (...parameters: Parameters<typeof decode>) => {
+      const response = decode(...parameters);
+      const unknown = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] };
+      const isLate = (name: string | null): boolean => name === "orders" && lateResponses-- > 0;
+      return {
+        ...response,
+        topics: response.topics.map((each) => (isLate(each.name) ? { ...each, ...unknown } : each)),
+      };
+    });
     const all = await recover("--all", "--json");
-    assert.equal(all.code, 0);
+    assert.equal(all.code, 0, all.stderr);
     const states = JSON.parse(all.text).map(({ topic, state }: Record<string, string>) => `${topic} ${state}`);
     assert.deepEqual(states, ["orders recovered", "packed present", "sealed recovered"]);
   } finally {
