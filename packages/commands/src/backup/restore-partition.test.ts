@@ -74,6 +74,25 @@ for (const [nodes, moment] of [
     }));
 }
 
+test("each replica has a restored partition after a power failure", () =>
+  SimulatedCommands.run({ nodes: 3 }, async (cluster) => {
+    const client = new BackupClient(cluster.kafka, { bootstrapServer: "", timeout: 60_000 });
+    const configs = { [unfinishedRestoreKey]: "backup" };
+    const [topic] = requireAllSucceeded(
+      await client.admin.topics.create([{ name: "t", replicationFactor: 3, configs }]),
+    );
+    const objects = [{ key: "", endOffset: 1, sizeInBytes: 0, crc: 0 }];
+    const position = { topic: "t", topicId: topic?.id ?? "", partition: 0, startOffset: 0, endOffset: 1 };
+    const saved = { ...position, lastBatch: "", objects, connectorsToPause: [] };
+    const batch = buildRecordBatch({ baseOffset: 0, records: [{ timestamp: 1, key: null, value: null }] });
+    const location = { readRecords: async () => batch };
+    await restorePartition({ client, location, transfer: { add() {} }, usedProducerIds: 0 }, saved);
+    for (const id of cluster.ids) {
+      cluster.simulation.crash(simulatedHostName(id), { unsynced: "lost" });
+      assert.equal(cluster.filesOf(id).content("/data/t-0/00000000000000000000.log")?.length, batch.length);
+    }
+  }));
+
 test("a restore with a start offset finishes while a live follower is out of sync", () =>
   SimulatedCommands.run({ nodes: { 1: ["broker"], 2: ["broker"], 3: ["controller"] } }, async (cluster) => {
     const client = new BackupClient(cluster.kafka, { bootstrapServer: "", timeout: 60_000 });

@@ -64,7 +64,8 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     remoteCopyLagBytes: copyLag("remote.copy.lag.bytes", localRetentionBytes),
     localRetentionBytes,
     localRetentionMs,
-    flushMessages: unlimited("flush.messages"),
+    // The backup may be deleted after the restore, and any replica may be elected after a power failure.
+    flushMessages: isBeingRestored ? 1 : unlimited("flush.messages"),
     flushMs: unlimited("flush.ms"),
     fileDeleteDelayMs: unlimited("file.delete.delay.ms"),
     cleanupCompact: cleanupPolicy.includes("compact"),
