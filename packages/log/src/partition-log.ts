@@ -257,11 +257,6 @@ export class PartitionLog {
     this.#state.forgetGap();
   }
 
-  hasSegmentAt(baseOffset: number): boolean {
-    const { segments } = this.#state;
-    return segments.at(segments.floorIndex(baseOffset))?.baseOffset === baseOffset;
-  }
-
   /** Returns the number and the size of the closed segments that start at or above `offset`. */
   closedFrom(offset: number): { readonly segments: number; readonly sizeInBytes: number } {
     const { all } = this.#state.segments;

@@ -69,10 +69,6 @@ export class FetchRequester {
     const { log } = partition;
     const end = log.endOffsetForEpoch(lastFetchedEpoch);
     if (end.epoch < 0 || end.endOffset < 0 || fetchOffset < log.logStartOffset) return "unknown";
-    if (this.#replicaId >= 0 && lastFetchedEpoch === partition.leaderEpoch) {
-      const endOffset = partition.lostRecordsOffset(this.#replicaId, fetchOffset);
-      if (endOffset !== undefined) return { epoch: end.epoch, endOffset };
-    }
     return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
   }
 

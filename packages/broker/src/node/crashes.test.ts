@@ -5,6 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
+import { brokerRegistrationRequest } from "@samsa/protocol/messages/broker-registration-request";
 import { simulatedHostName } from "../simulated/index.ts";
 import { brokerAndControllerRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
@@ -218,6 +219,28 @@ for (const when of ["in sync", "out of sync", "after its next restart"]) {
       for (const id of [2, 3]) assert.deepStrictEqual(segmentOf(id), segmentOf(1), `the log of broker ${id}`);
     }));
 }
+
+test("a killed leader that has lost records hands over its partitions if the controller starts no new epochs", (context) =>
+  withRecords(separate, async (cluster, kafka) => {
+    // Apache Kafka's controller ignores this field if the incarnation is the same.
+    const { decode } = brokerRegistrationRequest;
+    context.mock.method(brokerRegistrationRequest, "decode", (...parameters: Parameters<typeof decode>) => ({
+      ...decode(...parameters),
+      previousBrokerEpoch: -1,
+    }));
+    const { simulation } = cluster;
+    const host = simulatedHostName(1);
+    const segment = "/data/led-0/00000000000000000000.log";
+    await kafka.admin().topics.create([{ name: "led", assignments: [[1, 2, 3]] }]);
+    await kafka.producer().send("led", { value: "first" });
+    const keptBytes = simulation.files(host).content(segment)?.length ?? 0;
+    await kafka.producer().send("led", { value: "second" });
+    cluster.kill(1);
+    (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
+    simulation.kill(host);
+    await cluster.start();
+    assert.deepStrictEqual(await valuesOfFirst(cluster, kafka), ["first", "second"]);
+  }));
 
 test("a leader that returns with an older copy of its disk before it is fenced truncates its uncommitted records", () =>
   withRecords(separate, async (cluster, kafka) => {

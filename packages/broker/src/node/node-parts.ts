@@ -26,7 +26,13 @@ import { NodeCertificates } from "../tls/node-tls.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
-import { registerBroker, registerController, waitForFirstMetadataImage, waitForLogs } from "./joining/join-cluster.ts";
+import {
+  registerBroker,
+  registerController,
+  unfenceBroker,
+  waitForFirstMetadataImage,
+  waitForLogs,
+} from "./joining/join-cluster.ts";
 import { createNodeServices } from "./opening/create-services.ts";
 import { type NodeCloseOptions, NodeStartupContext, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
@@ -227,11 +233,15 @@ async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<vo
   if (roles.includes("controller")) await startup.unlessBroken(registerController(startup, parts));
   startup.closeWith((closing) => stopServingClients(world, forClients, services, closing));
   if (!roles.includes("broker")) return;
-  const { groups, transactions, shareCoordinator } = services;
-  for (const { topic } of [groups, transactions, shareCoordinator]) whenVisible((image) => topic.update(image));
   startup.closeWith(() => lifecycle.stop());
   startup.closeWith(() => replication.close());
   await startup.unlessBroken(registerBroker(startup, { ...parts, lifecycle }));
+  // Coordinators append without a request, so they must not begin in the leader epochs from before the start.
+  for (const { topic } of [services.groups, services.transactions, services.shareCoordinator]) {
+    topic.update(partitions.visible);
+    whenVisible((image) => topic.update(image));
+  }
+  await startup.unlessBroken(unfenceBroker(startup, { ...parts, lifecycle }));
   startup.closeWith(({ waitMsMax }) => lifecycle.leave(waitMsMax));
   await partitions.setStrayLogsAside();
   await parts.remoteStorage?.begin();

@@ -522,21 +522,6 @@ export class HostedPartition {
     this.#waiters?.remove(entry);
   }
 
-  /**
-   * Returns the offset from which a follower has records of this epoch that the leader has lost; undefined if it has
-   * none. With Apache Kafka's controller a killed leader continues its epoch, so the epochs do not show it once the
-   * offsets are used again. But before its first fetch, a follower cannot have anything that this process has appended.
-   */
-  lostRecordsOffset(replicaId: number, fetchOffset: number): number | undefined {
-    const leadership = this.#leadership;
-    if (leadership === undefined || leadership.endOffsetOf(replicaId) >= 0) return undefined;
-    if (fetchOffset <= leadership.epochStartOffset) return undefined;
-    const { log } = this;
-    // An empty replica may begin behind the remote segments, without a fetch.
-    const isRemoteEnd = log.isTiered && (fetchOffset < log.localStartOffset || log.hasSegmentAt(fetchOffset));
-    return isRemoteEnd && !leadership.isInSync(replicaId) ? undefined : leadership.epochStartOffset;
-  }
-
   /** Whether this node has led since that epoch, so that it must have all of its records. */
   hasLedSince(leaderEpoch: number): boolean {
     return this.#leadership !== undefined && this.#leadership.firstEpoch <= leaderEpoch;

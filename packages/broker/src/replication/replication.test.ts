@@ -359,22 +359,3 @@ function valuesOf(batches: Buffer): string[] {
   }
   return values;
 }
-
-test("a follower truncates the offsets that its restarted leader has lost and used again in the same epoch", async () => {
-  const cluster = await clusterOf([1, 2]);
-  cluster.createTopic([1, 2]);
-  await cluster.until(() => broker(cluster, 1).get() !== undefined);
-  for (const value of ["kept", "lost"]) await cluster.settle(produce(broker(cluster, 1), value));
-  cluster.kill(2);
-  await cluster.settle(broker(cluster, 1).log().truncateTo(1));
-  cluster.kill(1);
-  // Like Apache Kafka's controller, this one starts no new leader epoch.
-  const leader = await cluster.restart(1);
-  await cluster.until(() => leader.get() !== undefined);
-  const committed = produce(leader, "other");
-  const follower = await cluster.restart(2);
-  assert.strictEqual(await cluster.settle(committed), errorCode.NONE);
-  const logs = await cluster.settle(Promise.all([leader, follower].map((each) => readLogBytes(each.log(), 2))));
-  assert.deepStrictEqual(logs[1], logs[0]);
-  await cluster.stop();
-});

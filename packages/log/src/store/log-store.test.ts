@@ -513,8 +513,9 @@ test("a flushed segment is opened for copying without a flush of later segments"
   await t.settle(new Promise((resolve) => log.flush(resolve)));
   log.flush = () => assert.fail("the copy waits for a flush");
   await t.append(log, "small");
+  const { segmentCount } = log;
   await t.append(log, "x".repeat(900));
-  assert.deepStrictEqual([log.recoveryPoint, log.hasSegmentAt(13)], [12, true]);
+  assert.deepStrictEqual([log.recoveryPoint, log.segmentCount > segmentCount], [12, true]);
   const segment = await t.settle(log.openClosedSegment(0));
   assert.strictEqual(segment?.endOffset, 4);
   segment?.release();

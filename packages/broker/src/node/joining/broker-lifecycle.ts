@@ -132,18 +132,27 @@ export class BrokerLifecycle {
    * permanently, or if the broker is stopped before.
    */
   async becomeUnfenced(): Promise<void> {
+    await this.#sendHeartbeatsUntil({ isFenced: false });
+    this.#state = "running";
+    this.#running = this.#keepAlive();
+  }
+
+  /** Ends the broker's leaderships before it is unfenced. Rejects like `becomeUnfenced`. */
+  becomeFenced(): Promise<void> {
+    return this.#sendHeartbeatsUntil({ isFenced: true });
+  }
+
+  async #sendHeartbeatsUntil({ isFenced }: { readonly isFenced: boolean }): Promise<void> {
     for (let retries = 0; ; retries++) {
-      const response = await this.#heartbeat();
+      const response = await this.#heartbeat({ wantFence: isFenced });
       if (this.#hasStopped) throw stoppedError();
-      if (response?.errorCode === errorCode.NONE && !response.isFenced) break;
+      if (response?.errorCode === errorCode.NONE && response.isFenced === isFenced) return;
       if (response !== undefined && isFinal(response.errorCode)) {
         const what = `The controller rejected the heartbeat of broker ${this.#options.brokerId}`;
         throw NodeStartError.fromResponse(what, response);
       }
       await this.#pause(backoffMs(waitingHeartbeatMs, retries));
     }
-    this.#state = "running";
-    this.#running = this.#keepAlive();
   }
 
   /** The state of the log directories has changed, which heartbeats report. */
@@ -173,7 +182,7 @@ export class BrokerLifecycle {
     const deadlineMs = clock.monotonicMs() + waitMsMax;
     const leftMs = () => deadlineMs - clock.monotonicMs();
     for (let retries = 0; leftMs() > 0 && !this.#hasStopped; retries++) {
-      const response = await this.#heartbeat(leftMs());
+      const response = await this.#heartbeat({ waitMsMax: leftMs() });
       if (response === undefined) continue;
       // NOT_CONTROLLER: this node no longer learns who is the active controller.
       if (response.shouldShutDown || isFinal(response.errorCode) || response.errorCode === errorCode.NOT_CONTROLLER)
@@ -264,7 +273,10 @@ export class BrokerLifecycle {
    * Returns the response; undefined if it does not arrive within `waitMsMax` and half a session timeout, or if the
    * broker begins to shut down or is stopped meanwhile.
    */
-  #heartbeat(waitMsMax = Number.POSITIVE_INFINITY): Promise<BrokerHeartbeatResponse | undefined> {
+  #heartbeat({
+    waitMsMax = Number.POSITIVE_INFINITY,
+    wantFence = false,
+  } = {}): Promise<BrokerHeartbeatResponse | undefined> {
     this.#isHeartbeatDue = false;
     const cordonedLogDirs = this.#options.cordonedDirectoryIds();
     const response = this.#options.controller.brokerHeartbeat(
@@ -272,7 +284,7 @@ export class BrokerLifecycle {
         brokerId: this.#options.brokerId,
         brokerEpoch: this.#epoch,
         currentMetadataOffset: this.#options.image().provenance.lastContainedOffset,
-        wantFence: false,
+        wantFence,
         wantShutDown: this.#state === "leaving",
         offlineLogDirs: this.#options.offlineDirectoryIds(),
         cordonedLogDirs,

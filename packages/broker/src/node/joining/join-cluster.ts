@@ -104,6 +104,7 @@ function refuseOtherBrokers({ cluster }: MetadataImage, nodeId: number): void {
   );
 }
 
+/** Resolves when the broker is registered, and leads no replicated partition in an epoch from before its start. */
 export async function registerBroker(
   { world, options }: NodeStartupContext,
   parts: ClusterJoinDependencies & {
@@ -118,15 +119,37 @@ export async function registerBroker(
   const { controller, partitions, watch, lifecycle, replicaDirectories, replication, advertised } = parts;
   if (world.journal !== undefined) refuseOtherBrokers(partitions.visible, nodeId);
   else await checkBrokerIdNotInUse(world, config, partitions.visible, advertised, options.interNodeSecurity.atBrokers);
-  const previous = partitions.visible.cluster.broker(nodeId);
+  const before = partitions.visible;
   await lifecycle.register();
   await partitions.store.registered(lifecycle.brokerEpoch);
   replicaDirectories.register({ controller, brokerEpoch: lifecycle.brokerEpoch });
   replication.begin({ controller, brokerEpoch: () => lifecycle.brokerEpoch });
   // A killed broker keeps its epoch. Its new leader epochs come before its new registration.
   const isRegistered = ({ cluster }: MetadataImage) =>
-    cluster.broker(nodeId) !== previous && cluster.broker(nodeId)?.epoch === lifecycle.brokerEpoch;
+    cluster.broker(nodeId) !== before.cluster.broker(nodeId) && cluster.broker(nodeId)?.epoch === lifecycle.brokerEpoch;
   await watch.until(partitions.visible, isRegistered);
+  if (!continuesLeaderEpoch(nodeId, before, partitions.visible)) return;
+  // The controllers of Apache Kafka and of earlier releases start no new epochs, unless they fence the broker.
+  await lifecycle.becomeFenced();
+  await watch.until(partitions.visible, ({ cluster }) => cluster.broker(nodeId)?.fenced !== false);
+}
+
+/** A leader that has lost records would use their offsets again, which its followers cannot see within one epoch. */
+function continuesLeaderEpoch(nodeId: number, before: MetadataImage, now: MetadataImage): boolean {
+  for (const { id, partitions } of now.topics.byName.values()) {
+    for (const [index, { leader, leaderEpoch, replicas }] of partitions) {
+      if (leader !== nodeId || replicas.length === 1) continue;
+      if (before.topics.topicById(id)?.partitions.get(index)?.leaderEpoch === leaderEpoch) return true;
+    }
+  }
+  return false;
+}
+
+export async function unfenceBroker(
+  { options }: NodeStartupContext,
+  { partitions, watch, lifecycle }: ClusterJoinDependencies & { readonly lifecycle: BrokerLifecycle },
+): Promise<void> {
+  const { nodeId } = options.config;
   await lifecycle.becomeUnfenced();
   await watch.until(partitions.visible, ({ cluster }) => cluster.broker(nodeId)?.fenced === false);
   await partitions.reportDirectories();
