@@ -17,6 +17,7 @@ import {
   type RecordTypes,
   rowTypeOfEnvelope,
   rowTypeOfSourceColumns,
+  type Type,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -24,7 +25,7 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
-import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
+import type { AssumedEncodings, FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
@@ -54,8 +55,8 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
-  /** Warnings for values without a type. They become losses if the envelope has `source.columns`. */
-  readonly assumedEncodings: Set<string>;
+  /** The values without a type. They can become losses if the envelope has `source.columns`. */
+  readonly assumedEncodings: AssumedEncodings;
   /** These remain from one record to the next. */
   readonly firstMeanings: FieldMeanings;
 }
@@ -133,6 +134,7 @@ export function changeEventValueReader(
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
+  const checkEncodings = assumedEncodingCheck(notes.assumedEncodings, report);
   const operationAt = isStream ? columns.findIndex(isOperationColumn) : -1;
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
@@ -148,21 +150,35 @@ export function changeEventValueReader(
     if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
-    // Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show.
-    if (notes.assumedEncodings.size > 0 && isPlainObject(plain.source) && typeof plain.source.columns === "string")
-      for (const warning of withoutUnscaledDecimals(notes.assumedEncodings, plain)) report(warning);
+    if (notes.assumedEncodings.size > 0) checkEncodings(plain);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
 }
 
-/** Omits the warnings for a `numeric` without decimal places or a precision, whose usual text has only digits. */
-function withoutUnscaledDecimals(warnings: ReadonlySet<string>, envelope: PlainObject): readonly string[] {
-  const paths = (rowTypeOfSourceColumns(envelope)?.fields ?? []).flatMap(({ name, type }) => {
-    const item = type.kind === "list" ? type.items : type;
-    const isUnscaled = item.kind === "numeric" || (item.kind === "decimal" && item.scale <= 0);
-    return isUnscaled ? [joinFieldPath("", name.toUpperCase())] : [];
-  });
-  return [...warnings].filter((warning) => !paths.some((path) => warning.toUpperCase().startsWith(path)));
+/** Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show. */
+function assumedEncodingCheck(
+  assumed: AssumedEncodings,
+  report: (loss: string) => void,
+): (envelope: PlainObject) => void {
+  const types = new Map<string, Type>();
+  let lastShape = "";
+  return (envelope) => {
+    const { source, after, before } = envelope;
+    if (!isPlainObject(source) || typeof source.columns !== "string") return;
+    const shape = `${source.columns} ${Object.keys(after ?? before ?? {})}`;
+    if (shape !== lastShape) {
+      lastShape = shape;
+      types.clear();
+      for (const { name, type } of rowTypeOfSourceColumns(envelope)?.fields ?? []) {
+        const path = joinFieldPath("", name.toUpperCase());
+        types.set(path, type.kind === "list" ? type.items : type);
+      }
+    }
+    for (const [path, warningFor] of assumed) {
+      const warning = warningFor(types.get(path.toUpperCase().replace(/(?:\[\])+$/, "")));
+      if (warning !== undefined) report(warning);
+    }
+  };
 }
 
 /** A key column hides the value's field of the same name. Reports such a field unless it repeats the key. */

@@ -6,10 +6,10 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   isMap,
+  isNonNumericBase64,
   isOpaqueObject,
   isPlainObject,
   isRawJsonNumber,
-  mayBeBase64Decimal,
   printJson,
   printUnquotedJson,
   type Type,
@@ -21,14 +21,15 @@ import { findEqualMapKey } from "../values/maps.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
+import { isNumericType } from "../values/widening.ts";
+import { createBase64DecimalCheck, type Reader, withEncodingCheck } from "./assumed-encodings.ts";
 import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
 import { isMoment, textValueParser } from "./text-values.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
-import { recordAssumedMilliseconds } from "./typed/changed-types.ts";
-import { createValueLossCheck, reportHexadecimal } from "./typed/typed-check.ts";
+import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
   type ColumnReaderWrapper,
   type ColumnsReader,
@@ -43,9 +44,6 @@ export interface JsonReaderOptions extends FormatReadOptions {
   /** For the outermost fields. */
   readonly guard?: ColumnReaderWrapper;
 }
-
-/** Never called with null. */
-type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 /** `columnPath` names the value in errors. */
 export function jsonValueReader(type: SqlType, path: string, options: JsonReaderOptions = {}): PlainValueReader {
@@ -66,41 +64,6 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
   const read = withEncodingCheck(readerOf(type, path, own), type, path, own);
   if (options.isInserted === true) return (json) => (json === null || json === undefined ? null : read(toJson(json)));
   return (json) => (json === null || json === undefined ? null : read(json));
-}
-
-const year10000Ms = 253_402_300_800_000;
-
-/** A connector's records from before the header `samsa.types` do not say how values are encoded. */
-function withEncodingCheck(
-  read: Reader,
-  type: SqlType,
-  path: string,
-  { written, check, report, firstMeanings, assumedEncodings }: JsonReaderOptions,
-): Reader {
-  if (check?.hasAllFields !== true) return read;
-  // Only a `numeric` without a precision, which gets the scale 18, has text without its fraction.
-  if (written === undefined && type.kind === "DECIMAL" && type.scale > 0 && type.scale !== 18)
-    return (json) => {
-      if (mayBeBase64Decimal(json))
-        assumedEncodings?.add(`${path} is read as digits, but its record has no types, and the value may be base64.`);
-      return read(json);
-    };
-  const { kind } = type;
-  if (kind === "BYTES" && (written === undefined || written.kind === "string"))
-    return (json) => {
-      const value = read(json);
-      reportHexadecimal(json, path, report);
-      return value;
-    };
-  if (written !== undefined || (kind !== "TIME" && kind !== "TIMESTAMP")) return read;
-  const warning = `${path} is read as milliseconds, but its record has no types, and the value may be microseconds.`;
-  return (json) => {
-    const value = read(json);
-    if (typeof json === "string") return value;
-    if (Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path)) report?.(warning);
-    else if (value !== 0) assumedEncodings?.add(warning);
-    return value;
-  };
 }
 
 /** Expands JSON inside a schema. Of a union it returns the branch that a nested column is meant for. */
@@ -369,7 +332,10 @@ function mapKeyReader(type: SqlType, path: string, options: JsonReaderOptions): 
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, path: string, { report, isInserted, check, written }: JsonReaderOptions): Reader {
+function otherReader(type: SqlType, path: string, options: JsonReaderOptions): Reader {
+  const { report, isInserted, check, written } = options;
+  const mayBeDecimal = isNumericType(type) && isInserted !== true;
+  const checkBase64 = mayBeDecimal ? createBase64DecimalCheck(type, path, options) : undefined;
   const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
@@ -398,12 +364,13 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check, w
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);
+      checkBase64?.(json);
       if (isTimeInText && Number(text) === value)
         report?.(`${path} is ${type.kind}, so the string ${shown(json)} is read as a number of ${unit}.`);
       if (findLosses !== undefined) for (const loss of findLosses(text, type, path)) report?.(loss);
       return value;
     } catch {
-      throw wrong(path, type, json);
+      throw wrong(path, type, json, mayBeDecimal && isNonNumericBase64(json) ? base64Hint : "");
     }
   };
 }
@@ -430,6 +397,8 @@ function shown(json: unknown): string {
   return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}…` : text;
 }
 
-function wrong(path: string, type: SqlType, json: unknown): Error {
-  return new Error(`${path} is ${formatSqlType(type)}, but the JSON has ${shown(json)}.`);
+const base64Hint = ' If that is a decimal in base64, others such as "1234" are misread as numbers.';
+
+function wrong(path: string, type: SqlType, json: unknown, hint = ""): Error {
+  return new Error(`${path} is ${formatSqlType(type)}, but the JSON has ${shown(json)}.${hint}`);
 }

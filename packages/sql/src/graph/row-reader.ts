@@ -51,7 +51,7 @@ export function createRowReader(source: DataSource): RowReader {
     isTombstone: false,
     unchanged: [],
     losses: new Set(),
-    assumedEncodings: new Set(),
+    assumedEncodings: new Map(),
     firstMeanings: new Map(),
   };
   const headersAt = columnsWithRole(source, "value").length;

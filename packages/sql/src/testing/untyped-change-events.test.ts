@@ -124,6 +124,12 @@ for (const [column, v, types, isReported] of [
   ["DECIMAL(12, 2)", "1234", { columns: "numeric(10,0)" }, false],
   ["ARRAY<DECIMAL(10, 2)>", ["1234"], { columns: "numeric[]" }, false],
   ["DECIMAL(38, 18)", "1234", { columns: "numeric" }, false],
+  ["DECIMAL(38, 18)", "1234", { columns: "numeric(38,18)" }, true],
+  ["DOUBLE", "1234", { columns: "numeric(10,2)" }, true],
+  ["ARRAY<BIGINT>", ["1234"], { columns: "numeric(10,2)[]" }, true],
+  ["DECIMAL(10, 2)", "1234", { columns: "money" }, true],
+  ["BIGINT", "1234", { columns: "text" }, false],
+  ["DECIMAL(10, 2)", "1234", {}, false],
 ] as const)
   test(`${column} ${isReported ? "reports" : "accepts"} ${v} in a first record with ${JSON.stringify(types)}`, async (context) => {
     const problems = await problemsOfListedColumn(await open(context), column, change(v, types));
@@ -176,4 +182,40 @@ for (const [column, v, type, isReported] of [
     assert.equal(new Set(service.records("COPY").map(({ value }) => String(value))).size, isReported ? 2 : 1);
     assert.equal(service.problems.length, isReported ? 1 : 0);
     for (const { reason } of service.problems) assert.match(reason, /`AFTER`->`V`.* from a value without a type/);
+  });
+
+const digits = change("1234");
+const base64 = change("BM4=", { type: "decimal(9,0) as bytes" });
+const time = (unit: number) => change(1234, { type: `timestamp(${unit})` });
+
+for (const [outcome, records, problems] of [
+  ["reports digits beside base64 without a type", [digits, change("BM4=")], /"BM4="\. If that is a decimal in base64/],
+  ["reports digits before a header with base64", [digits, base64], /read as digits\) to a decimal in base64/],
+  ["reports digits after a header with base64", [base64, digits], /from a decimal in base64 to/],
+  ["accepts digits before a header with text", [digits, change("1", { type: "decimal(9,0) as text" })], /^$/],
+  ["does not take words for base64", [digits, change("Infinity"), change("none")], /^(?!.*base64)/],
+  ["reports a header with another time unit", [time(3), time(6)], /from milliseconds to microseconds/],
+] as const)
+  test(`a column of numbers ${outcome}, with and without an ENVELOPE`, async (context) => {
+    for (const column of ["BIGINT", "DOUBLE", "DECIMAL(10, 0)", "DECIMAL(38, 18)"])
+      for (const [columns, envelope] of [
+        [`v ${column}`, ", ENVELOPE = 'DEBEZIUM'"],
+        [`after STRUCT<v ${column}>`, ""],
+      ]) {
+        const service = await open(context);
+        await executeStatements(
+          service,
+          `CREATE STREAM t (${columns}) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON'${envelope});
+          CREATE STREAM copy AS SELECT * FROM t;`,
+        );
+        for (const record of records) service.write("t", record);
+        assert.match(
+          service
+            .records("COPY")
+            .map(({ value }) => value)
+            .join(),
+          /"V":1234/,
+        );
+        assert.match(service.problems.map(({ reason }) => reason).join(), problems);
+      }
   });

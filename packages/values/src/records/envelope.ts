@@ -51,6 +51,13 @@ export function rowTypeOfSourceColumns(envelope: PlainObject): StructType | unde
 export const mayBeBase64Decimal = (plain: unknown): boolean =>
   typeof plain === "string" && plain.length % 4 === 0 && /^\+?\d+(?:e\+?\d+)?$/i.test(plain);
 
+/** Whether a text is base64, and neither a number nor a word such as "Infinity" or "NULL". */
+export const isNonNumericBase64 = (plain: unknown): boolean =>
+  typeof plain === "string" &&
+  plain.length % 4 === 0 &&
+  /^(?!NULL$|\+?[A-Z]?[a-z]+$)[A-Za-z\d+/]+={0,2}$/.test(plain) &&
+  !mayBeBase64Decimal(plain);
+
 /** These records have the encodings that were the defaults of Samsa's connectors. */
 const columnTypes: readonly (readonly [RegExp, string])[] = [
   [/^boolean$/, "boolean"],

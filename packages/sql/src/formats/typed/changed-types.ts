@@ -1,6 +1,7 @@
 /** Finds fields whose new type gives the same data another meaning in their column. Each type alone is valid there. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
+import { isNumericType } from "../../values/widening.ts";
 import { matchFieldsToColumns, namesBranches } from "./aligned-types.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
 import { joinFieldPath } from "./unread-fields.ts";
@@ -23,6 +24,8 @@ export function createTypeChangeDetector(
   return (written, isJson) => {
     const fields = pairFieldsWithColumns(written, root.column, root.path);
     const meanings = fields.flatMap(({ path, type, column }) => {
+      if (isJson && isNumericType(column) && type.kind === "decimal" && type.encoding === "bytes")
+        return [[jsonPathOf(path), "a decimal in base64"] as const];
       const meaning = isJson && column.kind === "VARCHAR" ? meaningOfJsonText(type, column) : meaningOf(type, column);
       return meaning === undefined ? [] : [[path, meaning] as const];
     });
@@ -32,6 +35,13 @@ export function createTypeChangeDetector(
     });
   };
 }
+
+const jsonPathOf = (path: string): string => `${path} in JSON`;
+const untypedMeaning = (encoding: string): string => `a value without a type (read as ${encoding})`;
+
+/** For a text without a type that is both a number and base64. Returns the report if a type has declared base64. */
+export const recordAssumedDigits = (firstMeanings: FieldMeanings, path: string): readonly string[] =>
+  recordMeaning(firstMeanings, jsonPathOf(path), untypedMeaning("digits"));
 
 const assumedEncodings: Partial<Record<SqlType["kind"], string>> = {
   BYTES: "base64",
@@ -55,10 +65,9 @@ export function detectTypesHeaderChanges(
   return fields.flatMap(({ path, type, column: { kind } }) => {
     const assumed = assumedEncodings[kind];
     if (assumed === undefined) return [];
-    const record = (meaning: string) => recordMeaning(firstMeanings, `${path} in JSON`, meaning);
-    if (written === undefined) return record(`a value without a type (read as ${assumed})`);
-    if (kind === "DECIMAL")
-      return type.kind === "decimal" && type.encoding === "bytes" ? record("a decimal in base64") : [];
+    const record = (meaning: string) => recordMeaning(firstMeanings, jsonPathOf(path), meaning);
+    if (written === undefined) return record(untypedMeaning(assumed));
+    if (kind === "DECIMAL") return [];
     if (type.kind === "bytes" && type.encoding === "hex") return record("bytes in hexadecimal");
     return (unitOf(type) ?? "milliseconds") === "milliseconds" ? [] : record("a time that is not in milliseconds");
   });
