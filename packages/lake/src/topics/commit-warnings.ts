@@ -14,6 +14,7 @@ import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
+import { addBase64Paths } from "./base64-decimals.ts";
 import { compactionLossWarning } from "./compacted-records.ts";
 import { forgottenDeletionWarning } from "./forgotten-deletions.ts";
 import { misorderedRecordsWarning } from "./late-records.ts";
@@ -25,6 +26,10 @@ const cutProperty = "samsa.cut.columns";
 const encodedProperty = "samsa.encoded.columns";
 /** A JSON list of the columns of numbers whose source has times. */
 const unitlessProperty = "samsa.unitless.columns";
+/** A JSON list of the columns of numbers that got a text such as "1234" from a record without types. */
+const ambiguousProperty = "samsa.ambiguous.columns";
+/** A JSON list of the columns in which such a text is probably base64. */
+const base64Property = "samsa.base64.columns";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
@@ -39,6 +44,8 @@ interface CommittedTable {
   readonly columns: readonly Column[];
   /** The types of `--columns`. */
   readonly listed: FieldTypes;
+  /** See `RecordDecoder`. */
+  readonly ignoredTypes: Iterable<FieldTypes>;
   readonly partitions: number;
   /** The records of a table with the latest rows, before their placeholders are replaced. */
   readonly unfilled: readonly DecodedRecord[];
@@ -48,17 +55,23 @@ interface CommittedTable {
 export function commitWarningProperties(
   { properties }: TableMetadata,
   records: readonly DecodedRecord[],
-  { columns, listed, partitions, unfilled }: CommittedTable,
+  { columns, listed, ignoredTypes, partitions, unfilled }: CommittedTable,
 ): Record<string, string> {
   const names = new Set(columns.map(({ name }) => name));
   const unlisted = columns.filter(({ name }) => !listed.has(name));
   const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
   const encoded = new Set<string>(JSON.parse(properties[encodedProperty] ?? "[]"));
   const unitless = new Set<string>(JSON.parse(properties[unitlessProperty] ?? "[]"));
+  const ambiguous = new Set<string>(JSON.parse(properties[ambiguousProperty] ?? "[]"));
+  const base64 = new Set<string>(JSON.parse(properties[base64Property] ?? "[]"));
+  addBase64Paths(records, { ambiguous, base64 });
+  for (const types of ignoredTypes)
+    for (const path of findColumnPaths(columns, types, isTimeInNumber)) unitless.add(path);
   for (const types of countRecordsByFieldTypes(records).keys()) {
     for (const [name, type] of types) if (names.has(name) && listTimeDigits(type).includes(9)) cut.add(name);
     for (const path of findColumnPaths(unlisted, types, isBytesInText)) encoded.add(path);
     for (const path of findColumnPaths(unlisted, types, isTimeInNumber)) unitless.add(path);
+    for (const path of findColumnPaths(columns, types, isDecimalInBytes)) if (ambiguous.has(path)) base64.add(path);
   }
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
@@ -68,6 +81,8 @@ export function commitWarningProperties(
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
     ...(encoded.size > 0 && { [encodedProperty]: JSON.stringify([...encoded]) }),
     ...(unitless.size > 0 && { [unitlessProperty]: JSON.stringify([...unitless]) }),
+    ...(ambiguous.size > 0 && { [ambiguousProperty]: JSON.stringify([...ambiguous]) }),
+    ...(base64.size > 0 && { [base64Property]: JSON.stringify([...base64]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
@@ -84,6 +99,8 @@ const isBytesInText: TypePairTest = (column, source) => column === "string" && s
 /** Such a column has no unit, so nothing converts the numbers if that of the source changes. */
 const isTimeInNumber: TypePairTest = (column, source) =>
   /^(?:int|long|float|double|decimal)/.test(column) && (source.kind === "date" || "digits" in source);
+
+const isDecimalInBytes: TypePairTest = (_column, source) => source.kind === "decimal" && source.encoding === "bytes";
 
 function findColumnPaths(columns: readonly Column[], types: FieldTypes, test: TypePairTest): readonly string[] {
   const pathsOf = (name: string, type: ColumnType, source: Type | undefined): readonly string[] => {
@@ -112,7 +129,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   const { properties } = metadata;
   const missing = findMissingOrderColumn(metadata);
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
-  const { [encodedProperty]: encoded, [unitlessProperty]: unitless } = properties;
+  const { [encodedProperty]: encoded, [unitlessProperty]: unitless, [base64Property]: base64 } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
     rollbackProblem(metadata),
@@ -140,6 +157,8 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
       `Records have bytes for columns of text: ${(JSON.parse(encoded) as string[]).join(", ")}. Their rows have hex or base64, in the column or in kafka_unfit.`,
     unitless &&
       `Records have times for columns of numbers: ${(JSON.parse(unitless) as string[]).join(", ")}. Each row has the unit of its record, so the units differ if the source's type has changed.`,
+    base64 &&
+      `Records without types seem to have decimals in base64 for: ${(JSON.parse(base64) as string[]).join(", ")}. Those that look like a number, such as "1234", may be stored as that number. The others are in kafka_unfit.`,
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
     truncatedMs &&

@@ -55,6 +55,8 @@ export interface RecordAppenderOptions {
 interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFileWriter;
+  /** See `RecordDecoder`. */
+  readonly ignoredTypes?: Iterable<FieldTypes>;
   /** See `CompactionLossCheckInput`. */
   readonly unfilled?: readonly DecodedRecord[];
   /** The table's properties that must be committed with the records. */
@@ -97,7 +99,7 @@ export class RecordAppender {
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);
-    const { records: all, gapEnds, scanned, properties, unfilled = [] } = read;
+    const { records: all, gapEnds, scanned, properties, unfilled = [], ignoredTypes = [] } = read;
     const positions = await this.#positionsAfter(progress, read);
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;
@@ -124,7 +126,13 @@ export class RecordAppender {
         ...history,
         ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
-        ...commitWarningProperties(metadata, all, { columns, listed, partitions: progress.ends.size, unfilled }),
+        ...commitWarningProperties(metadata, all, {
+          columns,
+          listed,
+          partitions: progress.ends.size,
+          unfilled,
+          ignoredTypes,
+        }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
@@ -165,11 +173,13 @@ export class RecordAppender {
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
+    const { ignoredTypes } = decoder;
     if (behind.size === 0) return { records: [], offsets: new Map(), gapEnds: new Map() };
     if (!isLatest) {
       const isPlain = decoder.isPlain.bind(decoder);
       const scanner = new JsonToParquetScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
-      return { ...(await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) })), scanned: scanner.file };
+      const read = await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) });
+      return { ...read, scanned: scanner.file, ignoredTypes };
     }
     if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
     await this.#keys.follow(metadata);
@@ -191,7 +201,7 @@ export class RecordAppender {
           clock.nowMs(),
         );
         const properties = { ...keyed.properties, ...current.properties, ...forgotten };
-        return { ...all, ...read, records, unfilled: current.records, properties };
+        return { ...all, ...read, records, unfilled: current.records, properties, ignoredTypes };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 /** The schemas and values of five records in all formats, and the files that the first release made of them. */
 const released: {
@@ -62,3 +63,39 @@ test("a null payload of Connect's JsonConverter deletes the row of its key, and 
   await table.send({ key: "a", value: value(null) }, { value: value(null) });
   assert.deepEqual(await table.rows(), [{ schema, payload: 2 }, { schema }]);
 });
+
+const unitWarning = /^Records have times for columns of numbers: v\./;
+
+for (const [type, warning] of [
+  ["timestamp(6)", unitWarning],
+  ["int64", /^$/],
+] as const)
+  test(`a long column keeps the numbers of a header's ${type}, and warns only of times`, async () => {
+    for (const isLatest of [false, true]) {
+      const table = new MemoryTable({ mapping: 1, isLatest });
+      const types = JSON.stringify({ topic: memoryTableTopic, value: `struct<v ${type}>` });
+      await table.send({ key: "a", value: '{"v":1}' });
+      await table.send({ key: "b", value: '{"v":1000}', headers: { "samsa.types": types } });
+      assert.deepEqual(await table.rows(), [{ v: 1 }, { v: 1000 }]);
+      assert.match(tableWarningsOf(await table.metadata()).join(), warning);
+    }
+  });
+
+for (const [format, property, names, isConverted] of [
+  ["AVRO", "logicalType", ["local-timestamp-millis", "local-timestamp-micros"], false],
+  ["AVRO", "connect.name", ["io.debezium.time.Timestamp", "io.debezium.time.MicroTimestamp"], false],
+  ["JSON", "title", ["io.debezium.time.Timestamp", "io.debezium.time.MicroTimestamp"], false],
+  ["AVRO", "logicalType", ["timestamp-millis", "timestamp-micros"], true],
+] as const)
+  test(`a table ${isConverted ? "converts" : "warns of"} ${names.join(" and ")} in ${format} schemas`, async () => {
+    const table = new MemoryTable({ mapping: 1 });
+    for (const name of names) {
+      const schema =
+        format === "AVRO"
+          ? { type: "record", name: "R", fields: [{ name: "v", type: { type: "long", [property]: name } }] }
+          : { type: "object", properties: { v: { type: "integer", [property]: name } } };
+      await table.send({ value: table.encoder(format, schema)({ v: 1 }) });
+    }
+    assert.deepEqual(await table.rows(), [{ v: isConverted ? 1000 : 1 }, { v: 1 }]);
+    assert.match(tableWarningsOf(await table.metadata()).join(), isConverted ? /^$/ : unitWarning);
+  });

@@ -74,6 +74,8 @@ const envelopeNames = new Set(["before", "after", "source", "op", "ts_ms", "ts_u
 const isDefaultPlaceholder = placeholderPredicate();
 
 export class RecordDecoder {
+  /** The types in the headers and schemas so far, if the table is of an earlier release and does not apply them. */
+  readonly ignoredTypes = new Set<FieldTypes>();
   readonly #options: RecordDecoderOptions;
   readonly #headers = new TypesHeaderReader();
   readonly #plans = new Memo<RecordFieldTypes>();
@@ -89,10 +91,12 @@ export class RecordDecoder {
     this.#options = options;
   }
 
-  /** Whether nothing but its value's JSON and `--columns` determines the record's fields. */
+  /** Whether nothing but its value's JSON and `--columns` determines the record's fields. Adds to `ignoredTypes`. */
   isPlain(record: RawRecord): boolean {
     if (record.headers === undefined) return true;
-    return this.#headerOf(record) === undefined && schemaPrefixOf(record, "value") === undefined;
+    if (this.#headerOf(record) !== undefined || schemaPrefixOf(record, "value") !== undefined) return false;
+    if (this.#options.mapping === 1) this.#addIgnoredTypes(record, undefined);
+    return true;
   }
 
   /** Returns a promise if something must be fetched before `decode`. Throws or rejects like `ValueReader.load`. */
@@ -123,6 +127,16 @@ export class RecordDecoder {
     return mapping === 1 ? undefined : this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
   }
 
+  #addIgnoredTypes(record: RawRecord, schema: Type | undefined): void {
+    const { topic, listed } = this.#options;
+    const declared = this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
+    if (schema === undefined && declared === undefined) return;
+    const { types } = this.#plans.get([schema, declared], () =>
+      resolveFieldTypes({ schema, declared, key: undefined, isRow: false, isJson: false }, listed),
+    );
+    if (types !== undefined) this.ignoredTypes.add(types);
+  }
+
   #valueOf(record: RawRecord): DecodedValue {
     try {
       const reference = schemaPrefixOf(record, "value");
@@ -139,6 +153,7 @@ export class RecordDecoder {
   #mapped(record: RawRecord, value: SchemaDecodedValue | undefined): DecodedValue {
     const { mapping, isLatest } = this.#options;
     if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
+    this.#addIgnoredTypes(record, value?.type);
     const decoded = value === undefined ? decodeJsonValue(record.value, 1) : toLegacyTypeMapping(value);
     if (!isLatest) return decoded;
     const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
@@ -215,7 +230,8 @@ export class RecordDecoder {
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
     const given = isRow ? rowOfEnvelope(value.fields as FieldValues, struct) : value.fields;
-    const own = given && !header && !schema ? withUnfitBase64Decimals(given, declared?.value, isRow) : given;
+    const isUntyped = !header && !schema;
+    const own = given && isUntyped ? withUnfitBase64Decimals(given, declared?.value, isRow) : given;
     const isTombstone = value.isTombstone === true;
     const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
     const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
@@ -225,6 +241,7 @@ export class RecordDecoder {
     return {
       fields,
       types,
+      isUntyped,
       text,
       hasSchema: hasSchema || key?.hasSchema === true,
       isTombstone,
@@ -281,16 +298,22 @@ function rowOfEnvelope(envelope: FieldValues, struct: StructType | undefined): F
 /** `source.columns` has no encodings. A decimal with a scale has its fraction if it is text, so it may be base64 otherwise. */
 function withUnfitBase64Decimals(fields: FieldValues, row: Type | undefined, isRow: boolean): FieldValues {
   if (row?.kind !== "struct") return fields;
-  const decimals = row.fields.filter(({ type }) => type.kind === "decimal" && type.scale > 0);
+  const decimals = row.fields.filter(({ type }) => hasScale(type));
   if (decimals.length === 0) return fields;
   const findIn = (values: FieldValues | undefined) =>
-    decimals.map(({ name }) => name).filter((name) => mayBeBase64Decimal(values?.get(name)));
+    decimals.map(({ name }) => name).filter((name) => mayHaveBase64Decimal(plainValueOf(values?.get(name))));
   const names = isRow
     ? findIn(fields)
     : ["before", "after"].filter((name) => findIn(structFieldsOf(fields.get(name), undefined)).length > 0);
   const unfit = names.map((name) => [name, new UnconvertibleFieldValue(fields.get(name))] as const);
   return unfit.length === 0 ? fields : new Map<string, unknown>([...fields, ...unfit]);
 }
+
+const hasScale = (type: Type): boolean =>
+  type.kind === "list" ? hasScale(type.items) : type.kind === "decimal" && type.scale > 0;
+
+const mayHaveBase64Decimal = (plain: unknown): boolean =>
+  Array.isArray(plain) ? plain.some(mayBeBase64Decimal) : mayBeBase64Decimal(plain);
 
 /** For a value with invalid UTF-8. If no field of its row has that text, as with an envelope's `before`, the row is exact. */
 function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): DecodedValue {
