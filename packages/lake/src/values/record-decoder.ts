@@ -86,6 +86,7 @@ export class RecordDecoder {
   readonly #connectTypes = new Memo<Type>();
   readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
   readonly #placeholderTests = new Memo<(plain: unknown) => boolean>();
+  #lastIgnored: readonly unknown[] = [];
 
   constructor(options: RecordDecoderOptions) {
     this.#options = options;
@@ -130,7 +131,8 @@ export class RecordDecoder {
   #addIgnoredTypes(record: RawRecord, schema: Type | undefined): void {
     const { topic, listed } = this.#options;
     const declared = this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
-    if (schema === undefined && declared === undefined) return;
+    if (schema === this.#lastIgnored[0] && declared === this.#lastIgnored[1]) return;
+    this.#lastIgnored = [schema, declared];
     const { types } = this.#plans.get([schema, declared], () =>
       resolveFieldTypes({ schema, declared, key: undefined, isRow: false, isJson: false }, listed),
     );
