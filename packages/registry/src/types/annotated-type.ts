@@ -14,6 +14,8 @@ interface Annotations {
   readonly expand?: (() => AnnotatedType) | undefined;
   /** Only for a part of a JSON Schema that is JSON. Its values are objects or null. */
   readonly isObject?: boolean | undefined;
+  /** Only for a JSON `integer` whose only alternative is a `number`. Stored queries and connectors write doubles to it. */
+  readonly isWrittenAsNumber?: true;
   /** Only for a whole Protobuf message. It has a message that contains itself, or is nested too deeply for a type. */
   readonly isRecursive?: true;
   /** Only for a whole JSON Schema. A part of it has no keyword `type` of its own, or has several alternatives. */
@@ -47,6 +49,8 @@ export interface AnnotatedMap extends MapType, Annotations {
   readonly areValuesRequired?: boolean | undefined;
   /** Its entries are Avro records with the property `connect.internal.type`, and their keys are not nested. */
   readonly hasMarkedEntries?: true;
+  /** It is a JSON object with empty `properties` that forbids null. Like a struct, it is written without unnamed nulls. */
+  readonly omitsNulls?: true;
 }
 
 export interface AnnotatedStruct extends StructType, Annotations {

@@ -6,7 +6,7 @@ import type { SchemaSource } from "../schemas/schema.ts";
 import type { AnnotatedType } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
 import { JsonEncodingFinder } from "./json-encodings.ts";
-import { hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
+import { type ConnectUse, hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
 import { isRecursiveMessage, protobufToAnnotatedType } from "./protobuf-types.ts";
 
 export { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "./annotated-type.ts";
@@ -18,13 +18,17 @@ export { generateSchemaText } from "./text/schema-text.ts";
 /**
  * Returns the type whose encodings describe the plain values of the schema's codec. `message` selects a Protobuf
  * message by its indexes or its name; the default is the first one. Throws if the schema is invalid or has no such
- * message.
+ * message. `use` only affects JSON Schemas.
  */
-export function schemaToAnnotatedType(source: SchemaSource, message?: readonly number[] | string): AnnotatedType {
+export function schemaToAnnotatedType(
+  source: SchemaSource,
+  message?: readonly number[] | string,
+  use?: ConnectUse,
+): AnnotatedType {
   if (source.schemaType === "AVRO") return avroToAnnotatedType(parseAvro(source, { isStored: true }).type);
   if (source.schemaType === "JSON") {
     const { root, documents } = parseJsonSchema(source);
-    const type = new JsonSchemaTypeMapper(documents).expandableTypeOf(root);
+    const type = new JsonSchemaTypeMapper(documents, false, use).expandableTypeOf(root);
     const finder = new JsonEncodingFinder(documents);
     return {
       ...type,

@@ -20,11 +20,18 @@ const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedTy
 ]);
 
 export const connectDecimalTitle = "org.apache.kafka.connect.data.Decimal";
+const connectTimeTitle = /^org\.apache\.kafka\.connect\.data\.(Date|Time|Timestamp)$/;
 /** As in Confluent's converters. */
 const defaultPrecision = 64;
 
 /** `allOf` and `oneOf` copy the fields of other types. Beyond this number, such types are JSON. */
 const copiedFieldsMax = 100_000;
+
+/** Connect's converters use a narrower type, which does not describe all valid values. */
+export interface ConnectUse {
+  /** The encoding of decimals whose schema allows both. Undefined for reading. */
+  readonly writtenDecimals: "bytes" | "number" | undefined;
+}
 
 export class JsonSchemaTypeMapper {
   #copiedFields = 0;
@@ -39,14 +46,32 @@ export class JsonSchemaTypeMapper {
 
   /** Whether several alternative objects become one struct instead of JSON. */
   readonly #isExpanding: boolean;
+  readonly #use: ConnectUse | undefined;
 
-  constructor(documents: JsonSchemaRefResolver, isExpanding = false) {
+  constructor(documents: JsonSchemaRefResolver, isExpanding = false, use?: ConnectUse) {
+    this.#use = use;
     this.#isExpanding = isExpanding;
     this.#documents = documents;
   }
 
   #typeOf(schema: unknown): AnnotatedType {
-    return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : fallbackJsonType;
+    if (!isJsonSchemaObject(schema)) return fallbackJsonType;
+    return this.#graph.typeOf(schema, () => this.#narrowedByTitle(schema, this.#build(schema)));
+  }
+
+  /** Connect's title decides the type if the other keywords leave it open. */
+  #narrowedByTitle(schema: JsonSchemaObject, type: AnnotatedType): AnnotatedType {
+    if (this.#use === undefined) return type;
+    const decimals = this.#use.writtenDecimals;
+    const isOpen = type === fallbackJsonType || (type.kind === "union" && decimals !== undefined);
+    if (schema.title !== connectDecimalTitle) {
+      const isTime = isOpen && decimals !== undefined && connectTimeTitle.test(String(schema.title));
+      return isTime ? this.#ofNames(schema, ["integer"]) : type;
+    }
+    if (type.kind === "string" || type.kind === "bytes") return this.#ofNames(schema, ["string"]);
+    if (decimals === "number" && (isOpen || (type.kind === "int64" && schema.type === undefined)))
+      return { kind: "numeric", encoding: "number" };
+    return isOpen ? this.#ofNames(schema, decimals === "bytes" ? ["string"] : ["string", "number"]) : type;
   }
 
   /** Like `#typeOf`, whose JSON is compared by identity, but a type that becomes JSON can be expanded. */
@@ -74,6 +99,8 @@ export class JsonSchemaTypeMapper {
     if (alternatives.every((each) => this.#notNull.has(each))) this.#notNull.add(schema);
     if (alternatives.every((each) => this.#onlyObjects.has(each) || this.#onlyNull.has(each)))
       this.#onlyObjects.add(schema);
+    if (own.kind.startsWith("int") && union.kind.startsWith("float") && hasTypeKeywords(schema))
+      return this.#use?.writtenDecimals === undefined ? { ...own, isWrittenAsNumber: true } : union;
     // A struct would lose the properties that only some alternatives have.
     const hasMore = alternatives.filter((each) => this.#typeOf(each).kind === "struct").length > 1;
     const areObjects = alternatives.every((each) => this.#onlyNull.has(each) || this.#typeOf(each).kind === "struct");
@@ -183,12 +210,17 @@ export class JsonSchemaTypeMapper {
   #ofObject(schema: JsonSchemaObject): AnnotatedType {
     const { properties, additionalProperties, patternProperties, required } = schema;
     const entries = Object.entries(isJsonSchemaObject(properties) ? properties : {});
-    if (entries.length === 0 && patternProperties !== undefined) return fallbackJsonType;
+    const isForWriter = this.#use?.writtenDecimals !== undefined;
+    if (entries.length === 0 && patternProperties !== undefined) {
+      if (!isForWriter) return fallbackJsonType;
+      if (!hasTypeKeywords(additionalProperties)) return { kind: "struct", fields: [] };
+    }
     if (entries.length === 0 && additionalProperties !== false) {
       if (!isJsonSchemaObject(additionalProperties)) return fallbackJsonType;
       const values = this.expandableTypeOf(additionalProperties);
       const areValuesRequired = this.#notNull.has(additionalProperties);
-      return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
+      const map = { kind: "map", keys: { kind: "string" }, values, areValuesRequired } as const;
+      return isForWriter && areValuesRequired && properties !== undefined ? { ...map, omitsNulls: true } : map;
     }
     const requiredNames = new Set(listOf(required));
     const fields = entries.toSorted(byConnectIndex).map(([name, property]): AnnotatedField => {

@@ -90,7 +90,7 @@ export class RegistryConverter implements Converter {
 
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(source: SchemaSource, message: readonly number[] | undefined): Reader {
-  const declared = schemaToAnnotatedType(source, message);
+  const declared = schemaToAnnotatedType(source, message, { writtenDecimals: undefined });
   const written = declared.isRecursive ? withCodecForms(declared) : declared;
   const isOpen = source.schemaType === "JSON";
   // Converters write `type` everywhere. Other JSON Schemas describe documents, which must keep their properties.

@@ -241,3 +241,10 @@ test("a number in a producer's Protobuf wrapper is written like one in a plain f
   assert.deepEqual(read, { a: { value: Math.fround(1 / 3) }, b: { value: 1 / 3 } });
   assert.match(warnings.join(), /The field a\.value of wrappers is a float/);
 });
+
+test("a decimal in base64 is read as a decimal if its JSON property has Connect's title but no type", async () => {
+  const a = { title: "org.apache.kafka.connect.data.Decimal", "connect.parameters": { scale: "2" } };
+  const properties = { a, b: { oneOf: [{ type: "null" }, a] }, c: { ...a, oneOf: [{ type: "string" }] } };
+  registry.add("titles-value", JSON.stringify({ type: "object", properties }), { schemaType: "JSON" });
+  assert.deepEqual(await createTask("JSON", "titles")({ a: 1.25, b: 2, c: -3 }), { a: "1.25", b: "2.00", c: "-3.00" });
+});

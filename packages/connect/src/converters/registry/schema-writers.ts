@@ -262,7 +262,7 @@ export class SchemaWriterCache {
 
   /** Returns the schema that writes this version, unless Connect has no type for a part of it. */
   async #keepVersion(topic: string, stored: StoredSchema): Promise<Schema | undefined> {
-    const type = schemaToAnnotatedType(stored.source);
+    const type = schemaToAnnotatedType(stored.source, undefined, { writtenDecimals: this.#options.format.decimals });
     const schema = registryTypeToConnectSchema(type);
     if (schema === undefined) return undefined;
     const mapperOf: VersionWriter["mapperOf"] = (each) => {

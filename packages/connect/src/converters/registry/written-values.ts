@@ -77,6 +77,10 @@ function roundingFloatWriter({ onLoss }: WriteOptions): ValueMapper {
 }
 
 function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
+  if ("encoding" in type && type.encoding === "wrapper") {
+    const fields = [{ name: "value", type: { kind: type.kind } as Type }];
+    return presentWriterOf(schema, { kind: "struct", fields }, options);
+  }
   switch (type.kind) {
     case "struct":
       return structMapper(
@@ -95,7 +99,10 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
     case "map": {
       const change = registryValueWriter(schema.values ?? text, type.values, options);
       if (type.encoding !== "entries")
-        return (value) => Object.fromEntries(namedEntriesOf(value).map(([key, each]) => [key, change(each)]));
+        return (value) => {
+          const entries = namedEntriesOf(value).map(([key, each]) => [key, change(each)]);
+          return Object.fromEntries(type.omitsNulls ? entries.filter(([, each]) => each !== null) : entries);
+        };
       const keyOf = encoding(type.keys.kind === "decimal" ? { kind: "numeric" } : type.keys, type.keys);
       return (value) => {
         const entries = mapEntriesOf(value).map(([key, each]) => ({ key: keyOf(key), value: change(each) }));
@@ -108,10 +115,6 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       return encoding({ kind: "numeric" }, type);
     case "float32":
     case "float64": {
-      if (type.encoding === "wrapper") {
-        const fields = [{ name: "value", type: { kind: type.kind } }];
-        return presentWriterOf(schema, { kind: "struct", fields }, options);
-      }
       // A `number` of JSON Schema can have any digits.
       if (options.isInferred && options.isJson) return (value) => value;
       if (options.isInferred && type.kind === "float32") return roundingFloatWriter(options);
