@@ -26,6 +26,7 @@ for (const [column, field, value] of [
   ["DECIMAL(10, 2)", number, "1.50"],
   ["BIGINT", { type: ["number", "null"] }, "9007199254740993"],
   ["DOUBLE", { ...number, "connect.type": "float32" }, "0.123456789012"],
+  ["ARRAY<DOUBLE>", { type: "array", items: { type: "integer", oneOf: [number] } }, "[1.0,1.0E21,-1.0E300]"],
   ["ARRAY<DECIMAL(38, 18)>", { type: "array", items: number }, "[0.333333333333333333]"],
   ["MAP<VARCHAR, DECIMAL(10, 2)>", { type: "object", additionalProperties: number }, '{"a":100.00}'],
   ["STRUCT<a BIGINT>", { type: "object", properties: { a: number } }, '{"a":-9223372036854775807}'],

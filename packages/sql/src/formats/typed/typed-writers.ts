@@ -65,10 +65,11 @@ export function typedRowWriter(
 
 /** A `number` or `integer` of JSON Schema can have any digits, so it gets those of its column. */
 function exactJsonNumber(type: AnnotatedType, column: SqlType): AnnotatedType {
+  const isNumber = type.kind.startsWith("float") || type.isWrittenAsNumber;
+  if (isNumber && numberKinds.includes(column.kind)) return withReadableEncodings(valueTypeOfSqlType(column));
   if (column.kind === "DECIMAL" && type.kind === "int64" && type.connect?.type !== "int64")
     return { kind: "decimal", precision: column.precision, scale: 0, encoding: "number" };
-  const isNumber = type.kind.startsWith("float") && numberKinds.includes(column.kind);
-  return isNumber ? withReadableEncodings(valueTypeOfSqlType(column)) : type;
+  return type;
 }
 
 function decimalAsDouble(type: AnnotatedType, column: SqlType): SqlType {
