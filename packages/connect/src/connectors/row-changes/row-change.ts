@@ -8,7 +8,7 @@ import { isChangeOperation, isDebeziumEnvelope, isPlainObject, type PlainObject,
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
-import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
+import { parseSourceTable, type SourceTable, sourceTypesOf } from "../../connector/source-table.ts";
 import {
   mergedTablesHeaderName,
   shardedTableHeaderName,
@@ -149,18 +149,6 @@ function decodedKey(key: Data): Row | undefined {
   if (key.columns !== undefined) return keyOf(key.columns, valueTypeOfConnectData(key.columns));
   const value = unquoteJsonString(key);
   return value === undefined ? undefined : keyOf({ value }, undefined);
-}
-
-/**
- * Only `source.columns` has the database's own names of types, in the order of the row's fields. The order is unknown if a
- * transform has added or removed fields. A column such as `2024`, or `_2024` in Avro, has no reliable position, so a
- * schema is preferred then.
- */
-function sourceTypesOf(columns: unknown, row: PlainObject, hasSchema: boolean): readonly string[] | undefined {
-  if (typeof columns !== "string") return undefined;
-  const [types, names] = [columns.split("|"), Object.keys(row)];
-  if (hasSchema && names.some((name) => /^_?\d+$/.test(name))) return undefined;
-  return types.length === names.length ? types : undefined;
 }
 
 const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefined =>

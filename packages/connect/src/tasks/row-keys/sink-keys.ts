@@ -6,7 +6,7 @@ import type { Data, SourceOffset, SourcePartition } from "../../connector/index.
 import { logicalTypeNames } from "../../connector/logical-names.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
-import { parseSourceTable, type SourceTable } from "../../connector/source-table.ts";
+import { parseSourceTable, type SourceTable, sourceTypesOf } from "../../connector/source-table.ts";
 import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
 import { decimalScaleOf, decimalToBytes } from "../../converters/decimals.ts";
@@ -142,7 +142,7 @@ export class SinkKeyFormatChecker {
     const { schema, value } = field;
     const { keyFormat, plugin } = this.#configuration;
     const mayLackUnit = plugin.name === "postgresql-sink" && schema?.name === undefined && typeof value !== "string";
-    if (mayLackUnit && isIntervalColumn(given.value.value, name)) return false;
+    if (mayLackUnit && isIntervalColumn(given.value, name)) return false;
     if (schema?.name !== logicalTypeNames.decimal || typeof value !== "string") return isOrdinaryKeyField(field);
     const isOfKey = (isPlainObject(given.key.value) ? Object.values(given.key.value) : [given.key.value]).includes(
       value,
@@ -218,12 +218,12 @@ function withLiteralQuotes(record: ConnectRecord, bytes: Buffer | null): Connect
   return isQuoted && value !== bytes?.toString() ? { ...record, key: { ...record.key, columns: { value } } } : record;
 }
 
-function isIntervalColumn(envelope: unknown, name = ""): boolean {
+function isIntervalColumn({ schema, value: envelope }: Data, name = ""): boolean {
   if (!isPlainObject(envelope) || !isPlainObject(envelope.source)) return false;
-  const columns = String(envelope.source.columns);
-  if (!columns.includes("interval")) return false;
-  const position = Object.keys(envelope.after ?? envelope.before ?? {}).indexOf(name);
-  return columns.split("|")[position]?.startsWith("interval") === true;
+  const [columns, row] = [String(envelope.source.columns), envelope.after ?? envelope.before];
+  if (!columns.includes("interval") || !isPlainObject(row)) return false;
+  const types = sourceTypesOf(columns, row, schema !== undefined);
+  return types?.[Object.keys(row).indexOf(name)]?.startsWith("interval") === true;
 }
 
 function tableIn(value: unknown): SourceTable | undefined {
