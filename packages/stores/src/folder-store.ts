@@ -6,6 +6,7 @@
  */
 import {
   checkObjectKey,
+  completed,
   type File,
   type FileSystem,
   FileSystemError,
@@ -168,7 +169,7 @@ async function write(file: File, content: ObjectContent): Promise<void> {
   try {
     await file.truncate(0);
     await fill(file, content);
-    await synced(file);
+    await completed((done) => file.sync(done));
   } finally {
     await file.close();
   }
@@ -179,16 +180,8 @@ async function fill(file: File, content: ObjectContent): Promise<void> {
   for (let position = 0; position < content.sizeInBytes; position += part.length) {
     const bytes = part.subarray(0, Math.min(part.length, content.sizeInBytes - position));
     await content.read(bytes, position);
-    await new Promise<void>((resolve, reject) => {
-      file.write([bytes], position, (error) => (error === undefined ? resolve() : reject(error)));
-    });
+    await completed((done) => file.write([bytes], position, done));
   }
-}
-
-function synced(file: File): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.sync((error) => (error === undefined ? resolve() : reject(error)));
-  });
 }
 
 function readInto(file: File, target: Buffer, position: number): Promise<number> {
