@@ -58,6 +58,15 @@ test("a JSON property with the title of Connect's Decimal follows decimal.format
   await assert.rejects(writeJson(decimal, 1.255), /more digits/);
 });
 
+test("a decimal that is a JSON number keeps its own digits, whatever the scale of its schema", async () => {
+  for (const parameters of [undefined, { scale: "2", "connect.decimal.precision": "4" }]) {
+    const decimal = { ...number, title: logicalTypeNames.decimal, "connect.parameters": parameters };
+    for (const v of [1, 1.5, "1.50", -1.255, 123456.5])
+      assert.equal(await writeJson(nullable(decimal), v, "number"), `{"v":${v}}`);
+    await assert.rejects(writeJson(decimal, "NaN", "number"), /is not a decimal/);
+  }
+});
+
 test("a JSON integer whose only alternative is a number gets a double beyond 2^53, but no fraction", async () => {
   const property = { type: "integer", oneOf: [number] };
   assert.equal(await writeJson(property, 1e21), '{"v":1e+21}');

@@ -11,6 +11,7 @@ import {
   withoutDoubleRounding,
 } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
+import { decimalToJsonNumber } from "../decimals.ts";
 import {
   dateValueMapper,
   listMapper,
@@ -112,7 +113,8 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
     }
     case "decimal":
     case "numeric":
-      return encoding({ kind: "numeric" }, type);
+      // A JSON number has its own scale. Padding it would change the bytes of keys.
+      return type.encoding === "number" ? decimalToJsonNumber : encoding({ kind: "numeric" }, type);
     case "float32":
     case "float64": {
       // A `number` of JSON Schema can have any digits.
