@@ -14,7 +14,7 @@ interface Annotations {
   readonly expand?: (() => AnnotatedType) | undefined;
   /** Only for a part of a JSON Schema that is JSON. Its values are objects or null. */
   readonly isObject?: boolean | undefined;
-  /** Only for a JSON `integer` whose only alternative is a `number`. Stored queries and connectors write doubles to it. */
+  /** SQL writes the digits of its column: to a JSON `integer` whose only alternative is a `number`, or a decimal without `type`. */
   readonly isWrittenAsNumber?: true;
   /** Only for a whole Protobuf message. It has a message that contains itself, or is nested too deeply for a type. */
   readonly isRecursive?: true;

@@ -20,7 +20,8 @@ const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedTy
 ]);
 
 export const connectDecimalTitle = "org.apache.kafka.connect.data.Decimal";
-const connectTimeTitle = /^org\.apache\.kafka\.connect\.data\.(Date|Time|Timestamp)$/;
+const hasConnectTitle = ({ title }: JsonSchemaObject): boolean =>
+  typeof title === "string" && /^org\.apache\.kafka\.connect\.data\.(Decimal|Date|Time|Timestamp)$/.test(title);
 /** As in Confluent's converters. */
 const defaultPrecision = 64;
 
@@ -61,17 +62,15 @@ export class JsonSchemaTypeMapper {
 
   /** Connect's title decides the type if the other keywords leave it open. */
   #narrowedByTitle(schema: JsonSchemaObject, type: AnnotatedType): AnnotatedType {
-    if (this.#use === undefined) return type;
-    const decimals = this.#use.writtenDecimals;
-    const isOpen = type === fallbackJsonType || (type.kind === "union" && decimals !== undefined);
-    if (schema.title !== connectDecimalTitle) {
-      const isTime = isOpen && decimals !== undefined && connectTimeTitle.test(String(schema.title));
-      return isTime ? this.#ofNames(schema, ["integer"]) : type;
-    }
-    if (type.kind === "string" || type.kind === "bytes") return this.#ofNames(schema, ["string"]);
-    if (decimals === "number" && (isOpen || (type.kind === "int64" && schema.type === undefined)))
-      return { kind: "numeric", encoding: "number" };
-    return isOpen ? this.#ofNames(schema, decimals === "bytes" ? ["string"] : ["string", "number"]) : type;
+    if (!hasConnectTitle(schema)) return type;
+    const [isForConnect, decimals] = [this.#use !== undefined, this.#use?.writtenDecimals];
+    const isOpen = type === fallbackJsonType || (type.kind === "union" && isForConnect);
+    const isForSink = isForConnect && decimals === undefined;
+    const isNumber = /^(int|float)/.test(type.kind) && (schema.type === undefined || isForSink);
+    if (schema.title !== connectDecimalTitle) return isOpen || isNumber ? this.#ofNames(schema, ["integer"]) : type;
+    if (type.kind === "string" || type.kind === "bytes" || (isOpen && decimals === "bytes"))
+      return this.#ofNames(schema, ["string"]);
+    return isOpen || isNumber ? { ...this.#ofNames(schema, ["number"]), isWrittenAsNumber: true } : type;
   }
 
   /** Like `#typeOf`, whose JSON is compared by identity, but a type that becomes JSON can be expanded. */
@@ -296,6 +295,7 @@ function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]
 /** Whether all parts of a JSON Schema name their type themselves, without `$ref`, `allOf` or alternatives other than null. */
 export function hasTypeKeywords(schema: unknown): boolean {
   if (!isJsonSchemaObject(schema)) return false;
+  if (hasConnectTitle(schema)) return true;
   const { type, oneOf, anyOf, properties, additionalProperties, items } = schema;
   const branches = oneOf ?? anyOf;
   if (Array.isArray(branches))

@@ -79,6 +79,12 @@ test("a DECIMAL beyond 64 bits is written to a JSON integer, unless that is Conn
   assert.match(assertNarrowCopy(String(v), undefined), /outside the range of int64/);
 });
 
+test("a DECIMAL is written in base64 if Connect's title is beside the alternatives null and string", async (context) => {
+  const v = { title: "org.apache.kafka.connect.data.Decimal", oneOf: [{ type: "null" }, { type: "string" }] };
+  const assertCopy = await openCopy(context, "DECIMAL(9, 0)", "JSON", { properties: { v } });
+  assert.equal(assertCopy("1234", { v: "BNI=" }), "");
+});
+
 test("a VARCHAR with a number or ISO 8601 is written to a JSON time in microseconds", async (context) => {
   const v = { type: "integer", title: "io.debezium.time.MicroTimestamp" };
   const assertCopy = await openCopy(context, "VARCHAR", "JSON", { properties: { v } });
