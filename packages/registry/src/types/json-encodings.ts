@@ -20,8 +20,8 @@ const typingKeywords = /^(type|title)$|properties$|items$|^contains$/i;
 const anyScalar = { type: ["number", "string"] };
 const entriesOf = (value: unknown) => Object.entries(isJsonSchemaObject(value) ? value : {});
 const isTime = (type: Type | undefined) => type !== undefined && (type.kind === "date" || "digits" in type);
-const isBase64Decimal = ({ title, type }: JsonSchemaObject) =>
-  title === connectDecimalTitle && [type].flat().includes("string");
+const isBase64Decimal = ({ title, type = "string", "connect.type": connectType }: JsonSchemaObject) =>
+  title === connectDecimalTitle && (connectType === "bytes" || [type].flat().includes("string"));
 const unitOf = (type: Type) => ("digits" in type ? type.digits : type.kind);
 const branchTypesOf = (own: AnnotatedType) => (own.kind === "union" ? own.branches.map(({ type }) => type) : [own]);
 

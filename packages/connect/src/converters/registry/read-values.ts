@@ -61,8 +61,11 @@ function presentReaderOf(type: AnnotatedType, keepsProperties = false): ValueMap
       // The declared precision is not checked, because the text has room for all digits.
       const { scale, encoding } = type;
       if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding });
+      // Confluent's JSON Schema converter declares a number, also if it writes base64.
       return (value) =>
-        encoding === "bytes" ? decimalBytesToText(toBytes(value), scale) : formatDecimalAtScale(value, scale);
+        typeof value === "string" || ArrayBuffer.isView(value)
+          ? decimalBytesToText(toBytes(value), scale)
+          : formatDecimalAtScale(value, scale);
     }
     case "bytes":
       return type.encoding === "wrapper" ? same : toBytes;
