@@ -281,7 +281,7 @@ function jsonNameOf(type: AnnotatedType): string {
 
 export function decimalTypeOfJsonSchema(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
   const { parameters = {} } = readConnectAnnotations(schema);
-  const precision = toSafeInteger(parameters["connect.decimal.precision"]) ?? defaultPrecision;
+  const precision = toSafeInteger(parameters["connect.decimal.precision"]) || defaultPrecision;
   const decimal = toDecimalType(precision, toSafeInteger(parameters.scale));
   return decimal === undefined ? fallbackJsonType : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
 }

@@ -47,6 +47,12 @@ test("a decimal is read from base64 and from a number, whichever type its JSON S
   }
 });
 
+test("a decimal whose JSON Schema has the precision 0 is read with its scale", async () => {
+  const parameters = { scale: "2", "connect.decimal.precision": "0" };
+  const { value } = await read({ ...confluentDecimal, "connect.parameters": parameters }, "fQ==");
+  assert.deepEqual(value, { v: "1.25" });
+});
+
 test("a decimal of Confluent's converter is reported if it stays base64 in a union", async () => {
   const union = { oneOf: [confluentDecimal, { type: "boolean" }] };
   assert.match(String((await read(union, "1234")).loss), /stay base64/);
