@@ -36,6 +36,8 @@ export interface DecimalType {
   readonly scale: number;
   /** By default `text`. */
   readonly encoding?: DecimalEncoding | undefined;
+  /** A `number` can also be its `bytes` in padded base64, as Confluent's JSON Schema converter writes it. */
+  readonly acceptsBase64?: boolean | undefined;
   /** The number of `bytes`, if it is fixed. */
   readonly size?: number | undefined;
 }

@@ -342,3 +342,15 @@ test("for a record with 10,000 fields, the fields beyond the column limit go to 
   assert.equal(currentSchema(await table.metadata()).fields.length, tableColumnsMax);
   assert.deepEqual({ ...second, ...JSON.parse(String(unfit)) }, value);
 });
+
+test("a decimal of Confluent's JSON Schema converter is read from base64 and from a number", async () => {
+  const parameters = { scale: "2", "connect.decimal.precision": "9" };
+  const p = { type: "number", title: "org.apache.kafka.connect.data.Decimal", "connect.parameters": parameters };
+  const table = new MemoryTable();
+  const prefix = table.encoder("JSON", { properties: { p } })({}).subarray(0, -2);
+  for (const each of ["fQ==", "1234", 1.25, -26588.24])
+    await table.send({ value: Buffer.concat([prefix, Buffer.from(printJson({ p: each }))]) });
+  const rows = await table.rows();
+  assert.deepEqual(rows.slice(0, 2), rows.slice(2));
+  assert.equal(rows.length, 4);
+});

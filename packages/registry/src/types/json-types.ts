@@ -283,7 +283,8 @@ export function decimalTypeOfJsonSchema(schema: JsonSchemaObject, name: "number"
   const { parameters = {} } = readConnectAnnotations(schema);
   const precision = toSafeInteger(parameters["connect.decimal.precision"]) || defaultPrecision;
   const decimal = toDecimalType(precision, toSafeInteger(parameters.scale));
-  return decimal === undefined ? fallbackJsonType : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
+  if (decimal === undefined) return fallbackJsonType;
+  return name === "number" ? { ...decimal, encoding: name, acceptsBase64: true } : { ...decimal, encoding: "bytes" };
 }
 
 /** Restores the order of the fields in Connect, because not all programs keep the order of JSON properties. */

@@ -5,6 +5,8 @@
 
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
+  createDecoder,
+  decimalDigitsMax,
   isMap,
   isNonNumericBase64,
   isOpaqueObject,
@@ -119,6 +121,7 @@ export function needsWriterSchemaType(given: Type | undefined, type: SqlType): b
   const written = typeSeenByColumn(given, type);
   if (written === undefined) return false;
   if (isEncoded(written, type)) return true;
+  if (written.kind === "decimal" && written.acceptsBase64) return isNumericType(type);
   if (type.kind === "ARRAY") return needsWriterSchemaType(itemsOf(written), type.items);
   if (type.kind === "MAP" && written.kind === "struct")
     return written.fields.some((field) => needsWriterSchemaType(field.type, type.values));
@@ -336,6 +339,10 @@ function otherReader(type: SqlType, path: string, options: JsonReaderOptions): R
   const { report, isInserted, check, written } = options;
   const mayBeDecimal = isNumericType(type) && isInserted !== true;
   const checkBase64 = mayBeDecimal ? createBase64DecimalCheck(type, path, options) : undefined;
+  const decodeDecimal =
+    mayBeDecimal && written?.kind === "decimal" && written.acceptsBase64
+      ? createDecoder({ ...written, precision: decimalDigitsMax }, { kind: "string" })
+      : undefined;
   const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
@@ -359,8 +366,8 @@ function otherReader(type: SqlType, path: string, options: JsonReaderOptions): R
       ? json.rawJSON
       : typeof json === "number" || typeof json === "bigint"
         ? `${json}`
-        : undefined;
-    const text = digits !== undefined && isNumeric ? withoutFraction(digits) : json;
+        : decodeDecimal?.(json);
+    const text = typeof digits === "string" && isNumeric ? withoutFraction(digits) : json;
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);

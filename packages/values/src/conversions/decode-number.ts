@@ -86,10 +86,14 @@ function readDecimal(plain: unknown, type: DecimalType | NumericType): Decimal |
     return isAmount ? undefined : ofBytes(plain.value, plain.scale);
   }
   if (type.encoding === "ambiguous" && typeof plain === "string") return undefined;
-  const isBytes = ArrayBuffer.isView(plain) || (type.encoding === "bytes" && typeof plain === "string");
+  const isBytes = ArrayBuffer.isView(plain) || (typeof plain === "string" && isBase64Of(type, plain));
   if (isBytes) return type.kind === "decimal" ? ofBytes(plain, type.scale) : undefined;
   return parseDecimal(textOfNumber(plain) ?? "");
 }
+
+const isBase64Of = (type: DecimalType | NumericType, text: string): boolean =>
+  type.encoding === "bytes" ||
+  (type.kind === "decimal" && type.acceptsBase64 === true && /^[a-z\d+/=]+$/i.test(text) && text.length % 4 === 0);
 
 function ofBytes(plain: unknown, scale: unknown): Decimal | undefined {
   const bytes = typeof plain === "string" ? decodeTextToBytes(plain, "base64") : plain;

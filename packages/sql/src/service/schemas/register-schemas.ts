@@ -144,6 +144,6 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
 function readsAnyJson(written: AnnotatedType, { kind }: SqlType): boolean {
   if (written.kind === "struct" || written.kind === "map") return kind === "STRUCT" || kind === "MAP";
   if (written.kind === "list") return kind === "ARRAY";
-  if (written.kind === "json") return true;
+  if (written.kind === "json" || (written.kind === "decimal" && kind === "BYTES")) return true;
   return written.kind === "float64" && ["DATE", "TIME", "TIMESTAMP"].includes(kind);
 }
