@@ -397,7 +397,8 @@ test("samsa restore --topics also restores schemas, and is refused if the cluste
   await cluster.send("_schemas", null, key);
   await cluster.admin.topics.delete(["orders"]);
   await cluster.json("restore", location, "--topics", "orders");
-  assert.match((await cluster.read("_schemas")).records.at(-1) ?? "", /orders-value.*=\{/);
+  const { records } = await cluster.read("_schemas");
+  assert.match(records.findLast((text) => text.includes("orders-value")) ?? "", /orders-value.*=\{/);
 });
 
 test("a running backup blocks DeleteRecords on repartition topics, and a concurrent backup is refused", async () => {

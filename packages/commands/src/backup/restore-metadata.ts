@@ -1,7 +1,10 @@
 /** Restores what is not a topic: settings, groups, users, quotas and ACLs. What the cluster already has is kept. */
 import { isDeepStrictEqual } from "node:util";
+import { KafkaError, type TopicPartition } from "@samsa/client";
+import { formatTopicPartition } from "@samsa/client/internals";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
+import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupManifest, GroupBackup } from "./manifest.ts";
 import { formatTruncatedList } from "./restore-plan.ts";
@@ -67,6 +70,24 @@ export async function restoreGroup(
     if (isShareGroup) requireAllSucceeded(await admin.shareGroups.alterOffsets(groupId, startOffsets));
     else requireAllSucceeded(await admin.groups.alterOffsets(groupId, offsets));
   });
+}
+
+/** A group that has got members since `restoreGroup` refuses the offsets, so it must still have them. */
+export async function restoreGroupAgain(client: BackupClient, group: GroupBackup): Promise<void> {
+  try {
+    await restoreGroup(client, group);
+  } catch (error) {
+    if (!KafkaError.is(error) || (error.code !== "UNKNOWN_MEMBER_ID" && error.code !== "NON_EMPTY_GROUP")) throw error;
+    const { groupId, isShareGroup, offsets } = group;
+    // The admin client also reads the lag, and would wait for the topics that are being restored.
+    const admin = client.kafka.admin({ brokerTimeoutMs: 1000 });
+    const present: readonly TopicPartition[] = isShareGroup
+      ? requireAllSucceeded(await admin.shareGroups.offsets(groupId)).filter(({ startOffset }) => startOffset !== null)
+      : await admin.groups.offsets(groupId);
+    const names = new Set(present.map(formatTopicPartition));
+    if (offsets.every((offset) => names.has(formatTopicPartition(offset)))) return;
+    throw new StartError(`Group ${groupId} has lost restored offsets, and has members now. Stop them.`);
+  }
 }
 
 export async function restoreSecurityMetadata(

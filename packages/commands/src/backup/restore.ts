@@ -18,7 +18,13 @@ import { BackupClient } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
-import { reserveProducerIds, restoreGroup, restoreSecurityMetadata, restoreSettings } from "./restore-metadata.ts";
+import {
+  reserveProducerIds,
+  restoreGroup,
+  restoreGroupAgain,
+  restoreSecurityMetadata,
+  restoreSettings,
+} from "./restore-metadata.ts";
 import { checkRestoredPartition, type PartitionToRestore, restorePartition } from "./restore-partition.ts";
 import {
   formatTruncatedList,
@@ -182,6 +188,9 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     await transfer.each([...endOffsets], ([partition, endOffset]) =>
       checkRestoredPartition(client, partition, endOffset),
     );
+    // Offsets and merged schemas are not flushed, so a power failure may have removed them.
+    await transfer.each(plan.groups, (group) => restoreGroupAgain(client, group));
+    if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
     if (isWhole)
       await restoreSecurityMetadata(
         client,

@@ -1,0 +1,99 @@
+/** `samsa restore` into a simulated cluster that loses power after the groups and the schemas are written. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { simulatedHostName } from "@samsa/broker/simulated";
+import { Kafka } from "@samsa/client";
+import { startNode } from "samsa";
+import { callCommand } from "../testing/call-command.ts";
+import { SimulatedCommands } from "../testing/simulated-commands.ts";
+import { requireAllSucceeded } from "./backup-client.ts";
+
+const location = mkdtempSync(join(tmpdir(), "samsa-restore-"));
+const settings = {
+  "offsets.topic.num.partitions": "1",
+  "transaction.state.log.num.partitions": "1",
+  "share.coordinator.state.topic.num.partitions": "1",
+};
+const schemasTopic = { name: "_schemas", partitions: 1, configs: { "cleanup.policy": "compact" } };
+const position = { topic: "orders", partition: 0, offset: 1 };
+
+after(() => rmSync(location, { recursive: true }));
+before(async () => {
+  await using node = await startNode({ properties: settings, topics: { orders: 1 } });
+  await using kafka = new Kafka({ brokers: node.bootstrapServers });
+  const admin = kafka.admin();
+  const producer = kafka.producer<string, string>();
+  await admin.topics.create([schemasTopic]);
+  const version = { subject: "orders-value", version: 1 };
+  await producer.send("_schemas", {
+    key: JSON.stringify({ keytype: "SCHEMA", ...version, magic: 1 }),
+    value: JSON.stringify({ ...version, id: 1, schema: '"string"', deleted: false }),
+  });
+  for (const key of ["a", "b"]) await producer.send("orders", { key, value: key });
+  requireAllSucceeded(await admin.groups.alterOffsets("billing", [position]));
+  requireAllSucceeded(await admin.shareGroups.alterOffsets("workers", [position]));
+  const { code, stderr } = await callCommand({ brokers: node.bootstrapServers }, ["backup", location]);
+  assert.equal(code, 0, stderr);
+});
+
+const segmentOf = (cluster: SimulatedCommands, id: number, topic: string) =>
+  cluster.filesOf(id).content(`/data/${topic}-0/00000000000000000000.log`)?.toString() ?? "";
+
+/** Cuts the command off from the cluster at its first record, until `meanwhile` has finished. */
+async function restore(cluster: SimulatedCommands, meanwhile: () => Promise<void>) {
+  const { network } = cluster.simulation;
+  const caller = { brokers: cluster.bootstrapServers.join(), world: cluster.simulation.world("operator") };
+  const restored = callCommand(caller, ["restore", location, "--timeout", "90000"]);
+  while (cluster.ids.every((id) => segmentOf(cluster, id, "orders") === "")) await cluster.pause(1);
+  for (const id of cluster.ids) network.partition("operator", simulatedHostName(id));
+  await meanwhile();
+  network.healAll();
+  return restored;
+}
+
+async function losePower(cluster: SimulatedCommands): Promise<void> {
+  for (const id of cluster.ids) {
+    cluster.kill(id);
+    cluster.simulation.restart(simulatedHostName(id));
+    cluster.simulation.crash(simulatedHostName(id), { unsynced: "lost" });
+  }
+  await cluster.start();
+}
+
+for (const nodes of [1, 3]) {
+  test(`a restore into a cluster of ${nodes} keeps offsets and schemas if all nodes lose power meanwhile`, () =>
+    SimulatedCommands.run({ nodes, settings }, async (cluster) => {
+      const admin = cluster.kafka.admin();
+      requireAllSucceeded(await admin.topics.create([{ ...schemasTopic, replicationFactor: nodes }]));
+      const { code, stderr } = await restore(cluster, () => losePower(cluster));
+      assert.equal(code, 0, stderr);
+
+      const [committed] = await admin.groups.offsets("billing");
+      const [shared] = await admin.shareGroups.offsets("workers").catch(() => []);
+      const hasSchema = cluster.ids.some((id) => segmentOf(cluster, id, "_schemas").includes("orders-value"));
+      assert.deepEqual([committed?.offset, shared?.startOffset, hasSchema], [1, 1, true]);
+    }));
+}
+
+for (const group of ["billing", "workers"]) {
+  for (const isLost of [false, true]) {
+    const result = isLost ? "fails if its offsets are lost" : "succeeds";
+    test(`a restore during which group ${group} gets a member ${result}`, () =>
+      SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+        const { kafka } = cluster;
+        const admin = kafka.admin();
+        const { code, stderr } = await restore(cluster, async () => {
+          if (isLost) await losePower(cluster);
+          const options = { topics: "orders", group };
+          const consumer = group === "billing" ? kafka.consumer(options) : kafka.shareConsumer(options);
+          void consumer[Symbol.asyncIterator]().next();
+          while (!(await admin.groups.list()).some(({ state }) => /stable/i.test(state))) await cluster.pause(100);
+        });
+        assert.equal(code, isLost ? 1 : 0, stderr);
+        if (isLost) assert.match(stderr, /has lost restored offsets/);
+      }));
+  }
+}
