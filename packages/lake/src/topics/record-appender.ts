@@ -1,5 +1,7 @@
 /** Makes one commit of a table: reads its next records, turns them into rows, and adds them with their positions. */
+
 import type { Clock, Logger, Random } from "@samsa/env";
+import { AssumedEncodings } from "../columns/assumed-encodings.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { evolveColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
@@ -55,6 +57,8 @@ export interface RecordAppenderOptions {
 interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFileWriter;
+  /** What the scanner has assumed for these rows. */
+  readonly assumed?: AssumedEncodings;
   /** See `RecordDecoder`. */
   readonly ignoredTypes?: Iterable<FieldTypes>;
   /** See `CompactionLossCheckInput`. */
@@ -99,7 +103,15 @@ export class RecordAppender {
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);
-    const { records: all, gapEnds, scanned, properties, unfilled = [], ignoredTypes = [] } = read;
+    const {
+      records: all,
+      gapEnds,
+      scanned,
+      properties,
+      unfilled = [],
+      ignoredTypes = [],
+      assumed = new AssumedEncodings(),
+    } = read;
     const positions = await this.#positionsAfter(progress, read);
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;
@@ -109,6 +121,7 @@ export class RecordAppender {
     if (await this.#widen(version, records, listed)) return version;
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
+    assumed.addRecords(all, columns, listed);
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
       unfilled,
@@ -132,6 +145,7 @@ export class RecordAppender {
           partitions: progress.ends.size,
           unfilled,
           ignoredTypes,
+          assumed,
         }),
       },
     };
@@ -179,7 +193,7 @@ export class RecordAppender {
       const isPlain = decoder.isPlain.bind(decoder);
       const scanner = new JsonToParquetScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
       const read = await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) });
-      return { ...read, scanned: scanner.file, ignoredTypes };
+      return { ...read, scanned: scanner.file, assumed: scanner.assumed, ignoredTypes };
     }
     if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
     await this.#keys.follow(metadata);

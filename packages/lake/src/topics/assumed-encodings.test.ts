@@ -1,0 +1,102 @@
+/** A table warns if its records show that values without types may have another encoding than it has assumed. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
+import { tableWarningsOf } from "./commit-warnings.ts";
+
+const change = (v: unknown, columns = "numeric(9,0)") => ({
+  key: String(v),
+  value: JSON.stringify({ after: { v }, source: { columns }, op: "c" }),
+});
+
+function typedChange(v: string, encoding: string) {
+  const types = { topic: memoryTableTopic, envelope: "debezium", value: `struct<v decimal(9,0) as ${encoding}>` };
+  return { ...change(v), headers: { "samsa.types": JSON.stringify(types) } };
+}
+
+const warningsOf = async (table: MemoryTable) => tableWarningsOf(await table.metadata()).join();
+
+for (const [neighbour, record, isReported] of [
+  ["base64 without a type", change("BM4="), true],
+  ["a header with base64", typedChange("BM4=", "bytes"), true],
+  ["a header with text", typedChange("5678", "text"), false],
+  ["other digits", change("5678"), false],
+  ["Infinity", change("Infinity"), false],
+] as const)
+  test(`a table keeps digits before ${neighbour}, ${isReported ? "with" : "without"} a warning`, async () => {
+    for (const isLatest of [true, false]) {
+      const table = new MemoryTable({ isLatest });
+      for (const each of [change("1234"), record, change("1")]) await table.send(each);
+      if (isLatest) assert.deepEqual((await table.rows())[0], { v: 1234n });
+      assert.match(await warningsOf(table), isReported ? /decimals in base64 for: (after\.)?v\./ : /^$/);
+    }
+  });
+
+test("a table does not warn of base64 if all records have types", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(typedChange("5678", "text"), typedChange("1234", "bytes"), typedChange("BM4=", "bytes"));
+  assert.equal(await warningsOf(table), "");
+});
+
+test("a table warns of base64 in listed columns of numbers, unless they are listed as bytes", async () => {
+  const table = new MemoryTable({
+    listedColumns: "a decimal(9,2), b list<decimal(9,2)>, c float64, d string, e decimal(9,2) as bytes",
+  });
+  for (const v of ["1234", "BM4="]) await table.send(JSON.stringify({ a: v, b: [v], c: v, d: v, e: v }));
+  assert.match(await warningsOf(table), /decimals in base64 for: a, b, c\./);
+});
+
+test("a list of decimals without the fraction that source.columns lists is in kafka_unfit", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(...["1234", "1.23"].map((v) => change([v], "numeric(9,2)[]")));
+  assert.deepEqual(await table.rows(), [{ kafka_unfit: '{"v":["1234"]}' }, { v: [123n] }]);
+});
+
+const plain = (v: unknown) => ({ value: JSON.stringify({ v }) });
+const typed = (v: unknown, fields: string) => ({
+  ...plain(v),
+  headers: { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<${fields}>` }) },
+});
+const inBytes = typed("BM4=", "v decimal(9,2) as bytes");
+const [ofBase64, ofListed, ofText] = [/decimals in base64 for: v\./, /than --columns for: v\./, /of text: v\./];
+
+for (const [condition, listedColumns, commits, warning] of [
+  ["digits and typed base64 in one commit", "", [[plain("1234"), inBytes]], ofBase64],
+  ["digits after typed base64", "", [[inBytes], [plain("1234")]], ofBase64],
+  ["digits before typed base64", "v decimal(9,2)", [[plain(1)], [plain("1234")], [inBytes]], ofBase64],
+  ["base64 that a header omits", "v decimal(9,2)", [[typed("1234", "w int32"), typed("BM4=", "w int32")]], ofBase64],
+  ["numbers beside typed base64", "v decimal(9,2)", [[plain(1)], [plain(1234)], [inBytes]], undefined],
+  ["a word among numbers", "v int64", [[plain(1234), plain("NONE")]], undefined],
+  ["hex that is listed as base64", "v bytes", [[plain("abcd")], [typed("abcd", "v bytes as hex")]], ofListed],
+  ["hex that is listed as hex", "v bytes as hex", [[plain("abcd")], [typed("abcd", "v bytes as hex")]], undefined],
+  ["another listed unit", "v timestamp", [[typed(1, "v timestamp(3)")], [plain(1)]], ofListed],
+  ["another listed unit if all records have types", "v timestamp", [[typed(1, "v timestamp(3)")]], undefined],
+  ["another listed scale", "v decimal(9,3) as bytes", [[plain("BM4=")], [inBytes]], ofListed],
+  ["the same listed scale", "v decimal(9,2) as bytes", [[plain("1234")], [inBytes]], undefined],
+  ["base64 and digits in a column of text", "", [[plain("1234")], [inBytes]], ofText],
+  ["decimals that are listed as text", "v string", [[inBytes]], undefined],
+  ["decimals that are too long for Iceberg", "", [[typed("BM4=", "v decimal(50,2) as bytes")]], undefined],
+] as const)
+  test(`a table ${warning ? "warns" : "does not warn"} of ${condition}`, async () => {
+    for (const isLatest of [false, true]) {
+      const table = new MemoryTable({ isLatest, listedColumns });
+      for (const records of commits) await table.send(...records);
+      assert.match(await warningsOf(table), warning ?? /^$/);
+    }
+  });
+
+for (const [type, v, isReported] of [
+  ["timestamp(6)", 1, true],
+  ["timestamp(6) as debezium", 1, true],
+  ["timestamp(6) as text", "2024-01-02T03:04:05Z", false],
+] as const)
+  test(`a table ${isReported ? "warns" : "does not warn"} of ${type} in envelopes that had no types`, async () => {
+    for (const mapping of [1, 2] as const) {
+      const table = new MemoryTable({ mapping });
+      const record = change(v, "timestamp(6) without time zone");
+      const types = { topic: memoryTableTopic, envelope: "debezium", value: `struct<v ${type}>` };
+      await table.send(record);
+      await table.send({ ...record, headers: { "samsa.types": JSON.stringify(types) } });
+      assert.match(await warningsOf(table), isReported ? /of text: .*after/ : /^$/);
+    }
+  });
