@@ -2,7 +2,7 @@
 import { mayBeBase64Decimal, type Type } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import type { FormatReadOptions } from "./row-format.ts";
+import type { AssumedEncodings, FormatReadOptions } from "./row-format.ts";
 import { recordAssumedDigits, recordAssumedMilliseconds } from "./typed/changed-types.ts";
 import { reportHexadecimal } from "./typed/typed-check.ts";
 
@@ -11,6 +11,9 @@ export type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 const year10000Ms = 253_402_300_800_000;
 
+const microsecondsWarning = (path: string): string =>
+  `${path} is read as milliseconds, but its record has no types, and the value may be microseconds.`;
+
 /** A connector's records from before the header `samsa.types` do not say how values are encoded. */
 export function withEncodingCheck(
   read: Reader,
@@ -18,7 +21,8 @@ export function withEncodingCheck(
   path: string,
   { written, check, report, firstMeanings, assumedEncodings }: FormatReadOptions,
 ): Reader {
-  if (check?.hasAllFields !== true) return read;
+  if (check?.hasAllFields !== true)
+    return assumedEncodings === undefined ? read : withDeferredCheck(read, type, path, assumedEncodings);
   const { kind } = type;
   if (kind === "BYTES" && (written === undefined || written.kind === "string"))
     return (json) => {
@@ -27,13 +31,26 @@ export function withEncodingCheck(
       return value;
     };
   if (written !== undefined || (kind !== "TIME" && kind !== "TIMESTAMP")) return read;
-  const warning = `${path} is read as milliseconds, but its record has no types, and the value may be microseconds.`;
+  const warning = microsecondsWarning(path);
   const warningFor = () => warning;
   return (json) => {
     const value = read(json);
     if (typeof json === "string") return value;
     if (Math.abs(Number(value)) >= year10000Ms || !recordAssumedMilliseconds(firstMeanings, path)) report?.(warning);
     else if (value !== 0) assumedEncodings?.set(path, warningFor);
+    return value;
+  };
+}
+
+/** Without an ENVELOPE, only `source.columns` shows that a connector has written the record. */
+function withDeferredCheck(read: Reader, { kind }: SqlType, path: string, assumed: AssumedEncodings): Reader {
+  if (kind !== "BYTES" && kind !== "TIMESTAMP") return read;
+  const defer = (warning: string): void =>
+    void assumed.set(path, (source) => (source?.kind === "string" ? undefined : warning));
+  return (json) => {
+    const value = read(json);
+    if (kind === "BYTES") reportHexadecimal(json, path, defer);
+    else if (typeof json !== "string" && Math.abs(Number(value)) >= year10000Ms) defer(microsecondsWarning(path));
     return value;
   };
 }

@@ -25,11 +25,13 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
+import { readJsonWithExactRetry } from "./json-digits.ts";
 import type { AssumedEncodings, FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 import { joinFieldPath } from "./typed/unread-fields.ts";
+import { decodeUtf8WithoutBom } from "./utf8-text.ts";
 
 /** The column of a stream that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
@@ -155,6 +157,27 @@ export function changeEventValueReader(
   };
 }
 
+/** A source without an ENVELOPE can read change events too, with the columns `before` and `after`. */
+export function valueReaderWithoutEnvelope(
+  settings: FormatSettings,
+  columns: readonly FormatColumn[],
+  options: FormatReadOptions,
+  { assumedEncodings, losses }: ChangeEventMetadata,
+): Decode {
+  const hasRows = columns.some(({ name }) => /^(?:after|before)$/i.test(name));
+  if (!hasRows || settings.name !== "JSON" || options.written !== undefined)
+    return createRowFormat(settings, columns, "value", options).decode;
+  const { decode } = createRowFormat(settings, columns, "value", { ...options, assumedEncodings });
+  const checkEncodings = assumedEncodingCheck(assumedEncodings, (loss) => void losses.add(loss));
+  return (bytes, row, from, origin) => {
+    decode(bytes, row, from, origin);
+    if (assumedEncodings.size === 0 || !bytes.includes('"columns"')) return;
+    readJsonWithExactRetry(decodeUtf8WithoutBom(bytes, undefined), false, (json) => {
+      if (isDebeziumEnvelope(json)) checkEncodings(json);
+    });
+  };
+}
+
 /** Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show. */
 function assumedEncodingCheck(
   assumed: AssumedEncodings,
@@ -175,7 +198,7 @@ function assumedEncodingCheck(
       }
     }
     for (const [path, warningFor] of assumed) {
-      const warning = warningFor(types.get(path.toUpperCase().replace(/(?:\[\])+$/, "")));
+      const warning = warningFor(types.get(path.toUpperCase().replace(/^`(?:AFTER|BEFORE)`->|(?:\[\])+$/g, "")));
       if (warning !== undefined) report(warning);
     }
   };

@@ -22,7 +22,8 @@ export function jsonFormat(
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
   const isTyped = needsWriterSchemaType(given.written, whole);
   const isChecked = needsCheck(given, whole);
-  const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
+  const { written, report, firstMeanings } = given;
+  const options = isTyped || isChecked || written?.kind !== "struct" ? given : { written, report, firstMeanings };
   const hasDecimals = columns.some(({ type }) => formatSqlType(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
   const needsDigits = (text: string) =>

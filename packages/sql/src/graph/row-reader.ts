@@ -11,7 +11,12 @@ import {
   typesHeaderName,
 } from "@samsa/values";
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
-import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
+import {
+  type ChangeEventMetadata,
+  changeEventKeyReader,
+  changeEventValueReader,
+  valueReaderWithoutEnvelope,
+} from "../formats/database-format.ts";
 import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -182,7 +187,7 @@ function decodersOf(
   };
   return {
     key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,
-    value: createRowFormat(valueFormat, values, "value", valueOptions).decode,
+    value: valueReaderWithoutEnvelope(valueFormat, values, valueOptions, notes),
   };
 }
 

@@ -167,3 +167,20 @@ test("a join reports another partitioner after a restart, unless its table was p
   await context.waitFor(reported, { timeout: 10_000 });
   assert.doesNotMatch(second.warnings.join(), /_REPAIRED/);
 });
+
+test("a DOUBLE reports the first header with base64 after a restart, also if its last values were NULL", async (context) => {
+  const topic = "digits";
+  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+  {
+    await using first = await open(topic);
+    await first.run(createCopy(topic, "JSON").replace("VARCHAR", "DOUBLE"));
+    const values = ['{"v":"1234"}', ...Array.from({ length: 60 }, () => '{"v":null}')];
+    const producer = kafka.producer();
+    await Promise.all(values.map((value) => producer.send(topic, { value })));
+    await first.waitForRows(`${topic}_copy`, values.length);
+  }
+  await send(topic, "JSON", "decimal(10,2) as bytes", 0);
+  await using second = await open(topic);
+  const reported = () => assert.match(second.warnings.join(), /read as digits\) to a decimal in base64/);
+  await context.waitFor(reported, { timeout: 10_000 });
+});

@@ -219,3 +219,31 @@ for (const [outcome, records, problems] of [
         assert.match(service.problems.map(({ reason }) => reason).join(), problems);
       }
   });
+
+const unlisted = {
+  ...digits,
+  headers: [{ key: typesHeaderName, value: '{"topic":"t","envelope":"debezium","value":"struct<id int32>"}' }],
+};
+
+for (const [column, condition, records, problems] of [
+  ["DOUBLE", "reports digits of a decimal", [change("1234", { columns: "numeric(10,2)" })], /may be base64/],
+  ["DECIMAL(10, 2)", "accepts digits of a numeric", [change("1234", { columns: "numeric" })], /^$/],
+  ["DECIMAL(10, 2)", "accepts digits without source.columns", [digits], /^$/],
+  ["DOUBLE", "reports digits that a header omits, before base64", [unlisted, base64], /to a decimal in base64/],
+  ["BYTES", "reports hexadecimal", [change("deadbeef", { columns: "bytea" })], /hexadecimal/],
+  ["BYTES", "accepts base64", [change("3q2+7w==", { columns: "bytea" })], /^$/],
+  ["BYTES", "accepts base64 in a text", [change("deadbeef", { columns: "text" })], /^$/],
+  ["TIMESTAMP", "reports microseconds", [change(1704070923456000, { columns: "timestamp" })], /microseconds/],
+  ["TIMESTAMP", "accepts milliseconds", [change(1704070923456, { columns: "timestamp" })], /^$/],
+] as const)
+  test(`${column} in the struct AFTER ${condition}`, async (context) => {
+    const service = await open(context);
+    await executeStatements(
+      service,
+      `CREATE STREAM t (after STRUCT<id INT, v ${column}>) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+      CREATE STREAM copy AS SELECT * FROM t;`,
+    );
+    for (const record of records) service.write("t", record);
+    assert.equal(service.records("COPY").length, records.length);
+    assert.match(service.problems.map(({ reason }) => reason).join(), problems);
+  });

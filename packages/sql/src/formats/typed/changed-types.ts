@@ -43,6 +43,13 @@ const untypedMeaning = (encoding: string): string => `a value without a type (re
 export const recordAssumedDigits = (firstMeanings: FieldMeanings, path: string): readonly string[] =>
   recordMeaning(firstMeanings, jsonPathOf(path), untypedMeaning("digits"));
 
+/** For records without types that are not read again: any of their numbers may have been such a text. */
+export function recordAssumedDigitsOfColumns(firstMeanings: FieldMeanings, columns: readonly StructField[]): void {
+  const { column: root } = rootColumnOf(columns, true);
+  for (const { path, column } of pairFieldsWithColumns(valueTypeOfSqlType(root), root, ""))
+    if (isNumericType(column)) recordAssumedDigits(firstMeanings, path);
+}
+
 const assumedEncodings: Partial<Record<SqlType["kind"], string>> = {
   BYTES: "base64",
   DECIMAL: "digits",

@@ -1,10 +1,15 @@
 /** Finds the types that a query has read before its start, so that a change between two runs is reported. */
 import type { Kafka } from "@samsa/client";
-import { rowTypeOfEnvelope } from "@samsa/values";
+import { rowTypeOfEnvelope, typesHeaderName } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
-import { createTypeChangeReporter } from "../../formats/documents.ts";
-import { detectTypesHeaderChanges, type FieldMeanings, typeChangeWarning } from "../../formats/typed/changed-types.ts";
-import { createRowReader, loadRecordSchemas } from "../../graph/row-reader.ts";
+import { createJsonDocumentParser, createTypeChangeReporter } from "../../formats/documents.ts";
+import {
+  detectTypesHeaderChanges,
+  type FieldMeanings,
+  recordAssumedDigitsOfColumns,
+  typeChangeWarning,
+} from "../../formats/typed/changed-types.ts";
+import { createRowReader, lastHeaderValue, loadRecordSchemas } from "../../graph/row-reader.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import type { SqlSemanticsVersion } from "../../sources/statement-version.ts";
 import { fetchNewestRecords } from "../newest-records.ts";
@@ -23,14 +28,19 @@ export async function findChangesSinceRecords(
   const records = await fetchNewestRecords(kafka, source.topic, ranges);
   if (records.length === 0) return undefined;
   const reader = createRowReader(source);
+  const parse = createJsonDocumentParser();
+  let hasUntypedJson = false;
   for (const record of records) {
     await loadRecordSchemas(source, record);
     try {
+      if (source.valueFormat.name === "JSON" && lastHeaderValue(record.headers, typesHeaderName) === undefined)
+        hasUntypedJson ||= parse(record.value).type === undefined;
       reader.read(source.window === undefined ? record.key : null, record.value, record.headers);
     } catch {
       // The query has reported this record when it read it.
     }
   }
+  if (hasUntypedJson) recordAssumedDigitsOfColumns(reader.notes.firstMeanings, source.columns);
   return compareMeanings(reader.notes.firstMeanings, meanings);
 }
 
@@ -58,9 +68,10 @@ export async function findChangesWithoutRecords(
     if (columns.length === 0 || subject?.registry.isConfigured === false) continue;
     const firstMeanings: FieldMeanings = new Map();
     const report = (change: string): void => void changes.add(change);
-    if (subject === undefined)
+    if (subject === undefined) {
       detectTypesHeaderChanges(columns, hasWrappedColumns(format, columns, part), undefined, firstMeanings);
-    else
+      recordAssumedDigitsOfColumns(firstMeanings, columns);
+    } else
       for (const stored of await subject.registry.versions(subject.name))
         try {
           const whole = subject.typeOf(stored);
