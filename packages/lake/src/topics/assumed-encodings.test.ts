@@ -58,6 +58,7 @@ const typed = (v: unknown, fields: string) => ({
   headers: { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<${fields}>` }) },
 });
 const inBytes = typed("BM4=", "v decimal(9,2) as bytes");
+const longInBytes = typed("BM4=", "v decimal(50,2) as bytes");
 const [ofBase64, ofListed, ofText] = [/decimals in base64 for: v\./, /than --columns for: v\./, /of text: v\./];
 
 for (const [condition, listedColumns, commits, warning] of [
@@ -75,7 +76,9 @@ for (const [condition, listedColumns, commits, warning] of [
   ["the same listed scale", "v decimal(9,2) as bytes", [[plain("1234")], [inBytes]], undefined],
   ["base64 and digits in a column of text", "", [[plain("1234")], [inBytes]], ofText],
   ["decimals that are listed as text", "v string", [[inBytes]], undefined],
-  ["decimals that are too long for Iceberg", "", [[typed("BM4=", "v decimal(50,2) as bytes")]], undefined],
+  ["decimals that are too long for Iceberg", "", [[longInBytes], [longInBytes]], undefined],
+  ["base64 before a long decimal", "", [[plain("1234")], [longInBytes]], ofText],
+  ["base64 and a long decimal in one commit", "", [[plain("1234"), longInBytes]], ofText],
 ] as const)
   test(`a table ${warning ? "warns" : "does not warn"} of ${condition}`, async () => {
     for (const isLatest of [false, true]) {
@@ -100,3 +103,11 @@ for (const [type, v, isReported] of [
       assert.match(await warningsOf(table), isReported ? /of text: .*after/ : /^$/);
     }
   });
+
+test("a table warns of a number that only source.columns shows to be a time", async () => {
+  for (const isLatest of [false, true]) {
+    const table = new MemoryTable({ isLatest });
+    await table.send(change(1, "timestamp(3) without time zone"));
+    assert.match(await warningsOf(table), isLatest ? /columns of numbers: v\./ : /columns of text: .*after\.v\./);
+  }
+});

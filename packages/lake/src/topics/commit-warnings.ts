@@ -15,7 +15,7 @@ import { branchBeforeRebuildWarnings, outdatedBranchProblems, rollbackProblem } 
 import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
 import { ignoredFeatureWarnings } from "../table/supported-features.ts";
-import type { TableMetadata } from "../table/table-metadata.ts";
+import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import { compactionLossWarning } from "./compacted-records.ts";
 import { forgottenDeletionWarning } from "./forgotten-deletions.ts";
 import { misorderedRecordsWarning } from "./late-records.ts";
@@ -61,17 +61,18 @@ interface CommittedTable {
 
 /** The properties that a commit of these records sets. */
 export function commitWarningProperties(
-  { properties }: TableMetadata,
+  metadata: TableMetadata,
   records: readonly DecodedRecord[],
   table: CommittedTable,
 ): Record<string, string> {
+  const { properties } = metadata;
   const { partitions, unfilled } = table;
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
   const keyForms = keyFormsAfter(properties[keyFormsProperty] ?? "[]", records);
   return {
     ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
-    ...columnListProperties(properties, records, table),
+    ...columnListProperties(metadata, records, table),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
     ...(records.some(({ isMergedTruncation }) => isMergedTruncation) && { [mergedTruncationProperty]: "true" }),
@@ -83,10 +84,11 @@ export function commitWarningProperties(
 const pathsIn = (property: string | undefined): readonly string[] => JSON.parse(property ?? "[]");
 
 function columnListProperties(
-  properties: TableMetadata["properties"],
+  metadata: TableMetadata,
   records: readonly DecodedRecord[],
   { columns, listed, ignoredTypes, assumed }: CommittedTable,
 ): Record<string, string> {
+  const { properties } = metadata;
   const lists = new Map<string, Set<string>>();
   const add = (property: string, paths: Iterable<string>): void => {
     for (const path of paths)
@@ -99,14 +101,20 @@ function columnListProperties(
     const [own, expected] = [opaqueEncodingOf(source), encodings.get(path)];
     return own !== undefined && expected !== undefined && own !== expected;
   };
+  const hasUntyped = records.some(({ isUntyped, fields }) => isUntyped === true && fields !== undefined);
+  const withOtherRows = hasUntyped ? unlisted : currentSchema(metadata).fields.filter(({ name }) => !listed.has(name));
+  const isFirstDecimalInText: TypePairTest = (column, source, path) =>
+    column === "string" &&
+    isDecimalInBytes(column, source, path) &&
+    !pathsIn(properties[base64Property]).includes(path);
   add(ambiguousProperty, assumed.ambiguous);
   add(base64Property, assumed.base64);
   add(assumedProperty, assumed.opaque);
   for (const types of ignoredTypes) {
-    add(unitlessProperty, findColumnPaths(columns, types, isTimeInNumber));
+    add(unitlessProperty, findColumnPaths(unlisted, types, isTimeInNumber));
     add(
       opaqueProperty,
-      findColumnPaths(columns, types, (column, source) => column === "string" && hasOpaqueNumber(source)),
+      findColumnPaths(unlisted, types, (column, source) => column === "string" && hasOpaqueNumber(source)),
     );
   }
   for (const types of countRecordsByFieldTypes(records).keys()) {
@@ -114,6 +122,7 @@ function columnListProperties(
     add(encodedProperty, findColumnPaths(unlisted, types, isBytesInText));
     add(unitlessProperty, findColumnPaths(unlisted, types, isTimeInNumber));
     add(opaqueProperty, findColumnPaths(unlisted, types, isOpaqueNumberInText));
+    add(opaqueProperty, findColumnPaths(withOtherRows, types, isFirstDecimalInText));
     add(base64Property, findColumnPaths(columns, types, isDecimalInBytes));
     add(contradictedProperty, findColumnPaths(columns, types, isContradicted));
   }

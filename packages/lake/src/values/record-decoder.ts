@@ -7,9 +7,11 @@ import type { RawRecord } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import {
   type ChangeOperation,
+  debeziumEnvelopeType,
   isChangeOperation,
   isPlainObject,
   mayBeBase64Decimal,
+  type PlainObject,
   placeholderPredicate,
   printJson,
   type RecordTypes,
@@ -74,7 +76,7 @@ const envelopeNames = new Set(["before", "after", "source", "op", "ts_ms", "ts_u
 const isDefaultPlaceholder = placeholderPredicate();
 
 export class RecordDecoder {
-  /** The types in the headers and schemas so far, if the table is of an earlier release and does not apply them. */
+  /** The types so far that the table does not apply: times without a unit, and all types in a table of an earlier release. */
   readonly ignoredTypes = new Set<FieldTypes>();
   readonly #options: RecordDecoderOptions;
   readonly #headers = new TypesHeaderReader();
@@ -280,8 +282,20 @@ export class RecordDecoder {
     return this.#sourceTypes.get([source.columns, forms.join(), hasSchema], () => {
       const isRow = this.#options.isLatest;
       const row = rowTypeOfSourceColumns({ source, after });
+      if (row !== undefined && !hasSchema) this.#addUnitlessTimes(row, after);
       return row && { envelope: "debezium", value: withInferredTimeEncodings(row, after, { isRow, hasSchema }) };
     });
+  }
+
+  #addUnitlessTimes(row: StructType, values: PlainObject): void {
+    const fields = row.fields.flatMap(({ name, type }) =>
+      "digits" in type && typeof (values[name] ?? "") !== "string"
+        ? { name, type: { ...type, encoding: undefined } }
+        : [],
+    );
+    if (fields.length === 0) return;
+    const columns = this.#options.isLatest ? fields : debeziumEnvelopeType({ kind: "struct", fields }).fields;
+    this.ignoredTypes.add(new Map(columns.map(({ name, type }) => [name, type])));
   }
 }
 
