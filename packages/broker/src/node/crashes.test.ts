@@ -3,7 +3,7 @@
  * of it, with an empty one, or never. Acknowledged records survive as long as one replica that had them does.
  */
 import assert from "node:assert";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { brokerRegistrationRequest } from "@samsa/protocol/messages/broker-registration-request";
 import { simulatedHostName } from "../simulated/index.ts";
@@ -220,14 +220,30 @@ for (const when of ["in sync", "out of sync", "after its next restart"]) {
     }));
 }
 
+function startNoNewEpochs(context: TestContext): void {
+  // Apache Kafka's controller ignores this field if the incarnation is the same.
+  const { decode } = brokerRegistrationRequest;
+  context.mock.method(brokerRegistrationRequest, "decode", (...parameters: Parameters<typeof decode>) => ({
+    ...decode(...parameters),
+    previousBrokerEpoch: -1,
+  }));
+}
+
+test("a killed leader does not hand over to a dead broker if the controller starts no new epochs", (context) =>
+  withRecords(separate, async (cluster, kafka) => {
+    startNoNewEpochs(context);
+    const configs = { "min.insync.replicas": "1" };
+    await kafka.admin().topics.create([{ name: "led", assignments: [[1, 3]], configs }]);
+    await kafka.producer().send("led", { value: "first" });
+    for (const id of cluster.ids) cluster.kill(id);
+    await cluster.start([1, 2, 4]);
+    await cluster.until(() => cluster.imageOf(1).cluster.broker(3)?.fenced === true);
+    assert.strictEqual(cluster.imageOf(1).topics.topic("led")?.partitions.get(0)?.leader, 1);
+  }));
+
 test("a killed leader that has lost records hands over its partitions if the controller starts no new epochs", (context) =>
   withRecords(separate, async (cluster, kafka) => {
-    // Apache Kafka's controller ignores this field if the incarnation is the same.
-    const { decode } = brokerRegistrationRequest;
-    context.mock.method(brokerRegistrationRequest, "decode", (...parameters: Parameters<typeof decode>) => ({
-      ...decode(...parameters),
-      previousBrokerEpoch: -1,
-    }));
+    startNoNewEpochs(context);
     const { simulation } = cluster;
     const host = simulatedHostName(1);
     const segment = "/data/led-0/00000000000000000000.log";

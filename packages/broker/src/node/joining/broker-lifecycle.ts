@@ -137,9 +137,21 @@ export class BrokerLifecycle {
     this.#running = this.#keepAlive();
   }
 
-  /** Ends the broker's leaderships before it is unfenced. Rejects like `becomeUnfenced`. */
-  becomeFenced(): Promise<void> {
-    return this.#sendHeartbeatsUntil({ isFenced: true });
+  /**
+   * Ends the broker's leaderships before it is unfenced. A dead broker could remain as the only possible leader, so
+   * this one keeps its session until the others are alive or theirs have expired. Rejects like `becomeUnfenced`.
+   */
+  async becomeFenced(areOthersAlive: () => Promise<boolean>): Promise<void> {
+    const { clock, config } = this.#options;
+    const deadlineMs = clock.monotonicMs() + config.sessionTimeoutMs + config.heartbeatIntervalMs;
+    while (clock.monotonicMs() < deadlineMs) {
+      await this.#heartbeat();
+      const isSafe = this.#hasStopped ? false : await areOthersAlive();
+      if (this.#hasStopped) throw stoppedError();
+      if (isSafe) break;
+      await this.#pause(retryMs);
+    }
+    await this.#sendHeartbeatsUntil({ isFenced: true });
   }
 
   async #sendHeartbeatsUntil({ isFenced }: { readonly isFenced: boolean }): Promise<void> {

@@ -98,6 +98,20 @@ export async function checkBrokerIdNotInUse(
   });
 }
 
+/** Returns whether every other unfenced broker responds. One that is still starting does not. */
+export async function areOtherBrokersAlive(
+  world: World,
+  { nodeId, interBrokerListenerName }: BrokerIdentity,
+  { cluster }: MetadataImage,
+  security: ConnectionSecurity = {},
+): Promise<boolean> {
+  const responses = [...cluster.brokers.values()]
+    .filter(({ id, fenced }) => id !== nodeId && !fenced)
+    .flatMap(({ endPoints }) => endPoints.filter(({ name }) => name === interBrokerListenerName))
+    .map((address) => describeCluster(world, address, { type: endpointType.broker, security }));
+  return !(await Promise.all(responses)).includes(undefined);
+}
+
 /** `own`: the addresses that the cluster has for the id. Those that are also in `others` belong to another node now. */
 async function checkIdNotInUse(
   world: World,

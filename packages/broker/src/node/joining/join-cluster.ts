@@ -17,7 +17,7 @@ import type { NodeStartupContext } from "../opening/node-startup.ts";
 import type { LogStoreLoader } from "../opening/open-log-store.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
 import { ControllerRegistrar } from "./controller-registration.ts";
-import { checkBrokerIdNotInUse } from "./identity-check.ts";
+import { areOtherBrokersAlive, checkBrokerIdNotInUse } from "./identity-check.ts";
 import type { MetadataImageWaiter } from "./metadata-image-waiter.ts";
 
 /** How long a node waits for an active controller before it logs that. */
@@ -130,7 +130,9 @@ export async function registerBroker(
   await watch.until(partitions.visible, isRegistered);
   if (!continuesLeaderEpoch(nodeId, before, partitions.visible)) return;
   // The controllers of Apache Kafka and of earlier releases start no new epochs, unless they fence the broker.
-  await lifecycle.becomeFenced();
+  await lifecycle.becomeFenced(() =>
+    areOtherBrokersAlive(world, config, partitions.visible, options.interNodeSecurity.atBrokers),
+  );
   await watch.until(partitions.visible, ({ cluster }) => cluster.broker(nodeId)?.fenced !== false);
 }
 
