@@ -21,6 +21,8 @@ import { NodeStartError } from "../../configuration/node-start-error.ts";
 const registrationVersion = 4;
 const heartbeatVersion = 2;
 const retryMs = 100;
+/** Below the default of `replica.lag.time.max.ms`, because no follower can fetch from a broker that is starting. */
+const handoverWaitMsMax = 20_000;
 /**
  * The interval of heartbeats that wait for a change: mostly it comes at once, otherwise when the others' heartbeats
  * arrive.
@@ -143,7 +145,8 @@ export class BrokerLifecycle {
    */
   async becomeFenced(areOthersAlive: () => Promise<boolean>): Promise<void> {
     const { clock, config } = this.#options;
-    const deadlineMs = clock.monotonicMs() + config.sessionTimeoutMs + config.heartbeatIntervalMs;
+    const deadlineMs =
+      clock.monotonicMs() + Math.min(config.sessionTimeoutMs + config.heartbeatIntervalMs, handoverWaitMsMax);
     while (clock.monotonicMs() < deadlineMs) {
       await this.#heartbeat();
       const isSafe = this.#hasStopped ? false : await areOthersAlive();
