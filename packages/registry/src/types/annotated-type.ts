@@ -113,3 +113,9 @@ export function withoutDebeziumLogicalType(type: AnnotatedType): AnnotatedType {
   ];
   return { kind: "list", items: { kind: "struct", fields } };
 }
+
+/** Connect's converters use a narrower type, which does not describe all valid values. */
+export interface ConnectUse {
+  /** The encoding of decimals whose schema allows both. Undefined for reading. */
+  readonly writtenDecimals: "bytes" | "number" | undefined;
+}

@@ -3,10 +3,10 @@ import { parseAvro } from "../schemas/avro/index.ts";
 import { parseJsonSchema } from "../schemas/json/index.ts";
 import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
-import type { AnnotatedType } from "./annotated-type.ts";
+import type { AnnotatedType, ConnectUse } from "./annotated-type.ts";
 import { avroToAnnotatedType } from "./avro-types.ts";
 import { JsonEncodingFinder } from "./json-encodings.ts";
-import { type ConnectUse, hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
+import { hasTypeKeywords, JsonSchemaTypeMapper } from "./json-types.ts";
 import { isRecursiveMessage, protobufToAnnotatedType } from "./protobuf-types.ts";
 
 export { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "./annotated-type.ts";

@@ -4,7 +4,13 @@ import {
   type JsonSchemaObject,
   type JsonSchemaRefResolver,
 } from "../schemas/json/json-documents.ts";
-import { type AnnotatedField, type AnnotatedType, entryStructToMapType, fallbackJsonType } from "./annotated-type.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedType,
+  type ConnectUse,
+  entryStructToMapType,
+  fallbackJsonType,
+} from "./annotated-type.ts";
 import {
   applyConnectAnnotations,
   readConnectAnnotations,
@@ -27,12 +33,6 @@ const defaultPrecision = 64;
 
 /** `allOf` and `oneOf` copy the fields of other types. Beyond this number, such types are JSON. */
 const copiedFieldsMax = 100_000;
-
-/** Connect's converters use a narrower type, which does not describe all valid values. */
-export interface ConnectUse {
-  /** The encoding of decimals whose schema allows both. Undefined for reading. */
-  readonly writtenDecimals: "bytes" | "number" | undefined;
-}
 
 export class JsonSchemaTypeMapper {
   #copiedFields = 0;
