@@ -2,8 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import { formatTopicPartition } from "@samsa/client/internals";
+import { zeroUuid } from "@samsa/protocol";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
+import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
+import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupManifest, GroupBackup } from "./manifest.ts";
@@ -70,6 +73,13 @@ export async function restoreGroup(
     if (isShareGroup) requireAllSucceeded(await admin.shareGroups.alterOffsets(groupId, startOffsets));
     else requireAllSucceeded(await admin.groups.alterOffsets(groupId, offsets));
   });
+}
+
+export async function flushOffsetsAndSchemas(client: BackupClient): Promise<void> {
+  const recordsApi = { request: restoreRecordsRequest, response: restoreRecordsResponse };
+  const flush = (broker: number) =>
+    client.send("flushing offsets and schemas", broker, recordsApi, { topicId: zeroUuid });
+  await Promise.all((await client.brokers()).map(flush));
 }
 
 /** A group that has got members since `restoreGroup` refuses the offsets, so it must still have them. */

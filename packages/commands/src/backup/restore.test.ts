@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before, mock, test } from "node:test";
 import { simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
+import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 import { SimulatedCommands } from "../testing/simulated-commands.ts";
@@ -42,13 +43,20 @@ before(async () => {
 const segmentOf = (cluster: SimulatedCommands, id: number, topic: string) =>
   cluster.filesOf(id).content(`/data/${topic}-0/00000000000000000000.log`)?.toString() ?? "";
 
-/** Cuts the command off from the cluster at its first record, until `meanwhile` has finished. */
+/** Cuts the command off from the cluster at its first flush, until `meanwhile` has finished. */
 async function restore(cluster: SimulatedCommands, meanwhile: () => Promise<void>) {
   const { network } = cluster.simulation;
   const caller = { brokers: cluster.bootstrapServers.join(), world: cluster.simulation.world("operator") };
   const restored = callCommand(caller, ["restore", location, "--timeout", "90000"]);
-  while (cluster.ids.every((id) => segmentOf(cluster, id, "orders") === "")) await cluster.pause(1);
-  for (const id of cluster.ids) network.partition("operator", simulatedHostName(id));
+  const { encode } = restoreRecordsRequest;
+  await new Promise<void>((resolve) => {
+    const cutOff: typeof encode = (...parameters) => {
+      for (const id of cluster.ids) network.partition("operator", simulatedHostName(id));
+      resolve();
+      encode(...parameters);
+    };
+    mock.method(restoreRecordsRequest, "encode", cutOff, { times: 1 });
+  });
   await meanwhile();
   network.healAll();
   return restored;
@@ -63,13 +71,20 @@ async function losePower(cluster: SimulatedCommands): Promise<void> {
   await cluster.start();
 }
 
-for (const nodes of [1, 3]) {
-  test(`a restore into a cluster of ${nodes} keeps offsets and schemas if all nodes lose power meanwhile`, () =>
+for (const [nodes, when] of [
+  [1, "meanwhile"],
+  [3, "meanwhile"],
+  [3, "afterwards"],
+] as const) {
+  test(`a restore into a cluster of ${nodes} keeps offsets and schemas if all nodes lose power ${when}`, () =>
     SimulatedCommands.run({ nodes, settings }, async (cluster) => {
       const admin = cluster.kafka.admin();
       requireAllSucceeded(await admin.topics.create([{ ...schemasTopic, replicationFactor: nodes }]));
-      const { code, stderr } = await restore(cluster, () => losePower(cluster));
+      const { code, stderr } = await restore(cluster, async () => {
+        if (when === "meanwhile") await losePower(cluster);
+      });
       assert.equal(code, 0, stderr);
+      if (when === "afterwards") await losePower(cluster);
 
       const [committed] = await admin.groups.offsets("billing");
       const [shared] = await admin.shareGroups.offsets("workers").catch(() => []);

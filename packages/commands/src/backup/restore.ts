@@ -19,6 +19,7 @@ import { BackupLocation } from "./backup-location.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
 import {
+  flushOffsetsAndSchemas,
   reserveProducerIds,
   restoreGroup,
   restoreGroupAgain,
@@ -169,6 +170,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     await restoreSettings(client, settings, plan.target, warn);
     // Before the records, because a consumer that starts too early would block its group's offsets.
     await transfer.each(plan.groups, (group) => restoreGroup(client, group));
+    await flushOffsetsAndSchemas(client);
     const partitions = topics.flatMap(({ name: topic, partitions: saved }) =>
       saved.map((each, partition) => ({
         ...each,
@@ -188,9 +190,10 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     await transfer.each([...endOffsets], ([partition, endOffset]) =>
       checkRestoredPartition(client, partition, endOffset),
     );
-    // Offsets and merged schemas are not flushed, so a power failure may have removed them.
+    // A power failure before the first flush may have removed offsets and merged schemas.
     await transfer.each(plan.groups, (group) => restoreGroupAgain(client, group));
     if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
+    await flushOffsetsAndSchemas(client);
     if (isWhole)
       await restoreSecurityMetadata(
         client,

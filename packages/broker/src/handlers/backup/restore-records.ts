@@ -1,17 +1,20 @@
 /**
  * RestoreRecords (key 1013, Samsa's own): appends batches of a backup at their offsets, and waits for the in-sync
- * replicas. Version 0. The last request for a partition has its log start offset.
+ * replicas. Version 0. The last request for a partition has its log start offset. A request without a topic id flushes
+ * the broker's replicas of the internal topics and of `_schemas`.
  *
  * Invariants: only topics that are being restored accept it; a repeated request appends nothing twice; a log that has
  * lost acknowledged batches refuses the next ones.
  */
 import type { SharedBuffer } from "@samsa/env";
-import { errorCode, ProtocolError } from "@samsa/protocol";
+import { errorCode, ProtocolError, zeroUuid } from "@samsa/protocol";
 import { type RestoreRecordsRequest, restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
+import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { defineHandler } from "../handler.ts";
 import { DelayedProduce } from "../records/delayed-produce.ts";
 import { waitForLowWatermark } from "../records/low-watermark.ts";
@@ -26,6 +29,10 @@ export const restoreRecordsHandler = defineHandler({
   refuse: (_, refusal) => refusal,
   async handle(exchange, { partitions, world }) {
     const { request, frame } = exchange;
+    if (request.topicId === zeroUuid) {
+      exchange.respond({ errorCode: await flushOffsetsAndSchemas(partitions) });
+      return;
+    }
     const partition = partitions.getById(request.topicId, request.partitionIndex);
     if (partition === undefined) {
       const isKnown = partitions.visible.topics.topicById(request.topicId) !== undefined;
@@ -89,13 +96,27 @@ function missingBatches(batches: Buffer, { log, leaderEpoch }: HostedPartition):
   return batches.subarray(skippedBytes);
 }
 
-async function finish({ log }: HostedPartition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
+async function finish(partition: HostedPartition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
   try {
-    await log.incrementLogStartOffset(Number(logStartOffset));
+    await partition.log.incrementLogStartOffset(Number(logStartOffset));
   } catch {
     // The log has failed and logged the reason.
     return errorCode.KAFKA_STORAGE_ERROR;
   }
+  return flush(partition);
+}
+
+async function flushOffsetsAndSchemas(partitions: HostedPartitions): Promise<number> {
+  for (const partition of [...partitions.all()]) {
+    const { topic, failure } = partition.log;
+    if (failure !== undefined || !(isInternalTopic(topic) || topic === "_schemas")) continue;
+    const error = await flush(partition);
+    if (error !== errorCode.NONE) return error;
+  }
+  return errorCode.NONE;
+}
+
+async function flush({ log }: HostedPartition): Promise<number> {
   const failure = await new Promise((resolve) => log.flush(resolve));
   return failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
 }
