@@ -33,3 +33,12 @@ test("a custom placeholder is recognized in the JSON text of a list, unless it i
   for (const text of ['["NA"]', "[78,65]"]) assert.equal(placeholderPredicate("NA")(text), true);
   assert.equal(placeholderPredicate("")("[]"), false);
 });
+
+test("a placeholder is recognized in a Protobuf wrapper, but not in a struct with more fields", () => {
+  const [isPlaceholder, value] = [placeholderPredicate(), defaultUnavailablePlaceholder];
+  const uuids = [{ value: "b68a35a7-17ad-35b3-af2a-ae46edb4545a" }];
+  for (const wrapped of [{ value }, { value: Buffer.from(value) }, [{ value }], uuids])
+    assert.equal(isPlaceholder(wrapped), true);
+  for (const other of [{ value, id: 1 }, { value: "a" }, { value: { value } }, { value: null }, [null]])
+    assert.equal(isPlaceholder(other), false);
+});

@@ -19,19 +19,28 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
   // The cast transform turns a list into its JSON text.
   if (placeholder !== "") for (const list of [[placeholder], [...bytes]]) texts.add(printJson(list));
   const lengths = new Set([...texts].map(({ length }) => length));
-  const isPlaceholder = (plain: unknown): boolean => {
+  const isPlaceholder = (given: unknown): boolean => {
+    const plain = withoutWrapper(given);
     if (typeof plain === "string") return lengths.has(plain.length) && texts.has(plain);
     if (typeof plain !== "object" || plain === null) return false;
     if (ArrayBuffer.isView(plain)) return bytes.equals(toBufferView(plain));
     if (isMap(plain)) return plain.get(placeholder) === placeholder;
     if (isPlainObject(plain)) return plain[placeholder] === placeholder || plain.key === placeholder;
     if (!Array.isArray(plain)) return false;
-    if (plain.length === 1) return plain[0] === uuid || (!Array.isArray(plain[0]) && isPlaceholder(plain[0]));
+    if (plain.length === 1)
+      return withoutWrapper(plain[0]) === uuid || (!Array.isArray(plain[0]) && isPlaceholder(plain[0]));
     if (plain.length !== bytes.length) return false;
     if (typeof plain[0] === "number") return bytes.every((byte, index) => plain[index] === byte);
     return placeholder === defaultUnavailablePlaceholder && repeatsLikeBytes(plain, bytes);
   };
   return isPlaceholder;
+}
+
+/** With `wrapper.for.nullables`, Confluent's Protobuf converter writes text and bytes as `{ value }`. */
+function withoutWrapper(plain: unknown): unknown {
+  if (!isPlainObject(plain)) return plain;
+  const { value } = plain;
+  return (typeof value === "string" || ArrayBuffer.isView(value)) && Object.keys(plain).length === 1 ? value : plain;
 }
 
 /**
