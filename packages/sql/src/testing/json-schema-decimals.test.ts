@@ -30,3 +30,16 @@ for (const [column, rows] of [
     }
     assert.equal((await queryRowsAsJson(service, "SELECT v FROM t;")).join(), rows);
   });
+
+for (const type of ["number", "string"])
+  test(`a ${type} decimal whose precision exceeds that of SQL is inferred as DECIMAL`, async (context) => {
+    const service = openTestService();
+    context.after(() => service.close());
+    const v = { ...decimal, type, "connect.parameters": { scale: "2", "connect.decimal.precision": "131089" } };
+    const serialize = await registerTestSerializer(service, "t-value", "JSON", { properties: { v } });
+    await registerTestSerializer(service, "t-key", "JSON", { properties: { v } });
+    await executeStatements(service, "CREATE STREAM t WITH (KAFKA_TOPIC = 't', PARTITIONS = 1, FORMAT = 'JSON_SR');");
+    const value = Buffer.concat([serialize({}).subarray(0, -2), Buffer.from('{"v":"1234"}')]);
+    service.write("t", { key: value, value, timestamp: 0 });
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT ROWKEY->v AS k, v FROM t;"), ["[-26588.24,-26588.24]"]);
+  });

@@ -65,7 +65,10 @@ export function sqlTypeOfValueType(type: Type, options: TypeInferenceOptions = {
     case "decimal": {
       const scale = Math.max(type.scale, 0);
       const precision = Math.max(type.precision - type.scale, 0) + scale;
-      return precision > decimalPrecisionMax ? varcharType : { kind: "DECIMAL", precision, scale };
+      // A VARCHAR would have the base64 of a JSON field.
+      const isBase64 = options.isJson === true && (type.encoding === "bytes" || type.acceptsBase64);
+      if ((isBase64 ? scale : precision) > decimalPrecisionMax) return varcharType;
+      return { kind: "DECIMAL", precision: Math.min(precision, decimalPrecisionMax), scale };
     }
     case "numeric":
       return { kind: "DECIMAL", precision: 38, scale: 18 };

@@ -248,7 +248,7 @@ async function keyOf(
   const { format, type, plain } = found;
   if (isGuessed && keyKinds.includes("BYTES") && types.hasNonBase64Keys(found))
     throw new Error(`The keys are text in the format ${format}. List a VARCHAR, or add KEY_FORMAT.`);
-  const options = { isKey: true, keepsCase: schemaId !== undefined };
+  const options = { isKey: true, keepsCase: schemaId !== undefined, isJson: format.startsWith("JSON") };
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
