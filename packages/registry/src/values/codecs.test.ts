@@ -504,3 +504,10 @@ test("JSON Schema validation names the fault of a nullable value instead of aski
   assert.throws(() => write(json({ oneOf: [{ type: "null" }, list] }), [1]), /\/0: must be string/);
   assert.throws(() => write(json({ type: "null" }), 1), /must be null/);
 });
+
+test("a proto3 field with a default keeps zero values, and has its default if it is missing", () => {
+  const source = proto('int64 a = 1 [default = 7]; bool b = 2 [default = true]; string c = 3 [default = "x"];');
+  assert.equal(read(source, write(source, { a: 0, b: false, c: "" })), '{"a":0,"b":false,"c":""}');
+  assert.equal(read(source, write(source, {})), '{"a":7,"b":true,"c":"x"}');
+  assert.deepEqual(write(proto("int64 a = 1 [default = 0];"), { a: 0 }), hex(""));
+});

@@ -10,7 +10,7 @@ import {
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { SchemaValueDecoder, SchemaValueEncoder } from "../codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
-import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
+import { fromProtobufMessage, protobufFieldShapes, toProtobufMessage } from "./protobuf-fields.ts";
 import { type SkippedFieldListener, throwOnWireTypeMismatch } from "./skipped-fields.ts";
 
 export interface ProtobufEncoder extends SchemaValueEncoder {
@@ -147,7 +147,7 @@ function prepareDecoding(message: protobuf.Type): void {
   for (const type of types) {
     if (prepared.has(type)) continue;
     prepared.add(type);
-    const count = type.fieldsArray.length;
+    const count = protobufFieldShapes(type).length;
     type.ctor = function Message() {
       fieldsLeft -= count;
       if (fieldsLeft < 0) throw new Error(`the messages of the record have more than ${fieldsMax} fields`);

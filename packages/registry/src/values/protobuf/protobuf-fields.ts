@@ -38,7 +38,8 @@ interface FieldShape {
 
 const shapes = new WeakMap<protobuf.Type, readonly FieldShape[]>();
 
-function shapesOf(type: protobuf.Type): readonly FieldShape[] {
+/** Must be called before the library encodes or decodes the type. */
+export function protobufFieldShapes(type: protobuf.Type): readonly FieldShape[] {
   const known = shapes.get(type);
   if (known !== undefined) return known;
   const made = type.fieldsArray.map((field): FieldShape => {
@@ -52,6 +53,10 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
       missing: missingOf(field),
     };
   });
+  // proto3 has no defaults, but the registry accepts them. The library would drop a zero, which then reads as the default.
+  for (const field of type.fieldsArray)
+    if (field.options?.default && !field.bytes && field.resolvedType === null)
+      Object.defineProperty(field, "hasPresence", { value: true });
   shapes.set(type, made);
   return made;
 }
@@ -88,7 +93,7 @@ export function toProtobufMessage(type: protobuf.Type, value: unknown, path: str
   const isCanonical = Object.keys(value).every((name) => Object.hasOwn(type.fields, name));
   const values = isCanonical ? value : withCanonicalNames(type, value, path);
   const message: { [name: string]: unknown } = Object.create(emptyPrototype);
-  for (const { field, name, read, toMessage } of shapesOf(type)) {
+  for (const { field, name, read, toMessage } of protobufFieldShapes(type)) {
     const each = read(values);
     if (each === undefined || each === null) continue;
     const at = `${path}${name}`;
@@ -148,7 +153,9 @@ export function findProtobufField(type: protobuf.Type, name: string): protobuf.F
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   const values = new Map<string, unknown>();
   const names = Object.keys(given);
-  const hidden = shapesOf(type).filter(({ name, read }) => !names.includes(name) && read(given) !== undefined);
+  const hidden = protobufFieldShapes(type).filter(
+    ({ name, read }) => !names.includes(name) && read(given) !== undefined,
+  );
   const getters = hidden.filter(({ field }) =>
     namesOf(field).some((name) => given[name] !== undefined && !hasDataProperty(given, name)),
   );
@@ -202,7 +209,7 @@ export function fromProtobufMessage(
       onSkipped(number, type.fieldsById[number]?.name);
     }
   const value: { [name: string]: unknown } = {};
-  for (const { field, name, fromMessage, missing } of shapesOf(type)) {
+  for (const { field, name, fromMessage, missing } of protobufFieldShapes(type)) {
     if (!Object.hasOwn(message, name)) {
       const standIn = missing();
       if (standIn !== undefined) value[name] = standIn;
