@@ -77,19 +77,46 @@ export class BackupClient {
   /** Retries temporary errors, and rejects with any other. */
   send<Request, Response extends ErrorResponse>(
     what: string,
-    target: number | TopicPartition,
+    target: number | "any" | TopicPartition,
     api: Api<Request, Response>,
     message: Encodable<Request>,
   ): Promise<Response> {
     const deadline = this.deadline();
     return this.cluster.persist(what, deadline, async () => {
-      const broker = typeof target === "number" ? target : await this.leaderOf(target, deadline);
-      const response = await this.cluster.send({ broker }, api, () => message, { deadline });
-      if (response.errorCode === errorCode.NONE) return response;
-      const error = KafkaError.ofCode(response.errorCode, what, response.errorMessage);
-      if (error.code !== "CLUSTER_AUTHORIZATION_FAILED") throw error;
-      throw new StartError(`${error.message}\nUse a super user, or one with the permissions in docs/backups.md.`);
+      const broker = typeof target === "object" ? await this.leaderOf(target, deadline) : target;
+      return this.#sendOnce(what, broker, { api, message }, deadline);
     });
+  }
+
+  /** Like `send`, with the responses by broker. Each retry lists the brokers again, because one may have failed. */
+  sendToAll<Request, Response extends ErrorResponse>(
+    what: string,
+    api: Api<Request, Response>,
+    message: Encodable<Request>,
+  ): Promise<Map<number, Response>> {
+    const deadline = this.deadline();
+    const send = async (broker: number): Promise<[number, Response]> => [
+      broker,
+      await this.#sendOnce(what, broker, { api, message }, deadline),
+    ];
+    return this.cluster.persist(
+      what,
+      deadline,
+      async () => new Map(await Promise.all((await this.brokers()).map(send))),
+    );
+  }
+
+  async #sendOnce<Request, Response extends ErrorResponse>(
+    what: string,
+    broker: number | "any",
+    { api, message }: { readonly api: Api<Request, Response>; readonly message: Encodable<Request> },
+    deadline: Deadline,
+  ): Promise<Response> {
+    const response = await this.cluster.send(broker === "any" ? "any" : { broker }, api, () => message, { deadline });
+    if (response.errorCode === errorCode.NONE) return response;
+    const error = KafkaError.ofCode(response.errorCode, what, response.errorMessage);
+    if (error.code !== "CLUSTER_AUTHORIZATION_FAILED") throw error;
+    throw new StartError(`${error.message}\nUse a super user, or one with the permissions in docs/backups.md.`);
   }
 
   async leaderOf({ topic, partition }: TopicPartition, deadline: Deadline): Promise<number> {
@@ -100,8 +127,13 @@ export class BackupClient {
     return leader;
   }
 
-  async exportMetadata(broker: number): Promise<ExportedClusterMetadata> {
+  async exportMetadata(broker: number | "any"): Promise<ExportedClusterMetadata> {
     return metadataOf(await this.send("reading the metadata", broker, exportApi, {}));
+  }
+
+  async exportMetadataOfAll(): Promise<[broker: number, metadata: ExportedClusterMetadata][]> {
+    const responses = await this.sendToAll("reading the metadata", exportApi, {});
+    return [...responses].map(([broker, response]) => [broker, metadataOf(response)]);
   }
 
   /** Resolves to undefined if the cluster has no authorizer. */

@@ -20,8 +20,7 @@ type Warn = (text: string) => void;
 
 /** Keeps the cluster from giving out producer ids below `next`. Resolves with the number that it has given out. */
 export async function reserveProducerIds(client: BackupClient, next: number): Promise<number> {
-  const [broker = -1] = await client.brokers();
-  const response = await client.send("reserving producer ids", broker, api, { nextProducerIdMin: next });
+  const response = await client.send("reserving producer ids", "any", api, { nextProducerIdMin: next });
   return Number(response.previousNextProducerId);
 }
 
@@ -75,11 +74,11 @@ export async function restoreGroup(
   });
 }
 
-export async function flushOffsetsAndSchemas(client: BackupClient): Promise<void> {
+/** Resolves with the epochs of the brokers. A broker that may have lost unflushed records gets a new one. */
+export async function flushOffsetsAndSchemas(client: BackupClient): Promise<Map<number, number>> {
   const recordsApi = { request: restoreRecordsRequest, response: restoreRecordsResponse };
-  const flush = (broker: number) =>
-    client.send("flushing offsets and schemas", broker, recordsApi, { topicId: zeroUuid });
-  await Promise.all((await client.brokers()).map(flush));
+  const responses = await client.sendToAll("flushing offsets and schemas", recordsApi, { topicId: zeroUuid });
+  return new Map([...responses].map(([broker, { brokerEpoch }]) => [broker, Number(brokerEpoch)]));
 }
 
 /** A group that has got members since `restoreGroup` refuses the offsets, so it must still have them. */
@@ -114,9 +113,8 @@ export async function restoreSecurityMetadata(
   );
   const keptNames = [...new Set(kept.map(({ name }) => name))];
   if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${formatTruncatedList(keptNames)}.`);
-  const [broker = -1] = await client.brokers();
   for (const some of splitIntoChunks(credentials.filter(({ name }) => !present.has(name))))
-    await client.send("restoring users", broker, api, {
+    await client.send("restoring users", "any", api, {
       credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
         ...credential,
         salt: Buffer.from(salt, "base64"),

@@ -44,8 +44,7 @@ export async function openRestoredTopicsToClients(
   ids: ReadonlyMap<string, string>,
   oldestTimestamps: ReadonlyMap<string, number>,
 ): Promise<string[]> {
-  const [broker = -1] = await client.brokers();
-  if (!hasTopics(await client.exportMetadata(broker), ids))
+  if (!hasTopics(await client.exportMetadata("any"), ids))
     throw new StartError("A topic was deleted or replaced during the restore, perhaps by a second restore.");
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
   const paused: string[] = [];
@@ -84,8 +83,7 @@ async function untilAllBrokersHave(
   has: (metadata: ExportedClusterMetadata) => boolean,
 ): Promise<void> {
   await client.cluster.persist("waiting for the brokers' metadata", client.deadline(), async () => {
-    for (const broker of await client.brokers())
-      if (!has(await client.exportMetadata(broker)))
-        throw new KafkaError("TIMED_OUT", `broker ${broker} does not have the latest metadata yet`);
+    for (const [broker, metadata] of await client.exportMetadataOfAll())
+      if (!has(metadata)) throw new KafkaError("TIMED_OUT", `broker ${broker} does not have the latest metadata yet`);
   });
 }

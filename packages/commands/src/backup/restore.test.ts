@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, mock, test } from "node:test";
+import { after, before, mock, type TestContext, test } from "node:test";
 import { simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
+import type { Cluster } from "@samsa/client/internals";
+import { zeroUuid } from "@samsa/protocol";
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
@@ -71,6 +73,26 @@ async function losePower(cluster: SimulatedCommands): Promise<void> {
   await cluster.start();
 }
 
+async function assertRestored(cluster: SimulatedCommands): Promise<void> {
+  const admin = cluster.kafka.admin();
+  const [committed] = await admin.groups.offsets("billing");
+  const [shared] = await admin.shareGroups.offsets("workers").catch(() => []);
+  const hasSchema = cluster.ids.some((id) => segmentOf(cluster, id, "_schemas").includes("orders-value"));
+  assert.deepEqual([committed?.offset, shared?.startOffset, hasSchema], [1, 1, true]);
+}
+
+/** Each request waits for `action`, which gets the name of the request, or "flush". */
+function beforeRequests(context: TestContext, { kafka }: SimulatedCommands, action: (name: string) => unknown): void {
+  const prototype: Cluster = Object.getPrototypeOf(kafka.cluster);
+  const { send } = prototype;
+  context.mock.method(prototype, "send", async function (this: Cluster, ...parameters: Parameters<typeof send>) {
+    const [, { request }, messageOf] = parameters;
+    const isFlush = request.name === "RestoreRecordsRequest" && JSON.stringify(messageOf(0)).includes(`"${zeroUuid}"`);
+    await action(isFlush ? "flush" : request.name);
+    return send.apply(this, parameters);
+  });
+}
+
 for (const [nodes, when] of [
   [1, "meanwhile"],
   [3, "meanwhile"],
@@ -85,11 +107,39 @@ for (const [nodes, when] of [
       });
       assert.equal(code, 0, stderr);
       if (when === "afterwards") await losePower(cluster);
+      await assertRestored(cluster);
+    }));
+}
 
-      const [committed] = await admin.groups.offsets("billing");
-      const [shared] = await admin.shareGroups.offsets("workers").catch(() => []);
-      const hasSchema = cluster.ids.some((id) => segmentOf(cluster, id, "_schemas").includes("orders-value"));
-      assert.deepEqual([committed?.offset, shared?.startOffset, hasSchema], [1, 1, true]);
+test("a restore keeps offsets and schemas if the power fails twice just before they are flushed", (context) =>
+  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+    requireAllSucceeded(await cluster.kafka.admin().topics.create([schemasTopic]));
+    let failures = 0;
+    let isWritten = false;
+    beforeRequests(context, cluster, async (name) => {
+      if (name === "OffsetCommitRequest") isWritten = true;
+      if (name !== "flush" || !isWritten || failures === 2) return;
+      isWritten = false;
+      failures++;
+      await losePower(cluster);
+    });
+    const { code, stderr } = await cluster.samsa("restore", location);
+    assert.deepEqual([code, failures], [0, 2], stderr);
+    await assertRestored(cluster);
+  }));
+
+for (const request of ["flush", "RestoreMetadataRequest", "IncrementalAlterConfigsRequest"]) {
+  test(`a restore succeeds if a broker is killed just before the first ${request}`, (context) =>
+    SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
+      const areAllRunning = () => cluster.ids.every((id) => cluster.isRunning(id));
+      // The restored topics have only one replica.
+      const isSpare = (id: number) => cluster.inspect(id)?.partitions.every(({ topic }) => topic.startsWith("__"));
+      beforeRequests(context, cluster, (name) => {
+        if (name === request && areAllRunning())
+          cluster.kill(cluster.ids.find(isSpare) ?? assert.fail("no spare broker"));
+      });
+      const { code, stderr } = await cluster.samsa("restore", location);
+      assert.deepEqual([code, areAllRunning()], [0, false], stderr);
     }));
 }
 

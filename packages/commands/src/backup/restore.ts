@@ -1,4 +1,5 @@
 /** `samsa restore`: brings a backup, or some of its topics, into a cluster. It also lists and checks backups. */
+import { isDeepStrictEqual } from "node:util";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { restoreRegistry } from "@samsa/registry/restore";
 import { type Command, Option } from "commander";
@@ -170,7 +171,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     await restoreSettings(client, settings, plan.target, warn);
     // Before the records, because a consumer that starts too early would block its group's offsets.
     await transfer.each(plan.groups, (group) => restoreGroup(client, group));
-    await flushOffsetsAndSchemas(client);
+    let brokerEpochs = await flushOffsetsAndSchemas(client);
     const partitions = topics.flatMap(({ name: topic, partitions: saved }) =>
       saved.map((each, partition) => ({
         ...each,
@@ -190,10 +191,14 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     await transfer.each([...endOffsets], ([partition, endOffset]) =>
       checkRestoredPartition(client, partition, endOffset),
     );
-    // A power failure before the first flush may have removed offsets and merged schemas.
-    await transfer.each(plan.groups, (group) => restoreGroupAgain(client, group));
-    if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
-    await flushOffsetsAndSchemas(client);
+    // A power failure before a flush may have removed offsets and merged schemas.
+    for (;;) {
+      await transfer.each(plan.groups, (group) => restoreGroupAgain(client, group));
+      if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
+      const previousEpochs = brokerEpochs;
+      brokerEpochs = await flushOffsetsAndSchemas(client);
+      if (isDeepStrictEqual(brokerEpochs, previousEpochs)) break;
+    }
     if (isWhole)
       await restoreSecurityMetadata(
         client,

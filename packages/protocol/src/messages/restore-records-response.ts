@@ -1,6 +1,7 @@
 // Generated from facts/own-rpc.jsonl by packages/protocol/generator; do not edit.
 import type { MessageCodec } from "../codec.ts";
 import type { Encodable } from "../encodable.ts";
+import type { Int64 } from "../int64.ts";
 import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
@@ -8,6 +9,7 @@ import { messageCodec } from "../codec.ts";
 export interface RestoreRecordsResponse {
   errorCode: number;
   errorMessage: string | null;
+  brokerEpoch: Int64;
 }
 
 export const restoreRecordsResponse: MessageCodec<RestoreRecordsResponse> = messageCodec({
@@ -24,10 +26,12 @@ export const restoreRecordsResponse: MessageCodec<RestoreRecordsResponse> = mess
 function readRestoreRecordsResponse(reader: Reader, _version: number): RestoreRecordsResponse {
   const errorCode = reader.int16("errorCode");
   const errorMessage = reader.compactNullableString("errorMessage");
+  const brokerEpoch = reader.int64("brokerEpoch");
   reader.skipTaggedFields();
   return {
     errorCode,
     errorMessage,
+    brokerEpoch,
   };
 }
 
@@ -40,5 +44,7 @@ function writeRestoreRecordsResponse(
   writer.int16(errorCode, "errorCode");
   const errorMessage = message.errorMessage ?? null;
   writer.compactNullableString(errorMessage, "errorMessage");
+  const brokerEpoch = message.brokerEpoch ?? -1;
+  writer.int64(brokerEpoch, "brokerEpoch");
   writer.uvarint(0);
 }

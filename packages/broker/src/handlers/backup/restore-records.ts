@@ -1,7 +1,7 @@
 /**
  * RestoreRecords (key 1013, Samsa's own): appends batches of a backup at their offsets, and waits for the in-sync
  * replicas. Version 0. The last request for a partition has its log start offset. A request without a topic id flushes
- * the broker's replicas of the internal topics and of `_schemas`.
+ * the broker's replicas of the internal topics and of `_schemas`, and gets the broker's epoch.
  *
  * Invariants: only topics that are being restored accept it; a repeated request appends nothing twice; a log that has
  * lost acknowledged batches refuses the next ones.
@@ -27,10 +27,11 @@ export const restoreRecordsHandler = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_, refusal) => refusal,
-  async handle(exchange, { partitions, world }) {
+  async handle(exchange, { config, partitions, world }) {
     const { request, frame } = exchange;
     if (request.topicId === zeroUuid) {
-      exchange.respond({ errorCode: await flushOffsetsAndSchemas(partitions) });
+      const brokerEpoch = partitions.visible.cluster.broker(config.nodeId)?.epoch ?? -1;
+      exchange.respond({ errorCode: await flushOffsetsAndSchemas(partitions), brokerEpoch });
       return;
     }
     const partition = partitions.getById(request.topicId, request.partitionIndex);
