@@ -78,6 +78,7 @@ for (const [condition, listedColumns, commits, warning] of [
   ["decimals that are listed as text", "v string", [[inBytes]], undefined],
   ["decimals that are too long for Iceberg", "", [[longInBytes], [longInBytes]], undefined],
   ["base64 before a long decimal", "", [[plain("1234")], [longInBytes]], ofText],
+  ["base64 after a long decimal", "", [[longInBytes], [plain("1234")]], ofText],
   ["base64 and a long decimal in one commit", "", [[plain("1234"), longInBytes]], ofText],
 ] as const)
   test(`a table ${warning ? "warns" : "does not warn"} of ${condition}`, async () => {
@@ -109,5 +110,15 @@ test("a table warns of a number that only source.columns shows to be a time", as
     const table = new MemoryTable({ isLatest });
     await table.send(change(1, "timestamp(3) without time zone"));
     assert.match(await warningsOf(table), isLatest ? /columns of numbers: v\./ : /columns of text: .*after\.v\./);
+  }
+});
+
+test("a table warns of base64, but not of digits, if only source.columns shows a long decimal", async () => {
+  for (const isLatest of [false, true]) {
+    const table = new MemoryTable({ isLatest });
+    for (const v of ["1234", "NaN", "Infinity"]) await table.send(change(v, "numeric(50,0)"));
+    assert.equal(await warningsOf(table), "");
+    await table.send(change("BM4=", "numeric(50,0)"));
+    assert.match(await warningsOf(table), /columns of text: (?:after\.)?v\./);
   }
 });

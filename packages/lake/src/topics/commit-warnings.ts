@@ -3,8 +3,8 @@
 import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import { type AssumedEncodings, opaqueEncodingOf } from "../columns/assumed-encodings.ts";
 import { listTimeDigits } from "../columns/changed-values.ts";
-import type { Column, ColumnType, PrimitiveType } from "../columns/column.ts";
-import { toIcebergPrimitiveType } from "../columns/column-types.ts";
+import { type Column, type ColumnType, isSupportedColumn, type PrimitiveType } from "../columns/column.ts";
+import { toIcebergPrimitiveType, valueTypeOfColumn } from "../columns/column-types.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
@@ -54,6 +54,8 @@ interface CommittedTable {
   /** See `RecordDecoder`. */
   readonly ignoredTypes: Iterable<FieldTypes>;
   readonly assumed: AssumedEncodings;
+  /** Whether the commit also has rows of plain JSON that needed no decoding. */
+  readonly hasScannedRows: boolean;
   readonly partitions: number;
   /** The records of a table with the latest rows, before their placeholders are replaced. */
   readonly unfilled: readonly DecodedRecord[];
@@ -86,7 +88,7 @@ const pathsIn = (property: string | undefined): readonly string[] => JSON.parse(
 function columnListProperties(
   metadata: TableMetadata,
   records: readonly DecodedRecord[],
-  { columns, listed, ignoredTypes, assumed }: CommittedTable,
+  { columns, listed, ignoredTypes, assumed, hasScannedRows }: CommittedTable,
 ): Record<string, string> {
   const { properties } = metadata;
   const lists = new Map<string, Set<string>>();
@@ -101,7 +103,8 @@ function columnListProperties(
     const [own, expected] = [opaqueEncodingOf(source), encodings.get(path)];
     return own !== undefined && expected !== undefined && own !== expected;
   };
-  const hasUntyped = records.some(({ isUntyped, fields }) => isUntyped === true && fields !== undefined);
+  const hasUntyped =
+    hasScannedRows || records.some(({ isUntyped, fields }) => isUntyped === true && fields !== undefined);
   const withOtherRows = hasUntyped ? unlisted : currentSchema(metadata).fields.filter(({ name }) => !listed.has(name));
   const isFirstDecimalInText: TypePairTest = (column, source, path) =>
     column === "string" &&
@@ -125,6 +128,12 @@ function columnListProperties(
     add(opaqueProperty, findColumnPaths(withOtherRows, types, isFirstDecimalInText));
     add(base64Property, findColumnPaths(columns, types, isDecimalInBytes));
     add(contradictedProperty, findColumnPaths(columns, types, isContradicted));
+  }
+  const inBase64 = lists.get(base64Property) ?? new Set(pathsIn(properties[base64Property]));
+  if (hasUntyped && inBase64.size > 0) {
+    const types = new Map(unlisted.filter(isSupportedColumn).map(({ name, type }) => [name, valueTypeOfColumn(type)]));
+    const isBase64InText: TypePairTest = (column, _source, path) => column === "string" && inBase64.has(path);
+    add(opaqueProperty, findColumnPaths(unlisted, types, isBase64InText));
   }
   return Object.fromEntries(Array.from(lists, ([property, paths]) => [property, JSON.stringify([...paths])]));
 }

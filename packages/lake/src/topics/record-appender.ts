@@ -146,6 +146,7 @@ export class RecordAppender {
           unfilled,
           ignoredTypes,
           assumed,
+          hasScannedRows: (scanned?.rows ?? 0) > 0,
         }),
       },
     };
