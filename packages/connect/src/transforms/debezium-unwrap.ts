@@ -1,7 +1,7 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
-import { isPlainObject } from "@samsa/values";
+import { isPlainObject, withoutProtobufWrapper } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import {
@@ -61,7 +61,8 @@ export function isChangeEvent({ value }: Data): boolean {
  */
 function isKeptTruncate(event: Data): boolean {
   if (fieldDataAtPath(event, ["op"])?.value !== "t") return false;
-  const isOfSnapshot = String(fieldDataAtPath(event, ["source", "snapshot"])?.value ?? false) !== "false";
+  const isOfSnapshot =
+    String(withoutProtobufWrapper(fieldDataAtPath(event, ["source", "snapshot"])?.value) ?? false) !== "false";
   return isOfSnapshot || typeof fieldDataAtPath(event, ["source", "columns"])?.value === "string";
 }
 

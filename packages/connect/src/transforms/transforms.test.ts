@@ -97,12 +97,13 @@ test("Cast and TimestampConverter do not convert an empty string to a number or 
 });
 
 test("the unwrap transform passes on the truncate record of a restarted snapshot, and ValueToKey drops that record", () => {
-  const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
+  const truncate = (snapshot: unknown) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
   const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
   assert(unwrapped !== undefined);
   assert.equal(sinkRecordToRowChange(unwrapped as SinkRecord, false)?.isTruncate, true);
   assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
   assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
+  assert.equal(chainOf({ type: "unwrap" })(truncate({ value: "false" })), undefined);
   const statement = recordOf({ op: "t", before: null, after: null, source: { snapshot: "false", columns: "integer" } });
   assert.deepEqual(chainOf({ type: "unwrap" })(statement)?.headers, unwrapped.headers);
 });

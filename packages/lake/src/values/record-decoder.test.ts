@@ -301,3 +301,18 @@ test("a latest-row table keeps its rows and warns if one of several tables in it
     assert.match(tableWarningsOf(await table.metadata()).join(), /several tables/);
   }
 });
+
+test("a latest-row table applies a MongoDB deletion whose op is in a Protobuf wrapper", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  const encode = table.encoder(
+    "PROTOBUF",
+    `syntax = "proto3"; import "google/protobuf/wrappers.proto";
+    message Envelope { google.protobuf.StringValue after = 1; google.protobuf.StringValue op = 2;
+    Source source = 3; int64 ts_ms = 4; message Source { string connector = 1; } }`,
+  );
+  const source = { connector: "mongodb" };
+  await table.send({ key: "a", value: encode({ source, op: { value: "c" }, after: { value: "{}" } }) });
+  assert.equal((await table.rows())[0]?.after, "{}");
+  await table.send({ key: "a", value: encode({ source, op: { value: "d" } }) });
+  assert.deepEqual(await table.rows(), []);
+});

@@ -8,6 +8,7 @@ import { messageOf } from "@samsa/env";
 import {
   type ChangeOperation,
   debeziumEnvelopeType,
+  envelopeOperationOf,
   isChangeOperation,
   isPlainObject,
   mayBeBase64Decimal,
@@ -387,12 +388,14 @@ function isMarkedTruncation(record: RawRecord): boolean {
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */
 function operationOf(fields: FieldValues, { key }: RawRecord): ChangeOperation | undefined {
-  const operation = fields.get("op");
-  if (!isChangeOperation(operation) || !isObject(fields.get("source"))) return undefined;
+  const [op, source] = [fields.get("op"), fields.get("source")];
+  // A document in a wrapper is no row, so only a deletion is read from one.
+  const operation = envelopeOperationOf({ op, source }) === "d" ? "d" : op;
+  if (!isChangeOperation(operation) || !isObject(source)) return undefined;
   if (operation === "d") return fields.has("before") || fields.has("after") || fields.has("ts_ms") ? "d" : undefined;
   if (operation !== "t") return isObject(fields.get("after")) ? operation : undefined;
   // Connectors write a truncate record without a key. One that a transform has given a key still names its table.
-  return key === null || structFieldsOf(fields.get("source"), undefined)?.has("table") === true ? "t" : undefined;
+  return key === null || structFieldsOf(source, undefined)?.has("table") === true ? "t" : undefined;
 }
 
 function isObject(value: unknown): boolean {

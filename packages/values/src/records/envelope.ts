@@ -2,6 +2,7 @@
 import { isPlainObject, type PlainObject } from "../json/exact-number.ts";
 import type { Field, StructType, Type } from "../type.ts";
 import { parseType } from "../types/type-text.ts";
+import { withoutProtobufWrapper } from "./unchanged.ts";
 
 /** `r` is a row of a snapshot, `c`, `u` and `d` create, update and delete, and `t` truncates the table. */
 export type ChangeOperation = "r" | "c" | "u" | "d" | "t";
@@ -10,9 +11,13 @@ const operations: ReadonlySet<unknown> = new Set(["r", "c", "u", "d", "t"]);
 
 export const isChangeOperation = (op: unknown): op is ChangeOperation => operations.has(op);
 
+/** MongoDB's envelope has an optional `op`, so Protobuf can have it in a wrapper. */
+export const envelopeOperationOf = ({ op, source }: PlainObject): unknown =>
+  isPlainObject(source) && source.connector === "mongodb" ? withoutProtobufWrapper(op) : op;
+
 /** Codecs may omit `before` or `after` if it is null, and a truncate record has neither. */
 export function isDebeziumEnvelope(plain: unknown): plain is PlainObject {
-  if (!isPlainObject(plain) || typeof plain.op !== "string" || !("source" in plain)) return false;
+  if (!isPlainObject(plain) || typeof envelopeOperationOf(plain) !== "string" || !("source" in plain)) return false;
   return "after" in plain || "before" in plain || (plain.op === "t" && isPlainObject(plain.source));
 }
 

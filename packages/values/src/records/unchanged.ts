@@ -20,7 +20,7 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
   if (placeholder !== "") for (const list of [[placeholder], [...bytes]]) texts.add(printJson(list));
   const lengths = new Set([...texts].map(({ length }) => length));
   const isPlaceholder = (given: unknown): boolean => {
-    const plain = withoutWrapper(given);
+    const plain = withoutProtobufWrapper(given);
     if (typeof plain === "string") return lengths.has(plain.length) && texts.has(plain);
     if (typeof plain !== "object" || plain === null) return false;
     if (ArrayBuffer.isView(plain)) return bytes.equals(toBufferView(plain));
@@ -28,7 +28,7 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
     if (isPlainObject(plain)) return plain[placeholder] === placeholder || plain.key === placeholder;
     if (!Array.isArray(plain)) return false;
     if (plain.length === 1)
-      return withoutWrapper(plain[0]) === uuid || (!Array.isArray(plain[0]) && isPlaceholder(plain[0]));
+      return withoutProtobufWrapper(plain[0]) === uuid || (!Array.isArray(plain[0]) && isPlaceholder(plain[0]));
     if (plain.length !== bytes.length) return false;
     if (typeof plain[0] === "number") return bytes.every((byte, index) => plain[index] === byte);
     return placeholder === defaultUnavailablePlaceholder && repeatsLikeBytes(plain, bytes);
@@ -37,7 +37,7 @@ export function placeholderPredicate(placeholder: string = defaultUnavailablePla
 }
 
 /** With `wrapper.for.nullables`, Confluent's Protobuf converter writes text and bytes as `{ value }`. */
-function withoutWrapper(plain: unknown): unknown {
+export function withoutProtobufWrapper(plain: unknown): unknown {
   if (!isPlainObject(plain)) return plain;
   const { value } = plain;
   return (typeof value === "string" || ArrayBuffer.isView(value)) && Object.keys(plain).length === 1 ? value : plain;

@@ -196,3 +196,12 @@ test("a document lists the JSON columns in which an object has a name twice", ()
   ]);
   assert.deepEqual(rowToDocument(row).withRepeatedNames, ["twice"]);
 });
+
+test("a MongoDB envelope in Protobuf is applied if its texts are in wrappers, or empty in place of null", () => {
+  const source = { connector: "mongodb", db: "shop", collection: "items" };
+  const rowOf = (op: unknown, after: unknown) => changeOf(record({ id: "1" }, { after, source, op }))?.row;
+  assert.equal(rowOf("d", ""), undefined);
+  assert.throws(() => rowOf("u", ""), /has no row/);
+  assert.equal(rowOf({ value: "d" }, null), undefined);
+  assert.equal(rowOf({ value: "c" }, { value: '{"_id":1}' })?.get("document")?.value, '{"_id":1}');
+});

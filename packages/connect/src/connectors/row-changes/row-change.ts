@@ -4,7 +4,15 @@
  * Debezium's envelope is taken as it is. Any other value that is an object is a row itself, and a missing value deletes
  * the row of its key.
  */
-import { isChangeOperation, isDebeziumEnvelope, isPlainObject, type PlainObject, type Type } from "@samsa/values";
+import {
+  envelopeOperationOf,
+  isChangeOperation,
+  isDebeziumEnvelope,
+  isPlainObject,
+  type PlainObject,
+  type Type,
+  withoutProtobufWrapper,
+} from "@samsa/values";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
@@ -86,15 +94,18 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
       record,
       "the value is not an object, so it has no columns (records with a schema id need value.converter)",
     );
-  const { before, after, source, op } = fields;
+  const { before, after, source } = fields;
+  const op = envelopeOperationOf(fields);
   // A row may have columns of these names.
   const isRow: boolean =
     !isDebeziumEnvelope(fields) || !("after" in fields || (isChangeOperation(op) && isPlainObject(source)));
   if (isRow) return { ...common, row: rowOf(fields, value.schema, valueTypeOfConnectData(value)) };
   if (!isChangeOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isPlainObject(source) ? source : {};
-  if (names.connector === "mongodb" && typeof after === "string")
-    return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, after) };
+  const document = names.connector === "mongodb" && withoutProtobufWrapper(after);
+  // Protobuf has an empty text in place of null.
+  if (typeof document === "string" && document !== "")
+    return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, document) };
   const hasSchema = value.schema !== undefined;
   const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
     isPlainObject(row)

@@ -1,6 +1,15 @@
 /** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
 import { type Clock, sleep } from "@samsa/env";
-import { isPlainObject, parseType, printJson, printType, printUnquotedJson, type Type } from "@samsa/values";
+import {
+  envelopeOperationOf,
+  isPlainObject,
+  type PlainObject,
+  parseType,
+  printJson,
+  printType,
+  printUnquotedJson,
+  type Type,
+} from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { Data, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { logicalTypeNames } from "../../connector/logical-names.ts";
@@ -196,7 +205,7 @@ export class SinkKeyFormatChecker {
     }
     const table = tableIn(value);
     const listedType = isKeyUntyped ? sinkRecordTypesOf(changed).key : undefined;
-    if ((table ?? listedType) !== undefined && (value as { readonly op: unknown }).op === "d")
+    if ((table ?? listedType) !== undefined && envelopeOperationOf(value as PlainObject) === "d")
       this.#deletions.set(location, { key: Buffer.from(key), table, keyType: listedType });
     const isSame = known.table?.schema === table?.schema && known.table?.table === table?.table;
     const next = table === undefined || known.table === undefined ? table : isSame ? known.table : null;
@@ -227,7 +236,9 @@ function isIntervalColumn({ schema, value: envelope }: Data, name = ""): boolean
 }
 
 function tableIn(value: unknown): SourceTable | undefined {
-  return isPlainObject(value) && typeof value.op === "string" ? parseSourceTable(value.source) : undefined;
+  return isPlainObject(value) && typeof envelopeOperationOf(value) === "string"
+    ? parseSourceTable(value.source)
+    : undefined;
 }
 
 function isReadAsPlain({ topic, key }: ConnectRecord, bytes: Buffer | null): boolean {
