@@ -510,4 +510,9 @@ test("a proto3 field with a default keeps zero values, and has its default if it
   assert.equal(read(source, write(source, { a: 0, b: false, c: "" })), '{"a":0,"b":false,"c":""}');
   assert.equal(read(source, write(source, {})), '{"a":7,"b":true,"c":"x"}');
   assert.deepEqual(write(proto("int64 a = 1 [default = 0];"), { a: 0 }), hex(""));
+  const others = proto(
+    'enum E { A = 0; B = 1; } E a = 1 [default = B]; bytes b = 2 [default = "x"]; double c = 3 [default = nan];',
+  );
+  assert.equal(read(others, write(others, { a: "A", b: hex(""), c: 0 })), '{"a":"A","b":"","c":0}');
+  assert.deepEqual(write(proto("enum E { A = 0; } E a = 1 [default = A];"), { a: "A" }), hex(""));
 });

@@ -55,7 +55,7 @@ export function protobufFieldShapes(type: protobuf.Type): readonly FieldShape[] 
   });
   // proto3 has no defaults, but the registry accepts them. The library would drop a zero, which then reads as the default.
   for (const field of type.fieldsArray)
-    if (field.options?.default && !field.bytes && field.resolvedType === null)
+    if ((field.options?.default || Number.isNaN(field.options?.default)) && !field.bytes && field.resolvedType === null)
       Object.defineProperty(field, "hasPresence", { value: true });
   shapes.set(type, made);
   return made;
