@@ -7,6 +7,8 @@
 import { KafkaError } from "@samsa/client";
 import { retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
+import { deleteTopicsRequest } from "@samsa/protocol/messages/delete-topics-request";
+import { deleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-response";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { StartError } from "../calling/start-error.ts";
@@ -15,6 +17,7 @@ import { splitIntoChunks } from "./restore-metadata.ts";
 import { type RestorePlan, splitIntoCreateTopicsRequests } from "./restore-plan.ts";
 
 const alterApi = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
+const deleteApi = { request: deleteTopicsRequest, response: deleteTopicsResponse };
 const operation = { set: 0, delete: 1 };
 const retentionPauseMsMax = 24 * 60 * 60 * 1000;
 
@@ -25,13 +28,27 @@ export async function createTopicsForRestore(
 ): Promise<Map<string, string>> {
   const { admin } = client;
   const creations = topics.map(({ creation }) => creation);
-  const unfinished = creations.map(({ name }) => name).filter((name) => target.unfinishedRestores.has(name));
-  for (const names of splitIntoChunks(unfinished)) requireAllSucceeded(await admin.topics.delete(names));
+  const names = new Set(creations.map(({ name }) => name));
+  const unfinished = target.topics.filter(({ name }) => names.has(name) && target.unfinishedRestores.has(name));
+  for (const some of splitIntoChunks(unfinished)) await deleteTopicsById(client, some);
   const ids = new Map<string, string>();
   for (const some of splitIntoCreateTopicsRequests(creations))
     for (const { name, id } of requireAllSucceeded(await admin.topics.create(some))) ids.set(name, id);
   await untilAllBrokersHave(client, (metadata) => hasTopics(metadata, ids));
   return ids;
+}
+
+/** A broker that hangs may handle the request much later, when the names belong to the restored topics. */
+async function deleteTopicsById(client: BackupClient, topics: readonly { readonly id: string }[]): Promise<void> {
+  const deadline = client.deadline();
+  const what = "deleting the topics of the unfinished restore";
+  const message = { topics: topics.map(({ id }) => ({ name: null, topicId: id })), timeoutMs: client.timeoutMs };
+  await client.cluster.persist(what, deadline, async () => {
+    const { responses } = await client.cluster.send("any", deleteApi, () => message, { deadline });
+    for (const { errorCode: code, errorMessage } of responses)
+      if (code !== errorCode.NONE && code !== errorCode.UNKNOWN_TOPIC_ID)
+        throw KafkaError.ofCode(code, what, errorMessage);
+  });
 }
 
 /**
@@ -68,10 +85,23 @@ export async function openRestoredTopicsToClients(
       if (failed !== undefined) throw KafkaError.ofCode(failed.errorCode, what, failed.errorMessage);
     });
   }
-  await untilAllBrokersHave(client, (metadata) =>
-    topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)),
-  );
   return paused;
+}
+
+/** The restore is finished and cannot be repeated, so a broker that does not respond only causes a warning. */
+export async function waitForOpenTopics(
+  client: BackupClient,
+  { topics }: RestorePlan,
+  warn: (text: string) => void,
+): Promise<void> {
+  try {
+    await untilAllBrokersHave(client, (metadata) =>
+      topics.every(({ saved }) => !metadata.unfinishedRestores.has(saved.name)),
+    );
+  } catch (error) {
+    if (!KafkaError.is(error)) throw error;
+    warn(`The topics are open, but some brokers may not know it yet: ${error.message}`);
+  }
 }
 
 function hasTopics({ topics }: ExportedClusterMetadata, ids: ReadonlyMap<string, string>): boolean {

@@ -6,10 +6,11 @@ import { join } from "node:path";
 import { after, before, mock, type TestContext, test } from "node:test";
 import { simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
-import type { Cluster } from "@samsa/client/internals";
+import { type Cluster, Deadline } from "@samsa/client/internals";
 import { zeroUuid } from "@samsa/protocol";
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { startNode } from "samsa";
+import { StartError } from "../calling/start-error.ts";
 import { callCommand } from "../testing/call-command.ts";
 import { SimulatedCommands } from "../testing/simulated-commands.ts";
 import { requireAllSucceeded } from "./backup-client.ts";
@@ -142,6 +143,38 @@ for (const request of ["flush", "RestoreMetadataRequest", "IncrementalAlterConfi
       assert.deepEqual([code, areAllRunning()], [0, false], stderr);
     }));
 }
+
+test("restored topics stay if a broker that hung handles the deletion of an earlier attempt", (context) =>
+  SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
+    const { kafka } = cluster;
+    beforeRequests(context, cluster, (name) => {
+      if (name === "flush") throw new StartError("interrupted");
+    });
+    assert.equal((await cluster.samsa("restore", location)).code, 1);
+    context.mock.restoreAll();
+
+    const prototype: Cluster = Object.getPrototypeOf(kafka.cluster);
+    const send = context.mock.method(prototype, "send");
+    const { code, stderr } = await cluster.samsa("restore", location);
+    assert.equal(code, 0, stderr);
+    const deletion = send.mock.calls.find(({ arguments: [, { request }] }) => request.name === "DeleteTopicsRequest");
+    const [, api, messageOf] = deletion?.arguments ?? assert.fail("nothing was deleted");
+    await kafka.cluster.send("any", api, messageOf, { deadline: new Deadline(kafka.cluster.world.clock, 30_000) });
+    await cluster.pause(1000);
+    await assertRestored(cluster);
+  }));
+
+test("a restore succeeds with a warning if a broker hangs after the topics were opened", (context) =>
+  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+    let previous = "";
+    beforeRequests(context, cluster, (name) => {
+      if (previous === "IncrementalAlterConfigsRequest") cluster.simulation.freeze(simulatedHostName(1));
+      previous = name;
+    });
+    const { code, stderr } = await cluster.samsa("restore", location);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /The topics are open, but/);
+  }));
 
 for (const group of ["billing", "workers"]) {
   for (const isLost of [false, true]) {

@@ -36,7 +36,7 @@ import {
   selectTopicsToRestore,
   verifyBackupRecords,
 } from "./restore-plan.ts";
-import { createTopicsForRestore, openRestoredTopicsToClients } from "./restore-topics.ts";
+import { createTopicsForRestore, openRestoredTopicsToClients, waitForOpenTopics } from "./restore-topics.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
 interface RestoreOptions extends ClusterOptions, RestoreSelection {
@@ -213,6 +213,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
       `${messageOf(error)}\nThe restore is not finished, and its topics stay closed to clients. Repeat it with --backup ${manifest.number}.`,
     );
   }
+  await waitForOpenTopics(client, plan, warn);
   const pausedConnectors = [...connectors.values()].flat();
   const result = {
     ...summaryOf(manifest, topics),
