@@ -79,6 +79,9 @@ for (const [condition, listedColumns, commits, warning] of [
   ["decimals that are too long for Iceberg", "", [[longInBytes], [longInBytes]], undefined],
   ["base64 before a long decimal", "", [[plain("1234")], [longInBytes]], ofText],
   ["base64 after a long decimal", "", [[longInBytes], [plain("1234")]], ofText],
+  ["base64 in a listed long decimal", "v decimal(50,2)", [[plain("1.00")], [plain("BM4=")]], ofText],
+  ["digits in a listed long decimal", "v decimal(50,2)", [[plain("1234")], [plain("1.00")]], undefined],
+  ["a long decimal that is listed as bytes", "v decimal(50,2) as bytes", [[plain("BM4=")], [longInBytes]], undefined],
   ["base64 and a long decimal in one commit", "", [[plain("1234"), longInBytes]], ofText],
 ] as const)
   test(`a table ${warning ? "warns" : "does not warn"} of ${condition}`, async () => {
@@ -121,4 +124,14 @@ test("a table warns of base64, but not of digits, if only source.columns shows a
     await table.send(change("BM4=", "numeric(50,0)"));
     assert.match(await warningsOf(table), /columns of text: (?:after\.)?v\./);
   }
+});
+
+test("a table does not warn of a long decimal if only a truncate record has no types", async () => {
+  const table = new MemoryTable({ isLatest: false });
+  const types = { topic: memoryTableTopic, envelope: "debezium", value: "struct<v decimal(50,0) as bytes>" };
+  const record = { ...change("BM4=", "numeric(50,0)"), headers: { "samsa.types": JSON.stringify(types) } };
+  const truncation = { value: JSON.stringify({ before: null, after: null, source: {}, op: "t" }) };
+  await table.send(record, truncation);
+  await table.send(truncation);
+  assert.equal(await warningsOf(table), "");
 });

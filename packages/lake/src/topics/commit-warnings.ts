@@ -103,9 +103,7 @@ function columnListProperties(
     const [own, expected] = [opaqueEncodingOf(source), encodings.get(path)];
     return own !== undefined && expected !== undefined && own !== expected;
   };
-  const hasUntyped =
-    hasScannedRows || records.some(({ isUntyped, fields }) => isUntyped === true && fields !== undefined);
-  const withOtherRows = hasUntyped ? unlisted : currentSchema(metadata).fields.filter(({ name }) => !listed.has(name));
+  const withOtherRows = currentSchema(metadata).fields.filter(({ name }) => !listed.has(name));
   const isFirstDecimalInText: TypePairTest = (column, source, path) =>
     column === "string" &&
     isDecimalInBytes(column, source, path) &&
@@ -130,10 +128,17 @@ function columnListProperties(
     add(contradictedProperty, findColumnPaths(columns, types, isContradicted));
   }
   const inBase64 = lists.get(base64Property) ?? new Set(pathsIn(properties[base64Property]));
-  if (hasUntyped && inBase64.size > 0) {
+  if (inBase64.size > 0) {
+    const untyped = records.filter(({ isUntyped }) => isUntyped === true);
+    const withUntypedValues = unlisted.filter(
+      ({ name }) => hasScannedRows || untyped.some(({ fields }) => (fields?.get(name) ?? null) !== null),
+    );
     const types = new Map(unlisted.filter(isSupportedColumn).map(({ name, type }) => [name, valueTypeOfColumn(type)]));
     const isBase64InText: TypePairTest = (column, _source, path) => column === "string" && inBase64.has(path);
-    add(opaqueProperty, findColumnPaths(unlisted, types, isBase64InText));
+    add(opaqueProperty, findColumnPaths(withUntypedValues, types, isBase64InText));
+    const isListedAsDigits: TypePairTest = (column, source, path) =>
+      column === "string" && source.kind === "decimal" && assumed.base64.has(path);
+    add(opaqueProperty, findColumnPaths(columns, listed, isListedAsDigits));
   }
   return Object.fromEntries(Array.from(lists, ([property, paths]) => [property, JSON.stringify([...paths])]));
 }
