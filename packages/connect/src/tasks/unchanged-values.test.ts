@@ -206,3 +206,10 @@ test("an idle task repeats a failed lookup of a topic's settings, and reports on
       assert.deepEqual([lookups, problems.length], [2, value === "compact" ? 1 : 0], `${code}, ${value}`);
     }
 });
+
+test("a task reports a key in a Protobuf wrapper only if a transform rounds it", () => {
+  const logical = { kind: "struct", fields: [{ name: "at", type: { kind: "int64", encoding: "wrapper" } }] } as const;
+  const records = [{ ...partial, key: { logical, value: { at: { value: 5 } } } }];
+  assert.match(check("TimestampConverter$Key field=at target.type=Date", records).problems.join(), /the same key/);
+  assert.deepEqual(check("Cast$Key spec=at:string", records).problems, []);
+});

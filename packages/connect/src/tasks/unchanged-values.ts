@@ -248,6 +248,8 @@ function similarValue(value: unknown, step: number): unknown {
     return value.replace(/\d\d(?=Z?$)/, (day) => String(Number(day) - 1 || 2).padStart(2, "0"));
   if (typeof value === "string") return `0${value}`;
   if (Buffer.isBuffer(value)) return Buffer.concat([value.subarray(0, -1), Buffer.of((value.at(-1) ?? 0) ^ 1)]);
+  // A Protobuf wrapper.
+  if (isPlainObject(value) && Object.keys(value).join() === "value") return { value: similarValue(value.value, step) };
   return value === null ? 1 : null;
 }
 

@@ -10,6 +10,7 @@ import {
   requireChangeableValue,
   TransformedSchemaCache,
   withFields,
+  withoutWrapper,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, parseColonPair, type TransformPlugin } from "./transform.ts";
 
@@ -59,7 +60,8 @@ function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
     const defaultValue = castDefault(type, schema);
     return { type, optional: schema.optional === true, ...(defaultValue === null ? {} : { default: defaultValue }) };
   };
-  return (data) => {
+  return (given) => {
+    const data = withoutWrapper(given);
     const { schema } = data;
     const isFloat = type !== "string" && convertedSchemaOf(data) === floatSchema;
     const value = castValue(type, isFloat ? { ...data, schema: floatSchema } : data);

@@ -4,10 +4,18 @@ import type { Data, Header, Schema } from "../connector/index.ts";
 import { physicalTableFieldName } from "../connector/source-table.ts";
 import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
+import { isBlankText } from "./cast-values.ts";
 import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
-import { fieldDataAtPath, type NamedFieldData, plainValueOf, TransformedSchemaCache, withFields } from "./structs.ts";
+import {
+  fieldDataAtPath,
+  type NamedFieldData,
+  plainValueOf,
+  TransformedSchemaCache,
+  withFields,
+  withoutWrapper,
+} from "./structs.ts";
 import { defineTransformPlugin } from "./transform.ts";
 
 const sameKeys = "so rows of different tables with the same key replace each other";
@@ -201,10 +209,10 @@ export const outboxEventRouter = defineTransformPlugin({
         const data = column(field);
         if (placement === "header") headers.push({ key: alias, ...data });
         else if (placement === "envelope") envelope.push({ name: alias, ...data });
-        else if (data.value !== null) partition = partitionOf(data.value, field);
+        else if (data.value !== null) partition = partitionOf(withoutWrapper(data).value, field);
       }
       const payload = payloadOf(column(config["table.field.event.payload"]), config["table.expand.json.payload"]);
-      const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
+      const isEmpty = payload.value === null || isBlankText(withoutWrapper(payload).value);
       const value = (): Data => {
         if (isEmpty && config["route.tombstone.on.empty.payload"]) return { value: null };
         if (!isEnveloped) return payload;
@@ -224,7 +232,7 @@ export const outboxEventRouter = defineTransformPlugin({
         return { schema, value: Object.fromEntries(parts.map((part) => [part.name, part.value])) };
       };
       const { "route.by.field": routeColumn, "table.field.event.timestamp": timeColumn } = config;
-      const route = column(routeColumn).value;
+      const route = withoutWrapper(column(routeColumn)).value;
       if (route === null)
         throw new Error(`The column ${routeColumn} of the outbox is null, so the event has no topic.`);
       const by = String(route);
@@ -264,9 +272,10 @@ function structTypeOf(parts: readonly NamedFieldData[]): Type {
 }
 
 function payloadOf(payload: Data, isExpanded: boolean): Data {
-  if (!isExpanded || typeof payload.value !== "string" || !/^\s*[[{]/.test(payload.value)) return payload;
+  const { value } = withoutWrapper(payload);
+  if (!isExpanded || typeof value !== "string" || !/^\s*[[{]/.test(value)) return payload;
   try {
-    return { value: parseLosslessJson(payload.value) };
+    return { value: parseLosslessJson(value) };
   } catch {
     return payload;
   }
@@ -274,7 +283,7 @@ function payloadOf(payload: Data, isExpanded: boolean): Data {
 
 /** Returns undefined for null. A number without a type has milliseconds. */
 function timeMsOf(data: Data, column: string): number | undefined {
-  const { value } = data;
+  const { value } = withoutWrapper(data);
   if (value === null) return undefined;
   const type = valueTypeOfConnectData(data);
   if (type?.kind === "date" && typeof value === "number") return value * dayMs;

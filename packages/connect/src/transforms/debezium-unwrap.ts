@@ -14,6 +14,7 @@ import {
   sameNamesProblem,
   TransformedSchemaCache,
   withFields,
+  withoutWrapper,
 } from "./structs.ts";
 import {
   type ConnectRecord,
@@ -108,7 +109,9 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
     const isRewriting = mode === "rewrite";
     const schemas = new TransformedSchemaCache();
     const topicOf = (row: Data): string | undefined =>
-      route === "" ? undefined : String(fieldDataAtPath(row, [route])?.value ?? "") || undefined;
+      route === ""
+        ? undefined
+        : String(withoutWrapper(fieldDataAtPath(row, [route]) ?? { value: null }).value ?? "") || undefined;
     const unwrapped = (
       record: ConnectRecord,
       given: Data,
@@ -187,8 +190,11 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
         return undefined;
       }
       const after = fieldDataAtPath(record.value, ["after"]);
-      if (after?.value !== null && after !== undefined) return unwrapped(record, after, false, report);
-      return fieldDataAtPath(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
+      const isDeletion = fieldDataAtPath(record.value, ["op"])?.value === "d";
+      // Protobuf has an empty text in place of MongoDB's missing document.
+      if (after !== undefined && after.value !== null && !(isDeletion && after.value === ""))
+        return unwrapped(record, after, false, report);
+      return isDeletion ? ofDeletion(record, report) : undefined;
     };
   },
 });

@@ -1,5 +1,5 @@
 /** Kafka's `MaskField`. */
-import { isRawJsonNumber, type Type } from "@samsa/values";
+import { envelopeOperationOf, isRawJsonNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/types.ts";
@@ -15,6 +15,7 @@ import {
   requireChangeableValue,
   TransformedSchemaCache,
   withFields,
+  withoutWrapper,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
@@ -50,7 +51,8 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
       // A toJSON among the properties can copy them into other fields, so it must not read the old values.
       const given = data.schema === undefined && hasOwnField(data.value, "toJSON") ? mask(data, fields) : data;
       const value = requireChangeableValue(given, fields, "MaskField", replacesNull, report);
-      if (isChangeEvent(data) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
+      const hasField = fields.some((name) => Object.hasOwn(value, name));
+      if (!hasField && isChangeEvent({ value: { ...value, op: envelopeOperationOf(value) } })) report?.(unmasked);
       reportUnhiddenGetters(data, fields, "MaskField", report);
       const names = given === data ? fields : fields.filter((name) => Object.hasOwn(value, name));
       return { ...record, [side]: mask({ ...given, value }, names) };
@@ -82,7 +84,8 @@ function isText(type: Type): boolean {
   return ["uuid", "json", "bytes"].includes(type.kind) || encoding === "text" || encoding === "bytes";
 }
 
-function maskOf({ schema, value: given }: Data, replacement: string | undefined): unknown {
+function maskOf(field: Data, replacement: string | undefined): unknown {
+  const { schema, value: given } = field;
   const value = typeof given === "object" && given !== null && hasToJson(given) ? toPlainForm(given) : given;
   if (value === null) return null;
   if (schema?.name === logicalTypeNames.decimal) return replacement ?? "0";
@@ -96,5 +99,7 @@ function maskOf({ schema, value: given }: Data, replacement: string | undefined)
   // biome-ignore lint/style/noRestrictedGlobals: a constant, not the clock
   if (isDate(value)) return new Date(0);
   if (ArrayBuffer.isView(value)) return Buffer.alloc(0);
+  const content = withoutWrapper(field);
+  if (content !== field && replacement !== undefined) return { value: maskOf(content, replacement) };
   return Array.isArray(value) ? [] : {};
 }

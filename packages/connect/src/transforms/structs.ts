@@ -138,6 +138,12 @@ export function getStructFieldData({ schema, logical, value }: Data, name: strin
   return { schema: schemaOfField(schema, name), value: found, ...(own && { logical: own }) };
 }
 
+/** The content of a Protobuf wrapper such as `StringValue`, for transforms that read a value. Other data stays. */
+export function withoutWrapper(data: Data): Data {
+  const type = typeof data.value === "object" && valueTypeOfConnectData(data);
+  return type && "encoding" in type && type.encoding === "wrapper" ? getStructFieldData(data, "value") : data;
+}
+
 /** A path such as `source.ts_ms`; undefined if a part of it is missing. */
 export function fieldDataAtPath(data: Data, path: readonly string[]): Data | undefined {
   let found: Data = data;

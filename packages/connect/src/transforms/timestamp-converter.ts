@@ -27,6 +27,7 @@ import {
   TransformedSchemaCache,
   toInterimType,
   withFields,
+  withoutWrapper,
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
@@ -168,7 +169,10 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       const given = record[side];
       if (given.value === null) return record;
       if (field === "")
-        return { ...record, [side]: { ...(given.schema ? { schema } : { logical }), value: converted(given) } };
+        return {
+          ...record,
+          [side]: { ...(given.schema ? { schema } : { logical }), value: converted(withoutWrapper(given)) },
+        };
       const data = {
         ...given,
         value: requireChangeableValue(
@@ -181,7 +185,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
       };
       const found = getStructFieldData(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;
-      const changed = { name: field, schema, logical: type, value: converted(found) };
+      const changed = { name: field, schema, logical: type, value: converted(withoutWrapper(found)) };
       return { ...record, [side]: withFields(data, [changed], schemas) };
     };
   },
