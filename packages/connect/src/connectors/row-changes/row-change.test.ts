@@ -201,6 +201,7 @@ test("a MongoDB envelope in Protobuf is applied if its texts are in wrappers, or
   const source = { connector: "mongodb", db: "shop", collection: "items" };
   const rowOf = (op: unknown, after: unknown) => changeOf(record({ id: "1" }, { after, source, op }))?.row;
   assert.equal(rowOf("d", ""), undefined);
+  assert.equal(rowOf("c", { value: "x" })?.get("value")?.value, "x");
   assert.throws(() => rowOf("u", ""), /has no row/);
   assert.equal(rowOf({ value: "d" }, null), undefined);
   assert.equal(rowOf({ value: "c" }, { value: '{"_id":1}' })?.get("document")?.value, '{"_id":1}');

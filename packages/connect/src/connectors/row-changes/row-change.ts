@@ -102,7 +102,7 @@ export function sinkRecordToRowChange(record: SinkRecord, decodesKeys: boolean):
   if (isRow) return { ...common, row: rowOf(fields, value.schema, valueTypeOfConnectData(value)) };
   if (!isChangeOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isPlainObject(source) ? source : {};
-  const document = names.connector === "mongodb" && withoutProtobufWrapper(after);
+  const document = names.connector === "mongodb" && (isPlainObject(fields.op) ? withoutProtobufWrapper(after) : after);
   // Protobuf has an empty text in place of null.
   if (typeof document === "string" && document !== "")
     return { ...common, isEnvelope: true, source: parseSourceTable(source), row: documentRow(key, document) };
