@@ -82,14 +82,44 @@ async function assertRestored(cluster: SimulatedCommands): Promise<void> {
   assert.deepEqual([committed?.offset, shared?.startOffset, hasSchema], [1, 1, true]);
 }
 
-/** Each request waits for `action`, which gets the name of the request, or "flush". */
-function beforeRequests(context: TestContext, { kafka }: SimulatedCommands, action: (name: string) => unknown): void {
+type Sent = Parameters<Cluster["send"]>;
+
+/** Returns "flush", "deletion", "opening", or else the name of the request. */
+function stepOf([, { request }, messageOf]: Sent): string {
+  const message = request.name.startsWith("Restore") ? JSON.stringify(messageOf(0)) : "";
+  if (message.includes("topicIdsToDelete")) return "deletion";
+  if (message.includes("topicsToOpen")) return "opening";
+  return message.includes(`"${zeroUuid}"`) ? "flush" : request.name;
+}
+
+/** Interrupts a restore at a step. Resolves with a function that delivers the request, as a broker that hung does. */
+async function holdBack(context: TestContext, cluster: SimulatedCommands, step: string) {
+  const held: Sent[] = [];
+  beforeRequests(context, cluster, (name, sent) => {
+    if (name !== step) return;
+    held.push(sent);
+    throw new StartError("interrupted");
+  });
+  assert.equal((await cluster.samsa("restore", location)).code, 1);
+  context.mock.restoreAll();
+  const [, api, messageOf] = held[0] ?? assert.fail(`the restore had no ${step}`);
+  const client = cluster.kafka.cluster;
+  return async () => {
+    await client.send("any", api, messageOf, { deadline: new Deadline(client.world.clock, 30_000) });
+    await cluster.pause(1000);
+  };
+}
+
+/** Each request waits for `action`. */
+function beforeRequests(
+  context: TestContext,
+  { kafka }: SimulatedCommands,
+  action: (step: string, sent: Sent) => unknown,
+): void {
   const prototype: Cluster = Object.getPrototypeOf(kafka.cluster);
   const { send } = prototype;
   context.mock.method(prototype, "send", async function (this: Cluster, ...parameters: Parameters<typeof send>) {
-    const [, { request }, messageOf] = parameters;
-    const isFlush = request.name === "RestoreRecordsRequest" && JSON.stringify(messageOf(0)).includes(`"${zeroUuid}"`);
-    await action(isFlush ? "flush" : request.name);
+    await action(stepOf(parameters), parameters);
     return send.apply(this, parameters);
   });
 }
@@ -129,7 +159,7 @@ test("a restore keeps offsets and schemas if the power fails twice just before t
     await assertRestored(cluster);
   }));
 
-for (const request of ["flush", "RestoreMetadataRequest", "IncrementalAlterConfigsRequest"]) {
+for (const request of ["flush", "RestoreMetadataRequest", "opening"]) {
   test(`a restore succeeds if a broker is killed just before the first ${request}`, (context) =>
     SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
       const areAllRunning = () => cluster.ids.every((id) => cluster.isRunning(id));
@@ -146,21 +176,34 @@ for (const request of ["flush", "RestoreMetadataRequest", "IncrementalAlterConfi
 
 test("restored topics stay if a broker that hung handles the deletion of an earlier attempt", (context) =>
   SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
-    const { kafka } = cluster;
-    beforeRequests(context, cluster, (name) => {
-      if (name === "flush") throw new StartError("interrupted");
-    });
-    assert.equal((await cluster.samsa("restore", location)).code, 1);
-    context.mock.restoreAll();
-
-    const prototype: Cluster = Object.getPrototypeOf(kafka.cluster);
-    const send = context.mock.method(prototype, "send");
+    await holdBack(context, cluster, "flush");
+    const deliver = await holdBack(context, cluster, "deletion");
     const { code, stderr } = await cluster.samsa("restore", location);
     assert.equal(code, 0, stderr);
-    const deletion = send.mock.calls.find(({ arguments: [, { request }] }) => request.name === "DeleteTopicsRequest");
-    const [, api, messageOf] = deletion?.arguments ?? assert.fail("nothing was deleted");
-    await kafka.cluster.send("any", api, messageOf, { deadline: new Deadline(kafka.cluster.world.clock, 30_000) });
-    await cluster.pause(1000);
+    await deliver();
+    await assertRestored(cluster);
+  }));
+
+test("a repeated restore succeeds if a broker that hung handles the opening of an earlier attempt", (context) =>
+  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+    const deliver = await holdBack(context, cluster, "opening");
+    beforeRequests(context, cluster, (name) => name === "flush" && deliver());
+    const { code, stderr } = await cluster.samsa("restore", location);
+    assert.equal(code, 0, stderr);
+    await assertRestored(cluster);
+  }));
+
+test("a repeated restore keeps new records if an earlier attempt opens the topics before their deletion", (context) =>
+  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+    const deliver = await holdBack(context, cluster, "opening");
+    beforeRequests(context, cluster, async (name) => {
+      if (name !== "deletion") return;
+      await deliver();
+      await cluster.kafka.producer<string, string>().send("orders", { key: "c", value: "acknowledged" });
+    });
+    const { stderr } = await cluster.samsa("restore", location);
+    assert.match(segmentOf(cluster, 1, "orders"), /acknowledged/);
+    assert.match(stderr, /Another restore has finished/);
     await assertRestored(cluster);
   }));
 
@@ -168,7 +211,7 @@ test("a restore succeeds with a warning if a broker hangs after the topics were 
   SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
     let previous = "";
     beforeRequests(context, cluster, (name) => {
-      if (previous === "IncrementalAlterConfigsRequest") cluster.simulation.freeze(simulatedHostName(1));
+      if (previous === "opening") cluster.simulation.freeze(simulatedHostName(1));
       previous = name;
     });
     const { code, stderr } = await cluster.samsa("restore", location);

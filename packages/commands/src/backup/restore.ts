@@ -1,5 +1,6 @@
 /** `samsa restore`: brings a backup, or some of its topics, into a cluster. It also lists and checks backups. */
 import { isDeepStrictEqual } from "node:util";
+import { KafkaError } from "@samsa/client";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { restoreRegistry } from "@samsa/registry/restore";
 import { type Command, Option } from "commander";
@@ -36,7 +37,12 @@ import {
   selectTopicsToRestore,
   verifyBackupRecords,
 } from "./restore-plan.ts";
-import { createTopicsForRestore, openRestoredTopicsToClients, waitForOpenTopics } from "./restore-topics.ts";
+import {
+  createTopicsForRestore,
+  deleteUnfinishedTopics,
+  openRestoredTopicsToClients,
+  waitForOpenTopics,
+} from "./restore-topics.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
 interface RestoreOptions extends ClusterOptions, RestoreSelection {
@@ -160,6 +166,8 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   const transfer = new ConcurrentTransferRunner(terminal, location.clock, "Restoring", () => total);
   let abortedTransactions = 0;
   let pausedRetention: string[];
+  let isWritten = false;
+  await deleteUnfinishedTopics(client, plan);
   try {
     const ids = await createTopicsForRestore(client, plan);
     const usedProducerIds = await reserveProducerIds(
@@ -206,12 +214,15 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
         plan.target,
         warn,
       );
+    isWritten = true;
     pausedRetention = await openRestoredTopicsToClients(client, plan, ids, checked.oldestTimestamps);
   } catch (error) {
     if (!isUserFacingError(error)) throw error;
-    throw new StartError(
-      `${messageOf(error)}\nThe restore is not finished, and its topics stay closed to clients. Repeat it with --backup ${manifest.number}.`,
-    );
+    const advice =
+      isWritten && KafkaError.is(error) && error.code === "TIMED_OUT"
+        ? "Everything is written, and the topics may still open. If samsa health reports an unfinished restore, repeat it"
+        : "The restore is not finished, and its topics stay closed to clients. Repeat it";
+    throw new StartError(`${messageOf(error)}\n${advice} with --backup ${manifest.number}.`);
   }
   await waitForOpenTopics(client, plan, warn);
   const pausedConnectors = [...connectors.values()].flat();

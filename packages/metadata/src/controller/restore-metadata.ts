@@ -1,13 +1,21 @@
 /**
  * RestoreMetadata (Samsa's own): the parts of a backup that Kafka's APIs cannot write. It adds SCRAM credentials without
- * their passwords, and raises the next producer id above those of the restored batches.
+ * their passwords, and raises the next producer id above those of the restored batches. It also deletes and opens the
+ * topics of an unfinished restore, because a broker that hangs may forward such a request during a later attempt.
  *
- * Invariant: an existing credential is never replaced.
+ * Invariants: an existing credential is never replaced; a topic that is open to clients is never changed or deleted.
  */
-import { errorCode } from "@samsa/protocol";
+import { configResourceType, errorCode } from "@samsa/protocol";
 import type { RestoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import type { RestoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
-import { type ApiError, type ControllerOperation, invalidRequestError } from "../operation/control-operation.ts";
+import { retentionResumeKey, unfinishedRestoreKey } from "../configuration/keys/backup-keys.ts";
+import { configRecord } from "../image/configurations-image.ts";
+import {
+  type ApiError,
+  type ControllerOperation,
+  type ControllerState,
+  invalidRequestError,
+} from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { scramHashes, scramIterationRange } from "../users/scram.ts";
 
@@ -15,12 +23,16 @@ import { scramHashes, scramIterationRange } from "../users/scram.ts";
 const reservedProducerIdMax = 2 ** 50;
 
 export const restoreMetadata: ControllerOperation<RestoreMetadataRequest, RestoreMetadataResponse> = {
-  handle({ image }, { nextProducerIdMin: nextProducerId, credentials }) {
+  handle(state, request) {
+    const { image } = state;
+    const { nextProducerIdMin: nextProducerId, credentials } = request;
     const refused = (message: string) => ({ records: [], response: refuse(invalidRequestError(message)) });
     const previousNextProducerId = image.nextProducerId ?? 0;
     if (nextProducerId > reservedProducerIdMax)
       return refused(`The producer id ${nextProducerId} is above the maximum of ${reservedProducerIdMax}.`);
-    const records: MetadataRecord[] = [];
+    const records = topicRecords(state, request);
+    if (typeof records === "string") return refused(records);
+    const isDivisible = records.length === 0;
     for (const { name, mechanism, iterations, ...keys } of credentials) {
       const hasValidIterations = iterations >= scramIterationRange.min && iterations <= scramIterationRange.max;
       if (name === "" || !scramHashes.has(mechanism) || !hasValidIterations)
@@ -43,12 +55,37 @@ export const restoreMetadata: ControllerOperation<RestoreMetadataRequest, Restor
       });
     return {
       records,
-      isDivisible: true,
+      isDivisible,
       response: { errorCode: errorCode.NONE, errorMessage: null, previousNextProducerId },
     };
   },
   refuse: (_request, error) => refuse(error),
 };
+
+/** Returns the records that open and delete topics, or the reason why none is changed. */
+function topicRecords(
+  { image, config }: ControllerState,
+  { topicsToOpen, topicIdsToDelete }: RestoreMetadataRequest,
+): MetadataRecord[] | string {
+  const type = configResourceType.topic;
+  const isOpen = (name: string) => !image.configurations.properties(type, name).get(unfinishedRestoreKey);
+  const records: MetadataRecord[] = [];
+  for (const { topicId, retentionResumeMs } of topicsToOpen) {
+    const name = image.topics.topicById(topicId)?.name;
+    if (name === undefined) return "A topic was deleted or replaced during the restore, perhaps by a second restore.";
+    if (isOpen(name)) continue;
+    if (retentionResumeMs > 0) records.push(configRecord(type, name, retentionResumeKey, String(retentionResumeMs)));
+    records.push(configRecord(type, name, unfinishedRestoreKey, null));
+  }
+  for (const topicId of new Set(topicIdsToDelete)) {
+    const name = image.topics.topicById(topicId)?.name;
+    if (name === undefined) continue;
+    if (isOpen(name)) return `Another restore has finished meanwhile, and ${name} is open to clients.`;
+    if (!config.deleteTopicEnable) return "Topic deletion is disabled.";
+    records.push({ type: "RemoveTopicRecord", version: 0, message: { topicId } });
+  }
+  return records;
+}
 
 function refuse({ code, message }: ApiError): RestoreMetadataResponse {
   return { errorCode: code, errorMessage: message, previousNextProducerId: -1 };

@@ -6,11 +6,14 @@ import type { Reader } from "../reader.ts";
 import type { Writer } from "../writer.ts";
 import { messageCodec } from "../codec.ts";
 import { readElements, writeElements } from "../structs.ts";
+import { zeroUuid } from "../uuid.ts";
 
 const emptyBuffer = Buffer.alloc(0);
 
 export interface RestoreMetadataRequest {
   nextProducerIdMin: Int64;
+  topicIdsToDelete: string[];
+  topicsToOpen: RestoreMetadataRequestRestoredTopic[];
   credentials: RestoreMetadataRequestRestoredCredential[];
 }
 
@@ -21,6 +24,11 @@ export interface RestoreMetadataRequestRestoredCredential {
   storedKey: Buffer;
   serverKey: Buffer;
   iterations: number;
+}
+
+export interface RestoreMetadataRequestRestoredTopic {
+  topicId: string;
+  retentionResumeMs: Int64;
 }
 
 export const restoreMetadataRequest: MessageCodec<RestoreMetadataRequest> = messageCodec({
@@ -36,12 +44,28 @@ export const restoreMetadataRequest: MessageCodec<RestoreMetadataRequest> = mess
 
 function readRestoreMetadataRequest(reader: Reader, version: number): RestoreMetadataRequest {
   const nextProducerIdMin = reader.int64("nextProducerIdMin");
+  const topicIdsToDeleteLength = reader.compactArrayLength(16, "topicIdsToDelete");
+  const topicIdsToDelete = reader.uuidElements(topicIdsToDeleteLength);
+  const topicsToOpenLength = reader.compactArrayLength(25, "topicsToOpen");
+  const topicsToOpen = readElements(reader, version, topicsToOpenLength, readRestoredTopic, "topicsToOpen");
   const credentialsLength = reader.compactArrayLength(10, "credentials");
   const credentials = readElements(reader, version, credentialsLength, readRestoredCredential, "credentials");
   reader.skipTaggedFields();
   return {
     nextProducerIdMin,
+    topicIdsToDelete,
+    topicsToOpen,
     credentials,
+  };
+}
+
+function readRestoredTopic(reader: Reader, _version: number): RestoreMetadataRequestRestoredTopic {
+  const topicId = reader.uuid("topicId");
+  const retentionResumeMs = reader.int64("retentionResumeMs");
+  reader.skipTaggedFields();
+  return {
+    topicId,
+    retentionResumeMs,
   };
 }
 
@@ -70,9 +94,27 @@ function writeRestoreMetadataRequest(
 ): void {
   const nextProducerIdMin = message.nextProducerIdMin ?? 0;
   writer.int64(nextProducerIdMin, "nextProducerIdMin");
+  const topicIdsToDelete = message.topicIdsToDelete ?? [];
+  writer.compactArrayLength(topicIdsToDelete.length);
+  writer.uuidElements(topicIdsToDelete, "topicIdsToDelete");
+  const topicsToOpen = message.topicsToOpen ?? [];
+  writer.compactArrayLength(topicsToOpen.length);
+  writeElements(writer, version, topicsToOpen, writeRestoredTopic, "topicsToOpen");
   const credentials = message.credentials ?? [];
   writer.compactArrayLength(credentials.length);
   writeElements(writer, version, credentials, writeRestoredCredential, "credentials");
+  writer.uvarint(0);
+}
+
+function writeRestoredTopic(
+  writer: Writer,
+  _version: number,
+  message: Encodable<RestoreMetadataRequestRestoredTopic>,
+): void {
+  const topicId = message.topicId ?? zeroUuid;
+  writer.uuid(topicId, "topicId");
+  const retentionResumeMs = message.retentionResumeMs ?? 0;
+  writer.int64(retentionResumeMs, "retentionResumeMs");
   writer.uvarint(0);
 }
 

@@ -1,4 +1,4 @@
-/** RestoreMetadata (key 1012, Samsa's own): adds the SCRAM credentials of a backup, and reserves producer ids. Version 0. */
+/** RestoreMetadata (key 1012, Samsa's own): the changes of a restore that Kafka's APIs cannot make. Version 0. */
 import { defineControllerHandler } from "../controller-handler.ts";
 import type { RequestHandler } from "../handler.ts";
 
