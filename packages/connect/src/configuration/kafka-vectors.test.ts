@@ -121,6 +121,7 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "an array may lack the schema of its items": /JsonConverter","bytes":.*array/,
   "Kafka reads a number as null instead of bytes": /JsonConverter","bytes":.*bytes.*:7}/,
   "null with a schema is a tombstone, not the text null": /"schemas.enable":"false".*"payload":null}}/,
+  "the first release had JavaScript's replacements": /"replacement":"\$&"/,
   "007 is not JSON": /JsonConverter.*"bytes":"007"/,
   "StringConverter writes JSON and numbers, not Java's toString":
     /StringConverter","value".*(Date|Time|array|map|struct)/,

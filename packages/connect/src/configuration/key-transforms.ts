@@ -5,7 +5,7 @@ import { getOwnField, isPlainObject } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord, KeyOrValue, RecordPredicate, Transform } from "../transforms/index.ts";
-import { getStructFieldData } from "../transforms/structs.ts";
+import { getStructFieldData, hasOwnField } from "../transforms/structs.ts";
 import { parseColonPair } from "../transforms/transform.ts";
 
 export interface TransformStep {
@@ -59,6 +59,8 @@ export function findKeyConversion(
   record: ConnectRecord,
   key: Data,
 ): string | undefined {
+  const router = steps.find((step) => routedDifferently(step, record));
+  if (router !== undefined) return router.name;
   const convertsKeyTime = steps.some(({ name, side }) => name === "TimestampConverter" && side === "key");
   if (key === record.key && !convertsKeyTime) return undefined;
   // Later conversions are omitted too, since they may need the result.
@@ -79,6 +81,22 @@ export function findKeyConversion(
   return steps.findLast(
     (step, at) => changedFieldReachesKey(steps, step, record, key) || (convertsValues(step) && differsWithout(at)),
   )?.name;
+}
+
+/** The first release took `$0`, `${name}` and backslashes in a replacement for text. */
+const hasJavaSyntax = (replacement: unknown): boolean =>
+  typeof replacement === "string" && /\$[0{]|\\/.test(replacement);
+
+/** The topic is part of a row's name in a sink. A source could not write to the former topics, which were invalid. */
+function routedDifferently({ settings, side, isCustom }: TransformStep, record: ConnectRecord): boolean {
+  if (side !== undefined || isCustom) return false;
+  if (hasJavaSyntax(settings["key.field.replacement"])) return true;
+  if (record.offset === undefined) return false;
+  if (hasJavaSyntax(settings.replacement ?? settings["topic.replacement"] ?? settings["route.topic.replacement"]))
+    return true;
+  // A Protobuf wrapper gave the topic `[object Object]`.
+  const field = settings["route.by.field"];
+  return typeof field === "string" && field !== "" && hasOwnField(columnOf(record, field), "value");
 }
 
 /** The first release had the same results for casts between integers and their digits. */

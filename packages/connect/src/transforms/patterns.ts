@@ -29,16 +29,23 @@ export function compileRegex(expression: string): CompiledRegex {
 function expand(replacement: string, compiled: RE2JS, group: (index: number) => string): string {
   const names = compiled.namedGroups();
   const count = compiled.groupCount();
-  return replacement.replaceAll(/\\(.)|\$\{(\w+)\}|\$(\d+)|[$\\]/gs, (whole, escaped, name, digits = "") => {
-    if (escaped !== undefined) return escaped;
-    if (name !== undefined && Object.hasOwn(names, name)) return group(names[name] ?? 0);
-    // With two groups, `$21` is the second group and the digit 1.
-    for (let length = digits.length; length > 0; length--) {
-      const index = Number(digits.slice(0, length));
-      if (index <= count) return group(index) + digits.slice(length);
-    }
-    throw new Error(`${whole} in the replacement ${replacement} is not a group of the regular expression.`);
-  });
+  // Java refuses `$<name>`, `$&` and `$$`, which the first release read as JavaScript does.
+  return replacement.replaceAll(
+    /\\(.)|\$(\{\w+\}|<\w+>)|\$(\d+)|\$[&$]?|\\/gs,
+    (whole, escaped, named, digits = "") => {
+      if (escaped !== undefined) return escaped;
+      if (whole === "$&") return group(0);
+      if (whole === "$$") return "$";
+      const name = named?.slice(1, -1);
+      if (name !== undefined && Object.hasOwn(names, name)) return group(names[name] ?? 0);
+      // With two groups, `$21` is the second group and the digit 1.
+      for (let length = digits.length; length > 0; length--) {
+        const index = Number(digits.slice(0, length));
+        if (index <= count) return group(index) + digits.slice(length);
+      }
+      throw new Error(`${whole} in the replacement ${replacement} is not a group of the regular expression.`);
+    },
+  );
 }
 
 /** For `check` of a setting. */
