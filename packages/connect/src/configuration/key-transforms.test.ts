@@ -19,11 +19,24 @@ test("a custom transform is called once for a record whose key is checked", () =
   assert.equal(calls, 1);
 });
 
-function routed(settings: Record<string, string>, isSink = true) {
+function routed(settings: Record<string, string>, isSink = true, nextType?: string) {
   const texts = Object.fromEntries(Object.entries(settings).map(([name, each]) => [`transforms.a.${name}`, each]));
-  const chain = createTransformChain({ transforms: ["a"], predicates: [] }, { written: texts, texts }, Date.now);
+  if (nextType) texts["transforms.b.type"] = nextType;
+  const transforms = nextType ? ["a", "b"] : ["a"];
+  const chain = createTransformChain({ transforms, predicates: [] }, { written: texts, texts }, Date.now);
   const offset = isSink ? 0 : undefined;
-  const value = { value: { op: "c", source: {}, after: { plain: "a", wrapped: { value: "a" } } } };
+  const numbers = { zero: 0, integer: 7, fraction: 0.1 };
+  const after = {
+    plain: "a",
+    wrapped: { value: "a" },
+    empty: "",
+    unset: null,
+    time: "2024-01-02T00:00:00Z",
+    ...numbers,
+  };
+  const unset = { field: "unset", type: "string", optional: true, default: "eu" } as const;
+  const schema = { type: "struct", fields: [{ field: "after", type: "struct", fields: [unset] }] } as const;
+  const value = { schema, value: { op: "c", source: {}, after } };
   const record = { topic: "users", partition: 0, offset, timestampMs: 0, headers: [], key: { value: {} }, value };
   const { topic, key } = chain.apply(record)!;
   return { topic, cause: chain.keyConversion(record, key) };
@@ -47,4 +60,29 @@ test("a replacement in the syntax of the first release gives the same topic, and
     topic: "user.user.users$",
     cause: undefined,
   });
+});
+
+test("route.by.field is named if its value is empty, a fraction, or a null that gets its default", () => {
+  const by = (field: string) => ({ type: "unwrap", "route.by.field": field });
+  for (const field of ["empty", "zero", "fraction"]) assert.equal(routed(by(field)).cause, "unwrap", field);
+  for (const field of ["integer", "unset", "missing"]) assert.equal(routed(by(field)).cause, undefined, field);
+  assert.deepEqual(routed({ ...by("unset"), "replace.null.with.default": "true" }), { topic: "eu", cause: "unwrap" });
+});
+
+test("TimestampRouter is named only if its format had another meaning in the first release", () => {
+  const by = (format: string) => routed({ type: "TimestampRouter", "timestamp.format": format });
+  for (const format of ["u-MM", "F", "ss.S", "SSSS", "yyyy[MM]"])
+    assert.equal(by(format).cause, "TimestampRouter", format);
+  for (const format of ["yyyyMMdd", "uuuu", "ssSSS", "'Fu'yy"]) assert.equal(by(format).cause, undefined, format);
+  assert.deepEqual(by("yyyy'q'Q"), { topic: "users-1970q1", cause: undefined });
+});
+
+test("outbox is named if TimestampRouter gets its time from a text", () => {
+  const by = (column: string) => ({
+    ...{ type: "outbox", "route.by.field": "plain", "table.field.event.timestamp": column },
+    ...Object.fromEntries(["id", "key", "payload"].map((each) => [`table.field.event.${each}`, "plain"])),
+  });
+  assert.equal(routed(by("time"), false, "TimestampRouter").cause, "outbox");
+  assert.equal(routed(by("integer"), false, "TimestampRouter").cause, undefined);
+  assert.equal(routed(by("time"), false).cause, undefined);
 });

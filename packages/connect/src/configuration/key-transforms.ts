@@ -3,9 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { getOwnField, isPlainObject } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
+import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord, KeyOrValue, RecordPredicate, Transform } from "../transforms/index.ts";
-import { getStructFieldData, hasOwnField } from "../transforms/structs.ts";
+import { getStructFieldData } from "../transforms/structs.ts";
 import { parseColonPair } from "../transforms/transform.ts";
 
 export interface TransformStep {
@@ -59,7 +60,7 @@ export function findKeyConversion(
   record: ConnectRecord,
   key: Data,
 ): string | undefined {
-  const router = steps.find((step) => routedDifferently(step, record));
+  const router = steps.find((step) => routedDifferently(steps, step, record));
   if (router !== undefined) return router.name;
   const convertsKeyTime = steps.some(({ name, side }) => name === "TimestampConverter" && side === "key");
   if (key === record.key && !convertsKeyTime) return undefined;
@@ -87,16 +88,49 @@ export function findKeyConversion(
 const hasJavaSyntax = (replacement: unknown): boolean =>
   typeof replacement === "string" && /\$[0{]|\\/.test(replacement);
 
-/** The topic is part of a row's name in a sink. A source could not write to the former topics, which were invalid. */
-function routedDifferently({ settings, side, isCustom }: TransformStep, record: ConnectRecord): boolean {
+/** The first release had the patterns of java.time, where these letters and brackets have other meanings. */
+const hasChangedDateField = (format: string): boolean =>
+  /[F[]|(?<!u)u(?!u)|(?<!S)SS?(?!S)|S{4}|Z{5}/.test(format.replaceAll(/'[^']*'/g, "-"));
+
+/** The topic is part of a row's name in a sink. */
+function routedDifferently(steps: readonly TransformStep[], step: TransformStep, record: ConnectRecord): boolean {
+  const { name, settings, side, isCustom } = step;
   if (side !== undefined || isCustom) return false;
+  if (name === "TimestampRouter") return hasChangedDateField(String(settings["timestamp.format"]));
   if (hasJavaSyntax(settings["key.field.replacement"])) return true;
-  if (record.offset === undefined) return false;
-  if (hasJavaSyntax(settings.replacement ?? settings["topic.replacement"] ?? settings["route.topic.replacement"]))
+  // A source could not write to the former topics, which were invalid.
+  const isSink = record.offset !== undefined;
+  if (
+    isSink &&
+    hasJavaSyntax(settings.replacement ?? settings["topic.replacement"] ?? settings["route.topic.replacement"])
+  )
     return true;
-  // A Protobuf wrapper gave the topic `[object Object]`.
-  const field = settings["route.by.field"];
-  return typeof field === "string" && field !== "" && hasOwnField(columnOf(record, field), "value");
+  const { "route.by.field": routeColumn, "table.field.event.timestamp": timeColumn } = settings;
+  if (!routeColumn) return false;
+  const earlier = steps.slice(0, steps.indexOf(step));
+  if (earlier.some((each) => each.isCustom)) return false;
+  const event = earlier.reduce((before, each) => each.apply(before) ?? before, record);
+  if (step.skips(event)) return false;
+  const row = getStructFieldData(event.value, "after");
+  if (timeColumn && steps.some((each) => each.name === "TimestampRouter"))
+    if (wasOtherTime(getStructFieldData(row, String(timeColumn)))) return true;
+  const { schema, value } = getStructFieldData(row, String(routeColumn));
+  if (value === null) return settings["replace.null.with.default"] === true && schema?.default !== undefined;
+  // An empty text was a topic, and Protobuf's empty values became the field's default.
+  if (!value) return isSink || value === "";
+  // A Protobuf wrapper gave `[object Object]`, and a float32 had more digits.
+  return (
+    isPlainObject(value) || schema?.type === "float" || (typeof value === "number" && !Number.isSafeInteger(value))
+  );
+}
+
+/** The outbox of the first release read only numbers, as milliseconds unless their schema had a name of Debezium. */
+function wasOtherTime(column: Data): boolean {
+  const { schema, value } = column;
+  if (typeof value !== "number" && typeof value !== "bigint") return value !== null;
+  const type = valueTypeOfConnectData(column);
+  if (type === undefined || /^io\.debezium\..*Timestamp$/.test(schema?.name ?? "")) return false;
+  return type.kind === "date" || ("digits" in type && type.digits !== 3);
 }
 
 /** The first release had the same results for casts between integers and their digits. */

@@ -14,7 +14,8 @@ export const monthNames: readonly string[] =
   "January February March April May June July August September October November December".split(" ");
 export const weekdayNames: readonly string[] = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 
-const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
+/** `Q` is the quarter of java.time, which the first release had. */
+const letters = "GyYMLwWDdFEuaHkKhmsSzZXQ";
 
 /** Throws if the pattern is invalid. */
 export function parseDatePattern(pattern: string): DatePattern {
@@ -27,6 +28,7 @@ export function parseDatePattern(pattern: string): DatePattern {
     else if (!letters.includes(letter))
       throw invalid(`${letter} is not a pattern letter; write '${letter}' for literal text`);
     else if (letter === "X" && text.length > 3) throw invalid("the letter X can be repeated at most three times");
+    else if (letter === "Q" && text.length > 2) throw invalid("the quarter is Q or QQ");
     else {
       const count = text.length;
       const isFraction = letter === "S" && count >= 3 && /s[.,]$/.test(pattern.slice(0, match.index));

@@ -41,6 +41,7 @@ const weekYearOf = ({ year, days }: Moment): number =>
 const numbers: Readonly<Record<string, (moment: Moment) => number>> = {
   y: ({ year }) => (year > 0 ? year : 1 - year),
   Y: weekYearOf,
+  Q: ({ month }) => Math.ceil(month / 3),
   M: ({ month }) => month,
   L: ({ month }) => month,
   w: (moment) => weeksSince(epochDayOfJulianGregorian(weekYearOf(moment), 1, 1), moment.days),
