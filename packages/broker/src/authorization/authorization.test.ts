@@ -314,7 +314,7 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
   ["RECOVER_TOPICS", [{ resource: "CLUSTER", operation: "CREATE" }]],
   ["EXPORT_METADATA", ["CLUSTER_ACTION", "DESCRIBE"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
-  ["RESTORE_METADATA", [{ resource: "CLUSTER", operation: "ALTER" }]],
+  ["RESTORE_METADATA", ["CLUSTER_ACTION", "ALTER"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
 ]);
 

@@ -16,8 +16,8 @@ import { defineHandler, type RequestHandler } from "./handler.ts";
 interface ControllerHandler {
   readonly name: ApiName;
   readonly versions: { readonly lowest: number; readonly highest: number };
-  /** The operation on the cluster for which the client must be authorized. */
-  readonly operation: RequiredPermission["operation"];
+  /** The operation on the cluster, or all of several, for which the client must be authorized. */
+  readonly operation: RequiredPermission["operation"] | RequiredPermission["operation"][];
 }
 
 export function defineControllerHandler(api: ControllerApiName, definition: ControllerHandler): RequestHandler {
@@ -29,7 +29,7 @@ export function defineControllerHandler(api: ControllerApiName, definition: Cont
     request,
     response,
     versions,
-    authorize: () => [{ operation: needed, resource: clusterResource }],
+    authorize: () => [needed].flat().map((each) => ({ operation: each, resource: clusterResource })),
     refuse: (exchange, { errorCode: code, errorMessage: message }) =>
       operation.refuse(exchange.request, { code, message }),
     async handle(exchange, { controller }) {

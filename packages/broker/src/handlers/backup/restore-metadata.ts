@@ -5,5 +5,5 @@ import type { RequestHandler } from "../handler.ts";
 export const restoreMetadataHandler: RequestHandler = defineControllerHandler("restoreMetadata", {
   name: "RESTORE_METADATA",
   versions: { lowest: 0, highest: 0 },
-  operation: "ALTER",
+  operation: ["CLUSTER_ACTION", "ALTER"],
 });
