@@ -38,8 +38,8 @@ export async function createTopicsForRestore(
 }
 
 /**
- * One request opens up to a thousand topics atomically. Resolves with the topics whose retention is paused, because it
- * would delete restored records before consumers had the time to read them.
+ * One request opens all topics, because a restore cannot be repeated once some are open. Resolves with the topics whose
+ * retention is paused, because it would delete restored records before consumers had the time to read them.
  */
 export async function openRestoredTopicsToClients(
   client: BackupClient,
@@ -51,7 +51,7 @@ export async function openRestoredTopicsToClients(
     throw new StartError("A topic was deleted or replaced during the restore, perhaps by a second restore.");
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
   const paused: string[] = [];
-  const openings = topics.map(({ creation: { name, configs: own } }) => {
+  const topicsToOpen = topics.map(({ creation: { name, configs: own } }) => {
     const settings = { ...target.topicDefaults, ...own };
     const retentionMs = settings["cleanup.policy"]?.includes("delete") ? Number(settings["retention.ms"]) : -1;
     const resumeMs = nowMs + Math.min(retentionMs, retentionPauseMsMax);
@@ -59,8 +59,7 @@ export async function openRestoredTopicsToClients(
     if (isPaused) paused.push(name);
     return { topicId: ids.get(name) ?? "", retentionResumeMs: isPaused ? resumeMs : 0 };
   });
-  for (const topicsToOpen of splitIntoChunks(openings))
-    await client.send("opening the restored topics", "any", api, { topicsToOpen });
+  await client.send("opening the restored topics", "any", api, { topicsToOpen });
   return paused;
 }
 

@@ -7,6 +7,7 @@ import { after, before, mock, type TestContext, test } from "node:test";
 import { simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { startNode } from "samsa";
@@ -14,6 +15,7 @@ import { StartError } from "../calling/start-error.ts";
 import { callCommand } from "../testing/call-command.ts";
 import { SimulatedCommands } from "../testing/simulated-commands.ts";
 import { requireAllSucceeded } from "./backup-client.ts";
+import { BackupLocation } from "./backup-location.ts";
 
 const location = mkdtempSync(join(tmpdir(), "samsa-restore-"));
 const settings = {
@@ -238,3 +240,18 @@ for (const group of ["billing", "workers"]) {
       }));
   }
 }
+
+test("a restore of 1,001 topics opens all with one request, so that an interruption leaves none behind", (context) =>
+  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+    const world = createRealWorld({ logger: silentLogger });
+    const manifest = (await new BackupLocation(world, location).readManifest(1)) ?? assert.fail("no manifest");
+    const topic = manifest.topics[0] ?? assert.fail("no topic");
+    const topics = Array.from({ length: 1001 }, (_, index) => ({ ...topic, name: `t${index}`, partitions: [] }));
+    context.mock.method(BackupLocation.prototype, "readManifest", async () => ({ ...manifest, topics }));
+    let openings = 0;
+    beforeRequests(context, cluster, (name) => {
+      if (name === "opening" && ++openings > 1) throw new StartError("interrupted");
+    });
+    const { code, stderr } = await cluster.samsa("restore", location);
+    assert.deepEqual([code, stderr.includes("may not know")], [0, false], stderr);
+  }));

@@ -32,7 +32,6 @@ export const restoreMetadata: ControllerOperation<RestoreMetadataRequest, Restor
       return refused(`The producer id ${nextProducerId} is above the maximum of ${reservedProducerIdMax}.`);
     const records = topicRecords(state, request);
     if (typeof records === "string") return refused(records);
-    const isDivisible = records.length === 0;
     for (const { name, mechanism, iterations, ...keys } of credentials) {
       const hasValidIterations = iterations >= scramIterationRange.min && iterations <= scramIterationRange.max;
       if (name === "" || !scramHashes.has(mechanism) || !hasValidIterations)
@@ -55,7 +54,8 @@ export const restoreMetadata: ControllerOperation<RestoreMetadataRequest, Restor
       });
     return {
       records,
-      isDivisible,
+      // One batch opens at least 5,000 topics. A topic's retention is paused before it is opened.
+      isDivisible: true,
       response: { errorCode: errorCode.NONE, errorMessage: null, previousNextProducerId },
     };
   },
@@ -81,7 +81,8 @@ function topicRecords(
     const name = image.topics.topicById(topicId)?.name;
     if (name === undefined) continue;
     if (isOpen(name)) return `Another restore has finished meanwhile, and ${name} is open to clients.`;
-    if (!config.deleteTopicEnable) return "Topic deletion is disabled.";
+    if (!config.deleteTopicEnable)
+      return "Topic deletion is disabled. Set delete.topic.enable=true on the controllers, then repeat the restore.";
     records.push({ type: "RemoveTopicRecord", version: 0, message: { topicId } });
   }
   return records;
