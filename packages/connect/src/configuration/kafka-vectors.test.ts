@@ -117,7 +117,7 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "uuuu is the year": /"format":"uuuu/,
   "SSS after the seconds is a fraction": /"format":"[^"]*s\.SSS+"/,
   "Kafka changes a time outside int64 to its limit": /^{"transform":"TimestampConverter.*\t.*9223372036854775807/,
-  "an invalid date format is refused at once": /"timestamp.format":"q"/,
+  "the first release had the patterns of java.time": /format":"(q|XXXX|HH:mm:ss\.S)"/,
   "an array may lack the schema of its items": /JsonConverter","bytes":.*array/,
   "Kafka reads a number as null instead of bytes": /JsonConverter","bytes":.*bytes.*:7}/,
   "null with a schema is a tombstone, not the text null": /"schemas.enable":"false".*"payload":null}}/,

@@ -20,22 +20,25 @@ export function compileRegex(expression: string): CompiledRegex {
       const matcher = compiled.matcher(text);
       // As in Kafka, the first match is replaced, which a lazy expression ends before the end of the text.
       if (!compiled.matches(text) || !matcher.find()) return undefined;
-      const expanded = expand(replacement, compiled, (index) => matcher.group(index) ?? "");
+      const expanded = expand(replacement, text, compiled, (index) => matcher.group(index) ?? "");
       return text.slice(0, matcher.start()) + expanded + text.slice(matcher.end());
     },
   };
 }
 
-function expand(replacement: string, compiled: RE2JS, group: (index: number) => string): string {
+function expand(replacement: string, text: string, compiled: RE2JS, group: (index: number) => string): string {
   const names = compiled.namedGroups();
   const count = compiled.groupCount();
-  // Java refuses `$<name>`, `$&` and `$$`, which the first release read as JavaScript does.
+  // Java refuses forms such as `$<name>` and `$&`, which the first release read as JavaScript does.
   return replacement.replaceAll(
-    /\\(.)|\$(\{\w+\}|<\w+>)|\$(\d+)|\$[&$]?|\\/gs,
+    /\\(.)|\$(\{\w+\}|<\w+>)|\$(\d+)|\$[&$`']?|\\/gs,
     (whole, escaped, named, digits = "") => {
       if (escaped !== undefined) return escaped;
       if (whole === "$&") return group(0);
       if (whole === "$$") return "$";
+      // The whole text matches, so the first match is at its start.
+      if (whole === "$`") return "";
+      if (whole === "$'") return text.slice(group(0).length);
       const name = named?.slice(1, -1);
       if (name !== undefined && Object.hasOwn(names, name)) return group(names[name] ?? 0);
       // With two groups, `$21` is the second group and the digit 1.

@@ -1,7 +1,6 @@
 /** Kafka's transforms of topics, headers and schemas' names. */
 import type { Header, Schema } from "../connector/index.ts";
-import { parseDatePattern } from "./date-patterns/date-pattern.ts";
-import { formatTime } from "./date-patterns/format-time.ts";
+import { compileDateFormat } from "./date-patterns/date-format.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {
   convertedSchemaOf,
@@ -43,11 +42,11 @@ const timestampRouter = defineTransformPlugin({
     },
   },
   create(config) {
-    const pattern = parseDatePattern(config["timestamp.format"]);
+    const dateFormat = compileDateFormat(config["timestamp.format"]);
     return (record) => {
       if (record.timestampMs === undefined)
         throw new Error("The record has no timestamp, which TimestampRouter needs for the topic name.");
-      const time = formatTime(record.timestampMs, pattern);
+      const time = dateFormat.format(record.timestampMs);
       const topic = config["topic.format"].replaceAll(/\$\{(topic|timestamp)\}/g, (_, name) =>
         name === "topic" ? record.topic : time,
       );

@@ -14,10 +14,8 @@ import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";
-import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
-import { formatTime } from "./date-patterns/format-time.ts";
+import { compileDateFormat, type DateFormat } from "./date-patterns/date-format.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
-import { parseTime } from "./date-patterns/parse-time.ts";
 import {
   createConvertedType,
   getStructFieldData,
@@ -40,7 +38,7 @@ const unitNanoseconds: Readonly<Record<string, bigint>> = {
 };
 
 interface TimeForms {
-  readonly pattern: DatePattern;
+  readonly dateFormat: DateFormat;
   /** The pattern reads ISO text correctly, or not at all. */
   readonly beginsLikeIso: boolean;
   /** The pattern describes the input and not the result. */
@@ -51,7 +49,7 @@ interface TimeForms {
 }
 
 const targets: Readonly<Record<string, readonly [Schema, (timeMs: number, forms: TimeForms) => unknown]>> = {
-  string: [{ type: "string" }, (timeMs, { pattern }) => formatTime(timeMs, pattern)],
+  string: [{ type: "string" }, (timeMs, { dateFormat }) => dateFormat.format(timeMs)],
   unix: [{ type: "int64" }, (timeMs, { unit }) => int64Of((BigInt(timeMs) * nanosecondsPerMs) / unit)],
   date: [dateSchema, (timeMs) => Math.floor(timeMs / dayMs)],
   time: [timeSchema, (timeMs) => modulo(timeMs, dayMs)],
@@ -91,9 +89,9 @@ function timeMsOf(data: Data, forms: TimeForms): number {
 }
 
 /** The text of a number counts only with the form of the pattern, since a library's decimal is written as text, too. */
-function isFormattedText(form: unknown, { readsText, pattern }: TimeForms): boolean {
+function isFormattedText(form: unknown, { readsText, dateFormat }: TimeForms): boolean {
   if (!readsText || typeof form !== "string") return false;
-  return Number.isNaN(Number(form)) || form.replaceAll(/\d/g, "0") === formatTime(0, pattern).replaceAll(/\d/g, "0");
+  return Number.isNaN(Number(form)) || form.replaceAll(/\d/g, "0") === dateFormat.format(0).replaceAll(/\d/g, "0");
 }
 
 /** Computes with the digits, since 1.001 * 1000 is below 1001 as a float. */
@@ -106,14 +104,14 @@ function timeMsOfFraction(text: string, unit: bigint): number {
 }
 
 /** A declared time is ISO text, which another pattern can misread: `yyyyMMdd` takes `2024-01-02` for 1 December 2023. */
-function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLikeIso, nowMs }: TimeForms): number {
+function timeMsOfText(text: string, type: Type | undefined, { dateFormat, beginsLikeIso, nowMs }: TimeForms): number {
   const isTime = type !== undefined && (type.kind === "date" || "digits" in type);
   const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseIsoTimestamp)(text, 3) : undefined;
   if (typeof declaredMs === "number" && !beginsLikeIso) return declaredMs;
-  if (pattern.length === 0)
+  if (dateFormat.pattern === "")
     throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
   try {
-    return parseTime(text, pattern, nowMs());
+    return dateFormat.parse(text, nowMs());
   } catch (error) {
     if (typeof declaredMs === "number") return declaredMs;
     throw error;
@@ -157,7 +155,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     // S and SS would read a fraction as milliseconds.
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format) && !/s\.SS?(?!S)/.test(format);
     const readsText = format !== "" && target !== "string";
-    const forms = { pattern: parseDatePattern(format), beginsLikeIso, readsText, unit, nowMs };
+    const forms = { dateFormat: compileDateFormat(format), beginsLikeIso, readsText, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
     const type = createConvertedType(schema);

@@ -3,7 +3,7 @@
 export interface DatePatternField {
   readonly letter: string;
   readonly count: number;
-  /** Three or more `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
+  /** `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
   readonly isFraction: boolean;
 }
 
@@ -14,8 +14,7 @@ export const monthNames: readonly string[] =
   "January February March April May June July August September October November December".split(" ");
 export const weekdayNames: readonly string[] = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 
-/** `Q` is the quarter of java.time, which the first release had. */
-const letters = "GyYMLwWDdFEuaHkKhmsSzZXQ";
+const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
 
 /** Throws if the pattern is invalid. */
 export function parseDatePattern(pattern: string): DatePattern {
@@ -28,10 +27,9 @@ export function parseDatePattern(pattern: string): DatePattern {
     else if (!letters.includes(letter))
       throw invalid(`${letter} is not a pattern letter; write '${letter}' for literal text`);
     else if (letter === "X" && text.length > 3) throw invalid("the letter X can be repeated at most three times");
-    else if (letter === "Q" && text.length > 2) throw invalid("the quarter is Q or QQ");
     else {
       const count = text.length;
-      const isFraction = letter === "S" && count >= 3 && /s[.,]$/.test(pattern.slice(0, match.index));
+      const isFraction = letter === "S" && /s[.,]$/.test(pattern.slice(0, match.index));
       // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
       parts.push({ letter: letter === "u" && count > 1 ? "y" : letter, count, isFraction });
     }

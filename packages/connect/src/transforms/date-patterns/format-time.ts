@@ -19,7 +19,7 @@ type Moment = ReturnType<typeof julianGregorianOfEpochDay> & { readonly days: nu
 function fieldText({ letter, count, isFraction }: DatePatternField, moment: Moment): string {
   const { year, month, days, ms } = moment;
   const name = (full = ""): string => (count >= 4 ? full : full.slice(0, 3));
-  if (isFraction) return `${ms % 1000}`.padStart(3, "0").padEnd(count, "0");
+  if (isFraction) return `${ms % 1000}`.padStart(3, "0").replace(/0+$/, "").padEnd(count, "0");
   if ((letter === "M" || letter === "L") && count >= 3) return name(monthNames[month - 1]);
   if (letter === "E") return name(weekdayNames[weekdayOf(days)]);
   if (letter === "G") return year > 0 ? "AD" : "BC";
@@ -41,7 +41,6 @@ const weekYearOf = ({ year, days }: Moment): number =>
 const numbers: Readonly<Record<string, (moment: Moment) => number>> = {
   y: ({ year }) => (year > 0 ? year : 1 - year),
   Y: weekYearOf,
-  Q: ({ month }) => Math.ceil(month / 3),
   M: ({ month }) => month,
   L: ({ month }) => month,
   w: (moment) => weeksSince(epochDayOfJulianGregorian(weekYearOf(moment), 1, 1), moment.days),

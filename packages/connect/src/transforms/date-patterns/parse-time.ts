@@ -42,7 +42,6 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
     if (fields.get(shortYearLetter) === year - 80 && daysOf(fields) * dayMs + timeOfDayMs(fields) < startMs)
       fields.set(shortYearLetter, year + 20);
   }
-  if (fields.has("Q") && !fields.has("M")) fields.set("M", (fields.get("Q") ?? 1) * 3 - 2);
   const timeMs = daysOf(fields) * dayMs + timeOfDayMs(fields);
   if (Number.isSafeInteger(timeMs)) return timeMs;
   throw new Error(`${text.slice(0, 100)} is too far in the past or future for a timestamp.`);

@@ -1,0 +1,26 @@
+/** Date formats that worked in the first release, and that SimpleDateFormat refuses or misreads. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { compileDateFormat } from "./date-format.ts";
+
+for (const [pattern, text, timeMs] of [
+  ["yyyy-MM-dd HH:mmxxx", "1970-01-02 03:00+02:00", 25 * 3_600_000],
+  ["yyyy-MM-dd HH:mm VV", "1970-01-02 03:00 +02:00", 25 * 3_600_000],
+  ["HH:mm[:ss]", "00:01", 60_000],
+  ["HH:mm[:ss]", "00:01:02", 62_000],
+  ["[HH:mm]", "[00:01]", 60_000],
+  ["ss.S", "05.5", 5500],
+  ["ss.S", "05.123", 5123],
+] as const)
+  test(`the date format ${pattern} reads ${text} as ${timeMs} ms`, () => {
+    assert.equal(compileDateFormat(pattern).parse(text, 0), timeMs);
+  });
+
+test("a date format with a short fraction prints all milliseconds", () => {
+  assert.deepEqual([5000, 5500, 5005, 5120].map(compileDateFormat("ss.S").format), ["05.0", "05.5", "05.005", "05.12"]);
+});
+
+test("a date format of java.time refuses a text with only a part of its date or time", () => {
+  assert.throws(() => compileDateFormat("yyyy-Q").parse("2024-2", 0), /LocalDate/);
+  assert.throws(() => compileDateFormat("hh:mmxxx").parse("03:00+02:00", 0), /LocalTime/);
+});
