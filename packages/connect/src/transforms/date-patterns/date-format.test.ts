@@ -11,6 +11,15 @@ for (const [pattern, text, timeMs] of [
   ["[HH:mm]", "[00:01]", 60_000],
   ["ss.S", "05.5", 5500],
   ["ss.S", "05.123", 5123],
+  ["ss'.'SSSSSS", "05.123456", 5123],
+  ["HH:mmX", "05:31+0530", 60_000],
+  ["HH:mmX yyyy", "05:31+0530 1970", 60_000],
+  ["XHHmm", "+050501", 60_000],
+  ["HH:mmZZZZZ", "05:31+05:30", 60_000],
+  ["HH:mmZZZZZ", "05:31+0530", 60_000],
+  ["HH:mmZZZZZ", "00:01Z", 60_000],
+  ["uu", "60", Date.UTC(2060, 0)],
+  ["uu", "00", Date.UTC(2000, 0)],
 ] as const)
   test(`the date format ${pattern} reads ${text} as ${timeMs} ms`, () => {
     assert.equal(compileDateFormat(pattern).parse(text, 0), timeMs);

@@ -45,17 +45,19 @@ function withFallback<T>(first: () => T, second: () => T): T {
 
 function simpleDateFormat(pattern: string): DateFormat {
   const parts = parseDatePattern(pattern);
-  let withOptionalParts: DateFormat | undefined;
+  // In java.time, brackets enclose optional parts, and ZZZZZ is an offset with a colon.
+  const hasJavaTimeMeaning = /\[|Z{5}/.test(pattern);
+  let javaTime: DateFormat | undefined;
   return {
     pattern,
     format: (timeMs) => formatTime(timeMs, parts),
     parse(text, nowMs) {
-      if (!pattern.includes("[")) return parseTime(text, parts, nowMs);
+      if (!hasJavaTimeMeaning) return parseTime(text, parts, nowMs);
       return withFallback(
         () => parseTime(text, parts, nowMs),
         () => {
-          withOptionalParts ??= javaTimeFormat(pattern);
-          return withOptionalParts.parse(text, nowMs);
+          javaTime ??= javaTimeFormat(pattern);
+          return javaTime.parse(text, nowMs);
         },
       );
     },

@@ -5,6 +5,8 @@ export interface DatePatternField {
   readonly count: number;
   /** `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
   readonly isFraction: boolean;
+  /** `uu` of java.time, whose two digits are a year from 2000 to 2099. */
+  readonly countsFrom2000: boolean;
 }
 
 /** A string is literal text. */
@@ -29,9 +31,14 @@ export function parseDatePattern(pattern: string): DatePattern {
     else if (letter === "X" && text.length > 3) throw invalid("the letter X can be repeated at most three times");
     else {
       const count = text.length;
-      const isFraction = letter === "S" && /s[.,]$/.test(pattern.slice(0, match.index));
+      const isFraction = letter === "S" && /s'?[.,]'?$/.test(pattern.slice(0, match.index));
       // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
-      parts.push({ letter: letter === "u" && count > 1 ? "y" : letter, count, isFraction });
+      parts.push({
+        letter: letter === "u" && count > 1 ? "y" : letter,
+        count,
+        isFraction,
+        countsFrom2000: text === "uu",
+      });
     }
   }
   return parts;

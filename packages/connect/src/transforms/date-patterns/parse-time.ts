@@ -47,8 +47,8 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
   throw new Error(`${text.slice(0, 100)} is too far in the past or future for a timestamp.`);
 }
 
-const isShortYear = ({ letter, count }: DatePatternField, digits: string): boolean =>
-  (letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits);
+const isShortYear = ({ letter, count, countsFrom2000 }: DatePatternField, digits: string): boolean =>
+  (letter === "y" || letter === "Y") && count <= 2 && !countsFrom2000 && /^\d\d$/.test(digits);
 
 const literalIn = (text: string, literal: string): Read => (text.startsWith(literal) ? [0, literal.length] : undefined);
 
@@ -75,6 +75,7 @@ function fieldIn(text: string, field: DatePatternField, width: number | undefine
   if (digits === undefined) return undefined;
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
+  if (field.countsFrom2000 && /^\d\d$/.test(digits)) value += 2000;
   if (isShortYear(field, digits)) {
     const earliest = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
     value = earliest + modulo(value - earliest, 100);
@@ -89,7 +90,8 @@ const zoneHours: Readonly<Record<string, number>> = {
   ...{ PST: -8, PDT: -7, MST: -7, MDT: -6, CST: -6, CDT: -5, EST: -5, EDT: -4 },
   "COORDINATED UNIVERSAL TIME": 0,
 };
-const isoOffsets = [/^([+-])(\d\d)/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
+/** For `X`, `XX` and `XXX`. SimpleDateFormat's `X` would drop the minutes of `+0530`. */
+const isoOffsets = [/^([+-])(\d\d)(\d\d\b)?/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
 
 function namedIn(text: string, { letter, count }: DatePatternField): Read {
   const among = (names: readonly string[], valueAt: (index: number) => number): Read => {
