@@ -39,7 +39,7 @@ const unitNanoseconds: Readonly<Record<string, bigint>> = {
 
 interface TimeForms {
   readonly dateFormat: DateFormat;
-  /** The pattern reads ISO text correctly, or not at all. */
+  /** The pattern has the field order of ISO text, so it is tried first on a declared time. */
   readonly beginsLikeIso: boolean;
   /** The pattern describes the input and not the result. */
   readonly readsText: boolean;
@@ -152,7 +152,7 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     if (target === "string" && format === "")
       throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
-    // S and SS would read a fraction as milliseconds.
+    // With ss.S or ss.SS, a declared time is read as ISO text, so its offset counts even if the pattern has none.
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format) && !/s\.SS?(?!S)/.test(format);
     const readsText = format !== "" && target !== "string";
     const forms = { dateFormat: compileDateFormat(format), beginsLikeIso, readsText, unit, nowMs };
