@@ -118,6 +118,8 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "SSS after the seconds is a fraction": /"format":"[^"]*s\.SSS+"/,
   "Kafka changes a time outside int64 to its limit": /^{"transform":"TimestampConverter.*\t.*9223372036854775807/,
   "the first release had the patterns of java.time": /format":"(q|XXXX|HH:mm:ss\.S)"/,
+  "dates before 1582 are Gregorian": /^{"transform":"TimestampConverter.*"payload":-\d{14}}/,
+  "X reads the minutes of an offset": /"HH:mmX".*05:30/,
   "an array may lack the schema of its items": /JsonConverter","bytes":.*array/,
   "Kafka reads a number as null instead of bytes": /JsonConverter","bytes":.*bytes.*:7}/,
   "null with a schema is a tombstone, not the text null": /"schemas.enable":"false".*"payload":null}}/,

@@ -20,7 +20,7 @@ import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate } from "../converters/plain-forms.ts";
 import { dateValueMapper } from "../converters/value-mappers.ts";
 import { formatLogicalTime, valueToText } from "../converters/value-text.ts";
-import { dayMs } from "./date-patterns/hybrid-calendar.ts";
+import { dayMs } from "./date-patterns/calendar.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
 

@@ -5,7 +5,7 @@ import { physicalTableFieldName } from "../connector/source-table.ts";
 import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { isBlankText } from "./cast-values.ts";
-import { dayMs } from "./date-patterns/hybrid-calendar.ts";
+import { dayMs } from "./date-patterns/calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
 import {

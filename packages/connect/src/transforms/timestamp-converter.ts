@@ -14,8 +14,8 @@ import { valueTypeOfConnectData } from "../connector/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";
+import { dayMs, modulo } from "./date-patterns/calendar.ts";
 import { compileDateFormat, type DateFormat } from "./date-patterns/date-format.ts";
-import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import {
   createConvertedType,
   getStructFieldData,

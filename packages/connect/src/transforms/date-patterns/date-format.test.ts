@@ -6,6 +6,7 @@ import { compileDateFormat } from "./date-format.ts";
 for (const [pattern, text, timeMs] of [
   ["yyyy-MM-dd HH:mmxxx", "1970-01-02 03:00+02:00", 25 * 3_600_000],
   ["yyyy-MM-dd HH:mm VV", "1970-01-02 03:00 +02:00", 25 * 3_600_000],
+  ["HH:mmX", "05:31+05:30", 60_000],
   ["HH:mm[:ss]", "00:01", 60_000],
   ["HH:mm[:ss]", "00:01:02", 62_000],
   ["[HH:mm]", "[00:01]", 60_000],
@@ -32,4 +33,14 @@ test("a date format with a short fraction prints all milliseconds", () => {
 test("a date format of java.time refuses a text with only a part of its date or time", () => {
   assert.throws(() => compileDateFormat("yyyy-Q").parse("2024-2", 0), /LocalDate/);
   assert.throws(() => compileDateFormat("hh:mmxxx").parse("03:00+02:00", 0), /LocalTime/);
+});
+
+test("a date format reads and prints early dates as ISO 8601 and databases do", () => {
+  const { parse, format } = compileDateFormat("yyyy-MM-dd");
+  for (const text of ["1582-10-10", "0001-01-01", "0000-12-31"]) {
+    assert.equal(parse(text, 0), Date.parse(text));
+    assert.equal(format(Date.parse(text)), text);
+  }
+  assert.equal(format(parse("-0043-03-15", 0)), "-0043-03-15");
+  assert.equal(compileDateFormat("y G").format(parse("-0043-03-15", 0)), "44 BC");
 });

@@ -1,20 +1,20 @@
 /** Prints a time by a date pattern, in UTC. */
+import { dateOfEpochDay } from "@samsa/values";
+import { dayMs, lenientEpochDayOf, weekdayOf, weekStartEpochDay } from "./calendar.ts";
 import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
-import {
-  dayMs,
-  epochDayOfJulianGregorian,
-  julianGregorianOfEpochDay,
-  weekdayOf,
-  weekStartEpochDay,
-} from "./hybrid-calendar.ts";
 
 export function formatTime(timeMs: number, pattern: DatePattern): string {
   const days = Math.floor(timeMs / dayMs);
-  const moment = { ...julianGregorianOfEpochDay(days), days, ms: timeMs - days * dayMs };
+  const hasEra = pattern.some((part) => typeof part !== "string" && part.letter === "G");
+  const moment = { ...dateOfEpochDay(days), days, ms: timeMs - days * dayMs, hasEra };
   return pattern.map((part) => (typeof part === "string" ? part : fieldText(part, moment))).join("");
 }
 
-type Moment = ReturnType<typeof julianGregorianOfEpochDay> & { readonly days: number; readonly ms: number };
+type Moment = ReturnType<typeof dateOfEpochDay> & {
+  readonly days: number;
+  readonly ms: number;
+  readonly hasEra: boolean;
+};
 
 function fieldText({ letter, count, isFraction }: DatePatternField, moment: Moment): string {
   const { year, month, days, ms } = moment;
@@ -36,16 +36,16 @@ const hourOf = ({ ms }: Moment): number => Math.floor(ms / 3_600_000);
 const weeksSince = (first: number, days: number): number => Math.floor((days - weekStartEpochDay(first)) / 7) + 1;
 /** The first week of a year is that of 1 January. */
 const weekYearOf = ({ year, days }: Moment): number =>
-  days >= weekStartEpochDay(epochDayOfJulianGregorian(year + 1, 1, 1)) ? year + 1 : year;
+  days >= weekStartEpochDay(lenientEpochDayOf(year + 1, 1, 1)) ? year + 1 : year;
 
 const numbers: Readonly<Record<string, (moment: Moment) => number>> = {
-  y: ({ year }) => (year > 0 ? year : 1 - year),
+  y: ({ year, hasEra }) => (year > 0 || !hasEra ? year : 1 - year),
   Y: weekYearOf,
   M: ({ month }) => month,
   L: ({ month }) => month,
-  w: (moment) => weeksSince(epochDayOfJulianGregorian(weekYearOf(moment), 1, 1), moment.days),
-  W: ({ year, month, days }) => weeksSince(epochDayOfJulianGregorian(year, month, 1), days),
-  D: ({ year, days }) => days - epochDayOfJulianGregorian(year, 1, 1) + 1,
+  w: (moment) => weeksSince(lenientEpochDayOf(weekYearOf(moment), 1, 1), moment.days),
+  W: ({ year, month, days }) => weeksSince(lenientEpochDayOf(year, month, 1), days),
+  D: ({ year, days }) => days - lenientEpochDayOf(year, 1, 1) + 1,
   d: ({ day }) => day,
   F: ({ day }) => Math.ceil(day / 7),
   u: ({ days }) => weekdayOf(days) || 7,

@@ -2,15 +2,9 @@
  * Reads a time by a date pattern. As in Java, fields outside their range carry over, text after the last field is
  * ignored, and a time without a zone is in UTC.
  */
+import { dateOfEpochDay } from "@samsa/values";
+import { dayMs, lenientEpochDayOf, modulo, weekdayOf, weekStartEpochDay } from "./calendar.ts";
 import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
-import {
-  dayMs,
-  epochDayOfJulianGregorian,
-  julianGregorianOfEpochDay,
-  modulo,
-  weekdayOf,
-  weekStartEpochDay,
-} from "./hybrid-calendar.ts";
 
 /** By pattern letter, in the order in which they were read. `z` is the offset in minutes. */
 type Fields = Map<string, number>;
@@ -37,8 +31,8 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
   }
   if (shortYearLetter !== undefined) {
     // The hundred years begin at this moment 80 years ago.
-    const { year, month, day } = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs));
-    const startMs = epochDayOfJulianGregorian(year - 80, month, day) * dayMs + modulo(nowMs, dayMs);
+    const { year, month, day } = dateOfEpochDay(Math.floor(nowMs / dayMs));
+    const startMs = lenientEpochDayOf(year - 80, month, day) * dayMs + modulo(nowMs, dayMs);
     if (fields.get(shortYearLetter) === year - 80 && daysOf(fields) * dayMs + timeOfDayMs(fields) < startMs)
       fields.set(shortYearLetter, year + 20);
   }
@@ -77,7 +71,7 @@ function fieldIn(text: string, field: DatePatternField, width: number | undefine
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
   if (field.countsFrom2000 && /^\d\d$/.test(digits)) value += 2000;
   if (isShortYear(field, digits)) {
-    const earliest = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
+    const earliest = dateOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
     value = earliest + modulo(value - earliest, 100);
   }
   return [letter === "u" ? modulo(value, 7) : value, digits.length];
@@ -91,7 +85,7 @@ const zoneHours: Readonly<Record<string, number>> = {
   "COORDINATED UNIVERSAL TIME": 0,
 };
 /** For `X`, `XX` and `XXX`. SimpleDateFormat's `X` would drop the minutes of `+0530`. */
-const isoOffsets = [/^([+-])(\d\d)(\d\d\b)?/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
+const isoOffsets = [/^([+-])(\d\d)(?::?(\d\d)\b)?/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
 
 function namedIn(text: string, { letter, count }: DatePatternField): Read {
   const among = (names: readonly string[], valueAt: (index: number) => number): Read => {
@@ -126,9 +120,9 @@ function lastOf(fields: Fields, ways: readonly string[]): string | undefined {
 function daysOf(fields: Fields): number {
   const get = (letter: string, otherwise = 1): number => fields.get(letter) ?? otherwise;
   const inWeek = (first: number, week: number): number => weekStartEpochDay(first) + (week - 1) * 7 + get("E", 0);
-  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(epochDayOfJulianGregorian(get("Y"), 1, 1), get("w"));
+  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(lenientEpochDayOf(get("Y"), 1, 1), get("w"));
   const year = get("G") === 0 ? 1 - get("y", 1970) : get("y", 1970);
-  const first = epochDayOfJulianGregorian(year, get("M"), 1);
+  const first = lenientEpochDayOf(year, get("M"), 1);
   switch ((lastOf(fields, ["d", "WE", "FE", "D", "wE"]) ?? lastOf(fields, ["W", "F", "E", "w"]))?.[0]) {
     case "W":
       return inWeek(first, get("W"));
@@ -136,11 +130,11 @@ function daysOf(fields: Fields): number {
     case "E":
       return first + modulo(get("E", 0) - weekdayOf(first), 7) + (get("F") - 1) * 7;
     case "D":
-      return epochDayOfJulianGregorian(year, 1, get("D"));
+      return lenientEpochDayOf(year, 1, get("D"));
     case "w":
-      return inWeek(epochDayOfJulianGregorian(year, 1, 1), get("w"));
+      return inWeek(lenientEpochDayOf(year, 1, 1), get("w"));
     default:
-      return epochDayOfJulianGregorian(year, get("M"), get("d"));
+      return lenientEpochDayOf(year, get("M"), get("d"));
   }
 }
 
