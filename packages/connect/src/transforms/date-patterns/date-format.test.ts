@@ -44,3 +44,15 @@ test("a date format reads and prints early dates as ISO 8601 and databases do", 
   assert.equal(format(parse("-0043-03-15", 0)), "-0043-03-15");
   assert.equal(compileDateFormat("y G").format(parse("-0043-03-15", 0)), "44 BC");
 });
+
+test("a date format keeps a year with a sign, also without separators", () => {
+  const { parse, format } = compileDateFormat("yyyyMMdd");
+  const [earlyMs, lateMs] = [Date.UTC(-43, 2, 15), Date.UTC(10_000, 0, 1)];
+  assert.deepEqual([parse("-00430315", 0), parse("+100000101", 0)], [earlyMs, lateMs]);
+  assert.deepEqual([format(earlyMs), format(lateMs)], ["-00430315", "+100000101"]);
+  assert.equal(compileDateFormat("yyyy-MM-dd").parse("+10000-01-01", 0), lateMs);
+});
+
+test("a date format prints two digits for yy of a year BC", () => {
+  assert.equal(compileDateFormat("yyMMdd").format(Date.UTC(-4712, 0, 1)), "120101");
+});

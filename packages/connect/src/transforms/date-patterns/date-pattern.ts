@@ -43,3 +43,8 @@ export function parseDatePattern(pattern: string): DatePattern {
   }
   return parts;
 }
+
+export function isNumeric(part: DatePattern[number] | undefined): boolean {
+  if (typeof part !== "object") return false;
+  return "ML".includes(part.letter) ? part.count <= 2 : !"GEazZX".includes(part.letter);
+}

@@ -1,13 +1,15 @@
 /** Prints a time by a date pattern, in UTC. */
 import { dateOfEpochDay } from "@samsa/values";
 import { dayMs, lenientEpochDayOf, weekdayOf, weekStartEpochDay } from "./calendar.ts";
-import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
+import { type DatePattern, type DatePatternField, isNumeric, monthNames, weekdayNames } from "./date-pattern.ts";
 
 export function formatTime(timeMs: number, pattern: DatePattern): string {
   const days = Math.floor(timeMs / dayMs);
   const hasEra = pattern.some((part) => typeof part !== "string" && part.letter === "G");
   const moment = { ...dateOfEpochDay(days), days, ms: timeMs - days * dayMs, hasEra };
-  return pattern.map((part) => (typeof part === "string" ? part : fieldText(part, moment))).join("");
+  return pattern
+    .map((part, index) => (typeof part === "string" ? part : fieldText(part, moment, isNumeric(pattern[index + 1]))))
+    .join("");
 }
 
 type Moment = ReturnType<typeof dateOfEpochDay> & {
@@ -16,7 +18,7 @@ type Moment = ReturnType<typeof dateOfEpochDay> & {
   readonly hasEra: boolean;
 };
 
-function fieldText({ letter, count, isFraction }: DatePatternField, moment: Moment): string {
+function fieldText({ letter, count, isFraction }: DatePatternField, moment: Moment, isBeforeNumber: boolean): string {
   const { year, month, days, ms } = moment;
   const name = (full = ""): string => (count >= 4 ? full : full.slice(0, 3));
   if (isFraction) return `${ms % 1000}`.padStart(3, "0").replace(/0+$/, "").padEnd(count, "0");
@@ -29,7 +31,10 @@ function fieldText({ letter, count, isFraction }: DatePatternField, moment: Mome
   if (letter === "X") return "Z";
   const number = numbers[letter]?.(moment) ?? 0;
   const digits = String(Math.abs(number)).padStart(count, "0");
-  return (number < 0 ? "-" : "") + (count === 2 && (letter === "y" || letter === "Y") ? digits.slice(-2) : digits);
+  if (letter === "y" && count === 2) return digits.slice(-2);
+  // Without a sign, the fifth digit would be read as a part of the next field.
+  if (letter === "y" && count === 4 && number > 9999 && isBeforeNumber) return `+${digits}`;
+  return (number < 0 ? "-" : "") + (count === 2 && letter === "Y" ? digits.slice(-2) : digits);
 }
 
 const hourOf = ({ ms }: Moment): number => Math.floor(ms / 3_600_000);

@@ -4,7 +4,7 @@
  */
 import { dateOfEpochDay } from "@samsa/values";
 import { dayMs, lenientEpochDayOf, modulo, weekdayOf, weekStartEpochDay } from "./calendar.ts";
-import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
+import { type DatePattern, type DatePatternField, isNumeric, monthNames, weekdayNames } from "./date-pattern.ts";
 
 /** By pattern letter, in the order in which they were read. `z` is the offset in minutes. */
 type Fields = Map<string, number>;
@@ -46,18 +46,15 @@ const isShortYear = ({ letter, count, countsFrom2000 }: DatePatternField, digits
 
 const literalIn = (text: string, literal: string): Read => (text.startsWith(literal) ? [0, literal.length] : undefined);
 
-function isNumeric(part: DatePattern[number] | undefined): boolean {
-  if (typeof part !== "object") return false;
-  return "ML".includes(part.letter) ? part.count <= 2 : !"GEazZX".includes(part.letter);
-}
-
 /** The digits of a number that another one follows without a separator. Spaces before it stand for missing digits. */
 function fixedWidthOf(text: string, pattern: DatePattern, index: number): number | undefined {
   const field = pattern[index];
   if (typeof field !== "object" || !isNumeric(pattern[index + 1])) return undefined;
-  const [, spaces = "", digits = ""] = /^([ \t]*)(\d*)/.exec(text) ?? [];
+  const [, spaces = "", sign = "", digits = ""] = /^([ \t]*)([+-]?)(\d*)/.exec(text) ?? [];
   let missing = -digits.length;
   for (let next = index; isNumeric(pattern[next]); next++) missing += (pattern[next] as DatePatternField).count;
+  // A year with a sign has all digits that the next fields leave.
+  if (sign !== "" && field.letter === "y" && missing <= 0) return sign.length + field.count - missing;
   return Math.max(field.count - (missing > 0 ? spaces.length : 0), 0);
 }
 
@@ -65,7 +62,7 @@ function fieldIn(text: string, field: DatePatternField, width: number | undefine
   const { letter, isFraction } = field;
   if (!isNumeric(field)) return namedIn(text, field);
   if (width !== undefined && text.length < width) return undefined;
-  const [digits] = /^-?\d+/.exec(text.slice(0, width)) ?? [];
+  const [digits] = (letter === "y" ? /^(?:-?\d+|\+\d{5,})/ : /^-?\d+/).exec(text.slice(0, width)) ?? [];
   if (digits === undefined) return undefined;
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
