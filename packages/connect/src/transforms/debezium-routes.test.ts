@@ -37,6 +37,7 @@ test("the outbox transform takes the record's timestamp from a column in each ti
   assert.equal(timestampOf(counted("io.debezium.time.Timestamp", timeMs)), timeMs);
   assert.equal(timestampOf(counted("io.debezium.time.MicroTimestamp", 1_700_000_000_999_999)), timeMs);
   assert.equal(timestampOf(counted("io.debezium.time.NanoTimestamp", 1_700_000_000_999_999_999n)), timeMs);
+  assert.equal(timestampOf(counted("io.debezium.time.MicroTimestamp", -1500)), -2);
   assert.equal(timestampOf(text(null)), 99);
   assert.throws(() => timestampOf(text("infinity")), /column at .* infinity/);
   assert.throws(() => routed({ "table.field.event.timestamp": "when" }, {}), /no column when/);

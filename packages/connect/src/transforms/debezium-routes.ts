@@ -292,7 +292,9 @@ function timeMsOf(data: Data, column: string): number | undefined {
   const isCounted = typeof units === "bigint" || (typeof units === "number" && Number.isFinite(units));
   if (isCounted) {
     const whole = typeof units === "bigint" ? units : BigInt(Math.floor(units));
-    const timeMs = Number((whole * 1000n) / 10n ** BigInt(digits));
+    const unitsPerSecond = 10n ** BigInt(digits);
+    // Rounding towards 1970 could move an earlier time into the next day.
+    const timeMs = Number((whole * 1000n - (whole < 0n ? unitsPerSecond - 1n : 0n)) / unitsPerSecond);
     if (Number.isSafeInteger(timeMs)) return timeMs;
   }
   throw new Error(
