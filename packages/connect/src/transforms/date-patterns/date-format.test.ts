@@ -56,3 +56,23 @@ test("a date format keeps a year with a sign, also without separators", () => {
 test("a date format prints two digits for yy of a year BC", () => {
   assert.equal(compileDateFormat("yyMMdd").format(Date.UTC(-4712, 0, 1)), "120101");
 });
+
+test("a date format reads the whole year for y, yyy and yyyyy without separators", () => {
+  for (const pattern of ["yMMdd", "yyyMMdd", "yyyyyMMdd"]) {
+    const { parse, format } = compileDateFormat(pattern);
+    for (const timeMs of [Date.UTC(2024, 2, 15), Date.UTC(100_000, 2, 15)])
+      assert.equal(parse(format(timeMs), 0), timeMs, pattern);
+  }
+});
+
+test("a date format refuses a year with a sign if its end is ambiguous", () => {
+  const { parse } = compileDateFormat("yyyyMMd");
+  assert.throws(() => parse("-10001231", 0), /does not match/);
+  assert.equal(parse("-1000123", 0), Date.UTC(-1000, 11, 3));
+  assert.equal(parse("20241231", 0), Date.UTC(2024, 11, 31));
+});
+
+test("a date format reads literal digits after a number", () => {
+  const { parse } = compileDateFormat("yyyy-MM-dd HH:mm:ss.SSS'000'");
+  assert.equal(parse("2024-03-15 01:02:03.456000", 0), Date.UTC(2024, 2, 15, 1, 2, 3, 456));
+});

@@ -46,7 +46,8 @@ function withFallback<T>(first: () => T, second: () => T): T {
 function simpleDateFormat(pattern: string): DateFormat {
   const parts = parseDatePattern(pattern);
   // In java.time, brackets enclose optional parts, and ZZZZZ is an offset with a colon.
-  const hasJavaTimeMeaning = /\[|Z{5}/.test(pattern);
+  // It also ends a number before literal digits, as in `SSS000`.
+  const hasJavaTimeMeaning = /\[|Z{5}|\d/.test(pattern);
   let javaTime: DateFormat | undefined;
   return {
     pattern,

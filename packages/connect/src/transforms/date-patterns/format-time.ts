@@ -32,8 +32,8 @@ function fieldText({ letter, count, isFraction }: DatePatternField, moment: Mome
   const number = numbers[letter]?.(moment) ?? 0;
   const digits = String(Math.abs(number)).padStart(count, "0");
   if (letter === "y" && count === 2) return digits.slice(-2);
-  // Without a sign, the fifth digit would be read as a part of the next field.
-  if (letter === "y" && count === 4 && number > 9999 && isBeforeNumber) return `+${digits}`;
+  // Without a sign, an extra digit would be read as a part of the next field.
+  if (letter === "y" && count >= 4 && number >= 10 ** count && isBeforeNumber) return `+${digits}`;
   return (number < 0 ? "-" : "") + (count === 2 && letter === "Y" ? digits.slice(-2) : digits);
 }
 

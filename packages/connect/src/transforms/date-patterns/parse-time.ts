@@ -51,10 +51,20 @@ function fixedWidthOf(text: string, pattern: DatePattern, index: number): number
   const field = pattern[index];
   if (typeof field !== "object" || !isNumeric(pattern[index + 1])) return undefined;
   const [, spaces = "", sign = "", digits = ""] = /^([ \t]*)([+-]?)(\d*)/.exec(text) ?? [];
-  let missing = -digits.length;
-  for (let next = index; isNumeric(pattern[next]); next++) missing += (pattern[next] as DatePatternField).count;
-  // A year with a sign has all digits that the next fields leave.
-  if (sign !== "" && field.letter === "y" && missing <= 0) return sign.length + field.count - missing;
+  let missing = field.count - digits.length;
+  let isRestFixed = true;
+  for (let next = index + 1; isNumeric(pattern[next]); next++) {
+    const { letter, count } = pattern[next] as DatePatternField;
+    missing += count;
+    isRestFixed &&= count >= (letter === "S" || letter === "D" ? 3 : 2);
+  }
+  if (field.letter === "y" && missing <= 0) {
+    // `y`, `yyy` and a year with a sign have all digits that the next fields leave.
+    const width = sign.length + field.count - missing;
+    // If a next field could own the extra digits too, the width 0 refuses the text.
+    if (sign !== "") return isRestFixed || -missing <= (sign === "+" ? 1 : 0) ? width : 0;
+    if (isRestFixed && (field.count === 1 || field.count === 3)) return width;
+  }
   return Math.max(field.count - (missing > 0 ? spaces.length : 0), 0);
 }
 
