@@ -3,7 +3,7 @@
 export interface DatePatternField {
   readonly letter: string;
   readonly count: number;
-  /** `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
+  /** `S` after the decimal point of the seconds, or more than three. Java would read `.123456` as two minutes. */
   readonly isFraction: boolean;
   /** `uu` of java.time, whose two digits are a year from 2000 to 2099. */
   readonly countsFrom2000: boolean;
@@ -31,7 +31,7 @@ export function parseDatePattern(pattern: string): DatePattern {
     else if (letter === "X" && text.length > 3) throw invalid("the letter X can be repeated at most three times");
     else {
       const count = text.length;
-      const isFraction = letter === "S" && /s'?[.,]'?$/.test(pattern.slice(0, match.index));
+      const isFraction = letter === "S" && (count > 3 || /s'?[.,]'?$/.test(pattern.slice(0, match.index)));
       // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
       parts.push({
         letter: letter === "u" && count > 1 ? "y" : letter,
