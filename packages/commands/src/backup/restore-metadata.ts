@@ -5,14 +5,13 @@ import { formatTopicPartition } from "@samsa/client/internals";
 import { zeroUuid } from "@samsa/protocol";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
-import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
-import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupManifest, GroupBackup } from "./manifest.ts";
+import { restoreRecordsApi } from "./restore-partition.ts";
 import { formatTruncatedList } from "./restore-plan.ts";
 
-const api = { request: restoreMetadataRequest, response: restoreMetadataResponse };
+export const restoreMetadataApi = { request: restoreMetadataRequest, response: restoreMetadataResponse };
 /** Far below the 10,000 records that controllers write for one request. */
 const itemsPerRequest = 1000;
 
@@ -20,7 +19,7 @@ type Warn = (text: string) => void;
 
 /** Keeps the cluster from giving out producer ids below `next`. Resolves with the number that it has given out. */
 export async function reserveProducerIds(client: BackupClient, next: number): Promise<number> {
-  const response = await client.send("reserving producer ids", "any", api, { nextProducerIdMin: next });
+  const response = await client.send("reserving producer ids", "any", restoreMetadataApi, { nextProducerIdMin: next });
   return Number(response.previousNextProducerId);
 }
 
@@ -76,8 +75,7 @@ export async function restoreGroup(
 
 /** Resolves with the epochs of the brokers. A broker that may have lost unflushed records gets a new one. */
 export async function flushOffsetsAndSchemas(client: BackupClient): Promise<Map<number, number>> {
-  const recordsApi = { request: restoreRecordsRequest, response: restoreRecordsResponse };
-  const responses = await client.sendToAll("flushing offsets and schemas", recordsApi, { topicId: zeroUuid });
+  const responses = await client.sendToAll("flushing offsets and schemas", restoreRecordsApi, { topicId: zeroUuid });
   return new Map([...responses].map(([broker, { brokerEpoch }]) => [broker, Number(brokerEpoch)]));
 }
 
@@ -114,7 +112,7 @@ export async function restoreSecurityMetadata(
   const keptNames = [...new Set(kept.map(({ name }) => name))];
   if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${formatTruncatedList(keptNames)}.`);
   for (const some of splitIntoChunks(credentials.filter(({ name }) => !present.has(name))))
-    await client.send("restoring users", "any", api, {
+    await client.send("restoring users", "any", restoreMetadataApi, {
       credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
         ...credential,
         salt: Buffer.from(salt, "base64"),

@@ -32,7 +32,7 @@ export interface PartitionToRestore extends PartitionBackup {
 
 /** Added to producer ids that are in use in the cluster. No cluster counts that far. */
 export const remappedProducerIdBase = 2 ** 52;
-const api = { request: restoreRecordsRequest, response: restoreRecordsResponse };
+export const restoreRecordsApi = { request: restoreRecordsRequest, response: restoreRecordsResponse };
 const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
 
 /** Resolves with the end of the log, and the number of transactions that were open, and are aborted. */
@@ -102,7 +102,7 @@ async function sendBatches(
 ): Promise<void> {
   const { topic, topicId, partition } = saved;
   const message = { topicId, partitionIndex: partition, timeoutMs: client.timeoutMs, ...content };
-  await client.send(`restoring ${topic}-${partition}`, saved, api, message).catch((error: unknown) => {
+  await client.send(`restoring ${topic}-${partition}`, saved, restoreRecordsApi, message).catch((error: unknown) => {
     if (!KafkaError.is(error) || error.code !== "OFFSET_OUT_OF_RANGE") throw error;
     throw new StartError(`${topic}-${partition} has lost restored records, perhaps in a power failure.`);
   });

@@ -5,14 +5,11 @@
  * that knows the old topic must not take the new one for it.
  */
 import { KafkaError } from "@samsa/client";
-import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
-import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
-import { splitIntoChunks } from "./restore-metadata.ts";
+import { restoreMetadataApi, splitIntoChunks } from "./restore-metadata.ts";
 import { type RestorePlan, splitIntoCreateTopicsRequests } from "./restore-plan.ts";
 
-const api = { request: restoreMetadataRequest, response: restoreMetadataResponse };
 const retentionPauseMsMax = 24 * 60 * 60 * 1000;
 
 /** Deletes the topics that an interrupted restore of this backup has left. Rejects if they are open by now. */
@@ -20,7 +17,7 @@ export async function deleteUnfinishedTopics(client: BackupClient, { topics, tar
   const names = new Set(topics.map(({ creation }) => creation.name));
   const unfinished = target.topics.filter(({ name }) => names.has(name) && target.unfinishedRestores.has(name));
   for (const topicIdsToDelete of splitIntoChunks(unfinished.map(({ id }) => id)))
-    await client.send("deleting the topics of the unfinished restore", "any", api, { topicIdsToDelete });
+    await client.send("deleting the topics of the unfinished restore", "any", restoreMetadataApi, { topicIdsToDelete });
 }
 
 /** Resolves with the new ids by name. */
@@ -59,7 +56,7 @@ export async function openRestoredTopicsToClients(
     if (isPaused) paused.push(name);
     return { topicId: ids.get(name) ?? "", retentionResumeMs: isPaused ? resumeMs : 0 };
   });
-  await client.send("opening the restored topics", "any", api, { topicsToOpen });
+  await client.send("opening the restored topics", "any", restoreMetadataApi, { topicsToOpen });
   return paused;
 }
 
