@@ -58,10 +58,9 @@ export function columnWarningProperties(
     return own !== undefined && expected !== undefined && own !== expected;
   };
   const withOtherRows = currentSchema(metadata).fields.filter(({ name }) => !listed.has(name));
+  const earlierBase64 = new Set(pathsIn(properties[base64Property]));
   const isFirstDecimalInText: TypePairTest = (column, source, path) =>
-    column === "string" &&
-    isDecimalInBytes(column, source, path) &&
-    !pathsIn(properties[base64Property]).includes(path);
+    column === "string" && isDecimalInBytes(column, source, path) && !earlierBase64.has(path);
   add(ambiguousProperty, assumed.ambiguous);
   add(base64Property, assumed.base64);
   add(assumedProperty, assumed.opaque);
@@ -81,7 +80,7 @@ export function columnWarningProperties(
     add(base64Property, findColumnPaths(columns, types, isDecimalInBytes));
     add(contradictedProperty, findColumnPaths(columns, types, isContradicted));
   }
-  const inBase64 = lists.get(base64Property) ?? new Set(pathsIn(properties[base64Property]));
+  const inBase64 = lists.get(base64Property) ?? earlierBase64;
   if (inBase64.size > 0) {
     const untyped = records.filter(({ isUntyped }) => isUntyped === true);
     const withUntypedValues = unlisted.filter(
