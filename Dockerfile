@@ -1,4 +1,4 @@
-# Samsa with the settings of Apache Kafka's own image: docs/docker.md
+# Samsa with the settings of Apache Kafka's own image: docs/start/docker.md
 FROM node:26-slim AS package
 COPY . /samsa
 RUN cd /samsa && npm run pack -- /packed && mv /packed/samsa-[0-9]*.tgz /packed/samsa.tgz

@@ -34,11 +34,11 @@ function packageJson(path: string): PackageJson {
   return JSON.parse(readFileSync(join(root, path), "utf8")) as PackageJson;
 }
 
-/** The rows between the `import table` marks of docs/architecture.md: package → packages it may import. */
+/** The rows between the `import table` marks of docs/internals/architecture.md: package → packages it may import. */
 function importTable(): Map<string, Set<string>> {
-  const text = readFileSync(join(root, "docs/architecture.md"), "utf8");
+  const text = readFileSync(join(root, "docs/internals/architecture.md"), "utf8");
   const block = /<!-- import table -->\s*```\n([\s\S]*?)```/.exec(text)?.[1];
-  assert(block !== undefined, "docs/architecture.md has no import table");
+  assert(block !== undefined, "docs/internals/architecture.md has no import table");
   const rows = new Map<string, Set<string>>();
   for (const line of block.trim().split("\n")) {
     const match = /^(\S+)\s+→\s*(.*)$/.exec(line);
@@ -86,7 +86,7 @@ test("the npm package depends on exactly the native modules that its bundles do 
 test("dependencies.md lists exactly the dependencies of all packages", () => {
   const files = globSync(["package.json", "{packages,tests}/*/package.json", "bench/package.json"], { cwd: root });
   const used = files.map(packageJson).flatMap((each) => Object.keys({ ...each.dependencies, ...each.devDependencies }));
-  const page = readFileSync(join(root, "docs/design/dependencies.md"), "utf8");
+  const page = readFileSync(join(root, "docs/internals/dependencies.md"), "utf8");
   const listed = [...page.matchAll(/^\| (`.*?) \|/gm)].flatMap(
     ([, cell = ""]) => cell.match(/(?<=`)[^`, ]+(?=`)/g) ?? [],
   );

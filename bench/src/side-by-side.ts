@@ -1,6 +1,6 @@
 /**
- * Compares Samsa and Apache Kafka 4.3.1 on the same machine in one run, alternating. docs/benchmarks.md explains each
- * result.
+ * Compares Samsa and Apache Kafka 4.3.1 on the same machine in one run, alternating. docs/reference/benchmarks.md
+ * explains each result.
  *
  * The workloads are divided into groups with separate brokers, so that each can be measured again alone. The results of
  * full runs are stored in bench/results/results.json by group, and the page and its chart are generated from there.

@@ -1,4 +1,4 @@
-# The manual is docs/production.md.
+# The manual is docs/operate/production.md.
 
 # Required. Build it from the Dockerfile, and push it to your registry.
 image: ""

@@ -93,7 +93,7 @@ export async function connectorsPage(): Promise<string> {
   const connectors = await Promise.all(builtInConnectors("").map(loaded));
   const common = (config: SettingDefinitions) => settingTable({ names: [], config });
   return page("Connectors", [
-    "The settings of all connectors, as in `npx samsa connect add NAME CONNECTOR key=value`. Each also has [the common settings](#common-settings). The guides are [Connect](../connect.md), [Databases](../databases.md) and [Copying a cluster](../mirroring.md). See also [converters](converters.md) and [transforms](transforms.md).",
+    "The settings of all connectors, as in `npx samsa connect add NAME CONNECTOR key=value`. Each also has [the common settings](#common-settings). The guides are [Connect](../develop/connect.md), [Databases](../develop/databases.md) and [Copying a cluster](../operate/mirroring.md). See also [converters](converters.md) and [transforms](transforms.md).",
     "Some defaults differ if `connector.class` is the Java class that the connector replaces. In a default, `samsa_name` stands for `samsa_` and the connector's name.",
     overview(connectors),
     "## Common settings",
@@ -111,7 +111,7 @@ export async function connectorsPage(): Promise<string> {
 
 export function convertersPage(): string {
   return page("Converters", [
-    "A converter is [the format](../connect.md#records) of a connector's keys, values or headers. `key.converter`, `value.converter` and `header.converter` select one. Its settings have that prefix: `value.converter=json value.converter.schemas.enable=false`.",
+    "A converter is [the format](../develop/connect.md#records) of a connector's keys, values or headers. `key.converter`, `value.converter` and `header.converter` select one. Its settings have that prefix: `value.converter=json value.converter.schemas.enable=false`.",
     overview(builtInHeaderConverters),
     ...builtInHeaderConverters.flatMap(section),
   ]);
@@ -126,7 +126,7 @@ export function transformsPage(): string {
     ...builtInPredicates.map((each) => ({ ...each, note: "It is a predicate." })),
   ];
   return page("Transforms and predicates", [
-    "`transforms=ALIAS transforms.ALIAS.type=NAME` adds a transform to a connector, and its settings have the prefix `transforms.ALIAS.`. Predicates have the prefix `predicates.ALIAS.`; a transform names one in its setting `predicate`, and `negate=true` inverts it. [Connect](../connect.md#transforms) has an example and the differences from Kafka.",
+    "`transforms=ALIAS transforms.ALIAS.type=NAME` adds a transform to a connector, and its settings have the prefix `transforms.ALIAS.`. Predicates have the prefix `predicates.ALIAS.`; a transform names one in its setting `predicate`, and `negate=true` inverts it. [Connect](../develop/connect.md#transforms) has an example and the differences from Kafka.",
     overview(plugins),
     ...plugins.flatMap(section),
   ]);

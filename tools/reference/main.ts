@@ -19,7 +19,7 @@ const pages = {
   "docs/reference/connectors.md": await connectorsPage(),
   "docs/reference/converters.md": convertersPage(),
   "docs/reference/transforms.md": transformsPage(),
-  "docs/architecture.md": withPackageDiagram(read("docs/architecture.md")),
+  "docs/internals/architecture.md": withPackageDiagram(read("docs/internals/architecture.md")),
 };
 
 for (const [path, content] of Object.entries(pages)) {

@@ -6,7 +6,7 @@ const diagramBlock = /(?<=<!-- package diagram[^>]*-->\n```mermaid\n)[^`]*(?=```
 export function withPackageDiagram(page: string): string {
   const rows = /<!-- import table -->\s*```\n([^`]*)```/.exec(page)?.[1];
   if (rows === undefined || !diagramBlock.test(page))
-    throw new Error("Expected an import table and a package diagram in docs/architecture.md.");
+    throw new Error("Expected an import table and a package diagram in docs/internals/architecture.md.");
   const imports = new Map(
     Array.from(rows.matchAll(/^(\S+) +→ (.+)$/gm), ([, name = "", list = ""]) => [
       name,

@@ -1,7 +1,7 @@
 /**
- * Reference-counted memory (docs/architecture.md, rule 2). A buffer is taken from a pool with one reference. Each
- * further user (a request in progress, a file write, a batch in the tail cache, a socket write) retains it and releases
- * it when done. At zero references it returns to the pool.
+ * Reference-counted memory (docs/internals/architecture.md, rule 2). A buffer is taken from a pool with one reference.
+ * Each further user (a request in progress, a file write, a batch in the tail cache, a socket write) retains it and
+ * releases it when done. At zero references it returns to the pool.
  *
  * Invariants: `bytes` must not be used after the last release; releasing too often fails an assertion.
  */

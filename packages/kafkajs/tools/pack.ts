@@ -75,7 +75,7 @@ const published = {
 };
 
 const declarations = await bundledDeclarations(join(sources, "declarations.ts"));
-const manual = readFileSync(join(root, "docs/moving.md"), "utf8");
+const manual = readFileSync(join(root, "docs/develop/moving.md"), "utf8");
 
 stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {
   const write = (path: string, text: string): void => {

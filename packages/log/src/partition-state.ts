@@ -67,7 +67,7 @@ const noFollowers = (): number => Number.POSITIVE_INFINITY;
 
 /**
  * The fields that an append needs come first, so that they are in two CPU cache lines instead of five: with many
- * partitions, none of them is cached when it is needed (docs/design/partitions.md#what-an-append-touches).
+ * partitions, none of them is cached when it is needed (docs/internals/partitions.md#what-an-append-touches).
  */
 export class PartitionLogState {
   context: StorageContext;

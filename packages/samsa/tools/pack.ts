@@ -55,7 +55,7 @@ stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "
     ["client.md", "README.md"],
     ["moving.md", "moving.md"],
   ] as const) {
-    const text = readFileSync(join(root, "docs", page), "utf8").replaceAll("](client.md", "](README.md");
+    const text = readFileSync(join(root, "docs/develop", page), "utf8").replaceAll("](client.md", "](README.md");
     writeFileSync(join(staged, name), text.replaceAll('"samsa/client"', '"@samsa/client"'));
   }
   // Bundled separately, without chunks that it would share with the broker.

@@ -1,7 +1,7 @@
 /**
- * The APIs that a running node advertises, together with those that docs/gaps.md lists as not supported, are exactly
- * Kafka 4.4.0's APIs, for each listener, and every supported API has all of Kafka's stable versions. Part of `npm
- * test`.
+ * The APIs that a running node advertises, together with those that docs/reference/gaps.md lists as not supported, are
+ * exactly Kafka 4.4.0's APIs, for each listener, and every supported API has all of Kafka's stable versions. Part of
+ * `npm test`.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -16,9 +16,9 @@ import { openRawConnection } from "./requests/raw-connection.ts";
 
 type ListenerKind = "broker" | "controller";
 
-/** The rows of the table of APIs in docs/gaps.md. */
+/** The rows of the table of APIs in docs/reference/gaps.md. */
 function gaps(listener: ListenerKind): Set<string> {
-  const text = readFileSync(join(import.meta.dirname, "../../../docs/gaps.md"), "utf8");
+  const text = readFileSync(join(import.meta.dirname, "../../../docs/reference/gaps.md"), "utf8");
   const rows = [...text.matchAll(/^\| ([A-Z_]+) \| ([a-z, ]+) \|/gm)].filter(([, , listeners]) =>
     listeners?.split(", ").includes(listener),
   );
@@ -41,7 +41,7 @@ async function advertised(address: string): Promise<Map<string, string>> {
   );
 }
 
-test("the served APIs and those in docs/gaps.md together cover all of Kafka's APIs and versions", async () => {
+test("the served APIs and those in docs/reference/gaps.md together cover all of Kafka's APIs and versions", async () => {
   await using node = await startNode();
   // Two APIs are only advertised while there is a subscription to client metrics.
   await using kafka = new Kafka({ brokers: node.bootstrapServers });

@@ -115,7 +115,7 @@ export interface PartitionContext extends PartitionLeaderContext {
 
 /**
  * The fields that an append reads come first, and those of the image are copied here
- * (docs/design/partitions.md#what-an-append-touches).
+ * (docs/internals/partitions.md#what-an-append-touches).
  */
 export class HostedPartition {
   readonly log: PartitionLog;

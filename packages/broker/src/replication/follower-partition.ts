@@ -4,7 +4,7 @@
  *
  * Invariants: the log grows by the leader's batches, unchanged and in order; nothing is done to it when the leader
  * epoch is over; batches with removed records only continue a log that this leader has filled from its start
- * (docs/design/replication.md#compaction).
+ * (docs/internals/replication.md#compaction).
  */
 import { backoffMs, type Clock, type Logger, type SharedBuffer } from "@samsa/env";
 import type { AppendResult, PartitionLog } from "@samsa/log";

@@ -244,7 +244,7 @@ test("a consumer option set to null gets its default", async () => {
 });
 
 test("the manual documents every consumer option", () => {
-  const manual = readFileSync(new URL("../../../../docs/client.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../../../docs/develop/client.md", import.meta.url), "utf8");
   const olderNames = ["partitionBytes", "maxWaitMs"];
   const missing = Object.keys(consumerOptionRules).filter((name) => !manual.includes(`\`${name}\``));
   assert.deepEqual(missing, olderNames);

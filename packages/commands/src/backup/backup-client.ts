@@ -116,7 +116,7 @@ export class BackupClient {
     if (response.errorCode === errorCode.NONE) return response;
     const error = KafkaError.ofCode(response.errorCode, what, response.errorMessage);
     if (error.code !== "CLUSTER_AUTHORIZATION_FAILED") throw error;
-    throw new StartError(`${error.message}\nUse a super user, or one with the permissions in docs/backups.md.`);
+    throw new StartError(`${error.message}\nUse a super user, or one with the permissions in docs/operate/backups.md.`);
   }
 
   async leaderOf({ topic, partition }: TopicPartition, deadline: Deadline): Promise<number> {

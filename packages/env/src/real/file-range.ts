@@ -1,5 +1,5 @@
 /**
- * A range of a real file, and how it is sent to a socket (docs/design/network.md#zero-copy).
+ * A range of a real file, and how it is sent to a socket (docs/internals/network.md#zero-copy).
  *
  * Invariants: the event loop only reads bytes that are in the page cache, except beyond `detachingMax`; the file's
  * descriptor is not used after `detach` or `release`; all bytes are sent in order, or `sendTo` rejects.

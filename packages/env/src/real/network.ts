@@ -3,7 +3,7 @@
  *
  * There are two ways of reading with the same behaviour. Fast: the kernel fills the owner's buffer. Copying: Node
  * returns a buffer of its own, which is copied; used where the socket's handle does not have the expected properties
- * (docs/design/network.md#reading).
+ * (docs/internals/network.md#reading).
  */
 
 import assert from "node:assert";

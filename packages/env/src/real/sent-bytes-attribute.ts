@@ -1,6 +1,6 @@
 /**
  * Stores with a file how many of its bytes were sent as ranges, because a socket can outlive the process
- * (docs/design/network.md#zero-copy).
+ * (docs/internals/network.md#zero-copy).
  *
  * The position is an extended attribute, which only `node:ffi` can read. The sticky bit has no effect on a regular file
  * under Linux, and every Node can read it: it distinguishes a file that was never sent from one whose position is

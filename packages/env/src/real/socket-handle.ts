@@ -1,5 +1,5 @@
 /**
- * The only code that uses undocumented properties of Node: the handle of a socket (docs/design/network.md#reading).
+ * The only code that uses undocumented properties of Node: the handle of a socket (docs/internals/network.md#reading).
  */
 import type net from "node:net";
 

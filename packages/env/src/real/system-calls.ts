@@ -1,6 +1,6 @@
 /**
- * The system calls for zero copy, through `node:ffi` (docs/design/network.md#zero-copy). No caller needs `errno`: after
- * a failure it makes the ordinary call, which reports the cause.
+ * The system calls for zero copy, through `node:ffi` (docs/internals/network.md#zero-copy). No caller needs `errno`:
+ * after a failure it makes the ordinary call, which reports the cause.
  */
 
 export interface ZeroCopySystemCalls {

@@ -1,7 +1,7 @@
 /**
  * Limits how many threads of libuv's pool each kind of work may use. The pool's own queue has no priorities. So large
  * amounts of work wait here instead, and a write or a sync always gets a thread soon
- * (docs/design/event-loop.md#the-pools-threads).
+ * (docs/internals/event-loop.md#the-pools-threads).
  *
  * Invariant: at most half of the threads read files and at most a quarter compute (but at least one each); the others
  * are for writes, syncs and directory operations.

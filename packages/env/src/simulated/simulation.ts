@@ -3,7 +3,7 @@
  *
  * It runs one event, waits until all promises that it resolved are processed, and only then takes the next. So a run is
  * the same in every JavaScript engine, as long as the simulated code awaits nothing but the interfaces of this package
- * (docs/architecture.md, rule 4).
+ * (docs/internals/architecture.md, rule 4).
  */
 import assert from "node:assert";
 import { createHttp } from "../http.ts";

@@ -1,7 +1,7 @@
 /**
- * Decides whether a directory is fast enough for synchronous calls (docs/design/files.md#which-thread-calls-the-disk).
- * A synchronous call costs one or two microseconds, one through the thread pool thirty or forty; but a slow disk must
- * not delay other directories' partitions.
+ * Decides whether a directory is fast enough for synchronous calls
+ * (docs/internals/files.md#which-thread-calls-the-disk). A synchronous call costs one or two microseconds, one through
+ * the thread pool thirty or forty; but a slow disk must not delay other directories' partitions.
  *
  * A single slow call proves little, because on a busy machine the thread can be preempted for a few milliseconds at any
  * time. So slow calls add up to a debt that decreases over time, and only a debt above the limit marks the directory as

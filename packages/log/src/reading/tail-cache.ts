@@ -1,6 +1,6 @@
 /**
  * Keeps the newest batches of all partitions of a node in memory, so that consumers at the end of a log are served
- * without reading from disk (docs/architecture.md, rule 1).
+ * without reading from disk (docs/internals/architecture.md, rule 1).
  *
  * A batch that fills most of its request's buffer stays in that buffer. Others are copied one after another into a
  * buffer of their partition (a slab). So a hundred small batches are one entry instead of a hundred for the garbage

@@ -1,6 +1,6 @@
 /**
  * Sets V8's flags for the long run, once a node is ready. They are not set earlier, because the same flags at the entry
- * point made a start a sixth longer (docs/design/engine-flags.md).
+ * point made a start a sixth longer (docs/internals/engine-flags.md).
  *
  * Invariant: V8 knows each of these flags. For an unknown flag it would only print a warning.
  */

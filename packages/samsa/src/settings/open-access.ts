@@ -23,6 +23,6 @@ export function unauthenticatedPortWarnings(
   const endpoints = open.map(({ name, port }) => `${name} (port ${port})`).join(", ");
   return [
     `Other machines can reach ${endpoints} without authentication and have full access. ` +
-      `${commandLinePrefix()} security init configures a secured node (docs/security.md)`,
+      `${commandLinePrefix()} security init configures a secured node (docs/operate/security.md)`,
   ];
 }

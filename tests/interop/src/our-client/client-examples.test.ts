@@ -1,4 +1,7 @@
-/** Compiles the examples of docs/client.md and docs/moving.md, and runs them one after the other on a node. */
+/**
+ * Compiles the examples of docs/develop/client.md and docs/develop/moving.md, and runs them one after the other on a
+ * node.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +17,7 @@ after(() => rmSync(directory, { recursive: true, force: true }));
 test("each example of the client manual compiles and runs", async (context) => {
   await using node = await startNode();
   const { bootstrapServers } = node;
-  const page = ["docs/client.md", "docs/moving.md"];
+  const page = ["docs/develop/client.md", "docs/develop/moving.md"];
   const files = await compileExamples({ page, entry: "client", bootstrapServers, directory });
   assert(files.length >= 7);
   for (const [index, file] of files.entries()) {

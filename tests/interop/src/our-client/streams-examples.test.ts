@@ -1,6 +1,6 @@
 /**
- * Compiles and runs the applications of docs/streams-examples.md: word count, customer join, account. The examples of
- * the manual are compiled.
+ * Compiles and runs the applications of docs/develop/streams-examples.md: word count, customer join, account. The
+ * examples of the manual are compiled.
  */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -25,7 +25,7 @@ before(async () => {
   });
   kafka = new Kafka({ brokers: node.bootstrapServers });
   const { bootstrapServers } = node;
-  const page = "docs/streams-examples.md";
+  const page = "docs/develop/streams-examples.md";
   files.push(...(await compileExamples({ page, entry: "streams", bootstrapServers, directory })));
   assert.equal(files.length, 3);
 });
@@ -44,7 +44,7 @@ function start(file: string | undefined): Daemon {
 }
 
 test("the examples of the streams manual compile as one program", async () => {
-  const page = { page: "docs/streams.md", entry: "streams", isOneProgram: true } as const;
+  const page = { page: "docs/develop/streams.md", entry: "streams", isOneProgram: true } as const;
   const own = join(directory, "manual");
   const [manual] = await compileExamples({ ...page, bootstrapServers: node.bootstrapServers, directory: own });
   assert(manual !== undefined);

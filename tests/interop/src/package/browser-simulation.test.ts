@@ -1,6 +1,6 @@
 /**
  * Runs the broker in a browser: the simulation's scenario runs every seed in headless Chromium, with the same trace as
- * in Node (docs/architecture.md, rule 4).
+ * in Node (docs/internals/architecture.md, rule 4).
  */
 import assert from "node:assert/strict";
 import { createServer, type Server } from "node:http";

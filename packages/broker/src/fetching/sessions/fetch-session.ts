@@ -4,7 +4,7 @@
  *
  * When a client has received every record of a target, the target watches its partition. It is not read until the
  * partition changes or the client requests something else. So a fetch costs what has happened since the last one, and
- * not what the session holds (docs/design/fetching.md#sessions-cost-what-has-changed).
+ * not what the session holds (docs/internals/fetching.md#sessions-cost-what-has-changed).
  *
  * Invariants: each target of the session is either due or watches its partition; due targets are served in turn, and
  * one that returned records goes to the end.
