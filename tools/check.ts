@@ -1,15 +1,18 @@
 /** The static checks: types, format and lint, imports and exports, stale generated code. */
-import { runSteps, type Step } from "./steps.ts";
+import { report, runSteps, type Step } from "./steps.ts";
+import { testArguments } from "./tests/test-steps.ts";
+
+export const houseRules = "tools/house-rules.test.ts";
 
 export const checks: readonly Step[] = [
   { name: "types (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "."] },
   { name: "types of the pages (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "packages/console"] },
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
   { name: "undeclared imports, dead exports (knip)", node: ["node_modules/knip/bin/knip.js", "--no-progress"] },
-  { name: "house rules", node: ["--test", "tools/house-rules.test.ts"] },
+  { name: "house rules", node: testArguments("quick", houseRules) },
   { name: "generated code is fresh", node: ["packages/protocol/generator/main.ts", "--check"] },
   { name: "checks of calls are fresh", node: ["tools/call-shapes/main.ts", "--check"] },
   { name: "the reference is fresh", node: ["tools/reference/main.ts", "--check"] },
 ];
 
-if (import.meta.main) runSteps("check", checks);
+if (import.meta.main) report("npm run check", await runSteps(checks));

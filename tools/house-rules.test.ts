@@ -1,10 +1,11 @@
 /**
  * Project rules that no linter can check: the dependencies and exports of packages, the purpose at the top of each source
- * file, links and paths in the docs, and that each test is part of a suite. Also checks that the lint rules work.
+ * file, and links and paths in the docs. Also checks that the lint rules work.
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
+  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -175,15 +176,20 @@ test("the lint rules refuse I/O that bypasses World, and type checks that fail i
     "export const isError = (value: unknown) => value instanceof Error;",
     "export type Probe = typeof readFileSync;",
   ].join("\n");
-  const path = join(root, "packages/log/src/lint-probe.ts");
+  // The other checks run at the same time, and must not see the probe.
+  const copy = mkdtempSync(join(tmpdir(), "samsa-lint-"));
+  for (const name of ["biome.json", ".gitignore", "tools/lint"])
+    cpSync(join(root, name), join(copy, name), { recursive: true });
+  mkdirSync(join(copy, "packages/log/src"), { recursive: true });
+  const path = join(copy, "packages/log/src/lint-probe.ts");
   writeFileSync(path, probe);
   let output = "";
   try {
-    const biome = ["node_modules/@biomejs/biome/bin/biome", "lint", "--max-diagnostics=50", path];
-    const result = spawnSync(process.execPath, biome, { cwd: root, encoding: "utf8" });
+    const biome = [join(root, "node_modules/@biomejs/biome/bin/biome"), "lint", "--max-diagnostics=50", "packages"];
+    const result = spawnSync(process.execPath, biome, { cwd: copy, encoding: "utf8" });
     output = result.stdout + result.stderr;
   } finally {
-    rmSync(path);
+    rmSync(copy, { recursive: true });
   }
   const count = (text: string) => output.split(text).length - 1;
   assert(count("noRestrictedImports") >= 1, "node:fs must be refused");
@@ -334,42 +340,6 @@ test("exports have explicit types, because declarations are generated for each f
   }
   assert(files.size > 100);
   assert.deepEqual(wrong, []);
-});
-
-/** The file names of the suites of `npm run interop`. */
-function interopSuites(): string[] {
-  const text = readFileSync(join(root, "tests/interop/src/main.ts"), "utf8");
-  return [...text.matchAll(/\{ name: "([a-z-]+)", needs: [^\n]*\}/g)].map(
-    ([row, name]) => /file: "([a-z-]+)"/.exec(row)?.[1] ?? name ?? "",
-  );
-}
-
-function suiteFiles(name: string): string[] {
-  return globSync(`tests/{interop,crash}/src/**/${name}.test.ts`, { cwd: root });
-}
-
-test("each suite of npm run interop exists", () => {
-  const suites = interopSuites();
-  assert(suites.length > 5);
-  for (const name of suites) assert(suiteFiles(name).length > 0, `no file for the suite ${name}`);
-});
-
-test("each test file is part of npm test, npm run browser or a suite of npm run interop", () => {
-  const run = new Set(interopSuites().flatMap(suiteFiles));
-  for (const runner of ["tools/test.ts", "tools/check.ts", "tests/browser/src/main.ts"]) {
-    const text = readFileSync(join(root, runner), "utf8");
-    for (const [, pattern] of text.matchAll(/"([^"\s]+\.test\.ts)"/g)) {
-      for (const path of globSync(pattern ?? "", { cwd: root })) run.add(path);
-    }
-  }
-  const all = globSync(["{packages,tests}/*/{src,generator,tools}/**/*.test.ts", "{bench/src,tools}/**/*.test.ts"], {
-    cwd: root,
-  });
-  assert(all.length > run.size / 2);
-  assert.deepEqual(
-    all.filter((path) => !run.has(path)),
-    [],
-  );
 });
 
 test("the source text that each injected bug replaces exists exactly once", () => {

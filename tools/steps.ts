@@ -1,47 +1,147 @@
-/**
- * Runs named steps one after the other, continues after a failure, prints the time of each, and exits with code 1 if
- * one failed. Used by `npm test`, `npm run check` and `.ci/run`, so that all three show the same list.
- */
-import { spawnSync } from "node:child_process";
-import { globSync } from "node:fs";
+/** Runs checks and tests as processes, several at a time. Prints a line for each name, the failures, and the totals. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 
 export interface Step {
+  /** Steps with the same name share a line. */
   readonly name: string;
-  /** Arguments for the Node that runs this file, starting with a script. */
+  /** Arguments for the Node that runs this file. */
   readonly node: readonly string[];
-  /** Coverage is less exact with a compile cache. */
-  readonly isCoverage?: true;
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The process is killed after this time. A test's own timeout cannot end an endless loop. */
+  readonly timeoutMs?: number;
+  /** A failed step runs once more at the end, alone. Its first failure is printed in any case. */
+  readonly isRetried?: boolean;
+  /** The step is reported as not started if its turn comes after this time since the epoch. */
+  readonly latestStartMs?: number;
+}
+
+export interface StepResult {
+  readonly step: Step;
+  readonly status: "ok" | "FAILED" | "flaky" | "no time";
+  readonly seconds: number;
+  readonly output: string;
+}
+
+interface RunOptions {
+  readonly concurrency?: number;
+  /** Prints the output of each step while it runs. */
+  readonly isVerbose?: boolean;
 }
 
 const root = join(import.meta.dirname, "..");
+const defaultTimeoutMs = 15 * 60_000;
+/** A process that has left its group can keep the pipes open. */
+const drainMsMax = 5000;
+const failureLinesMax = 150;
+const hasProcessGroups = process.platform !== "win32";
+const running = new Set<ChildProcess>();
 
-/**
- * A step that runs test files, one per core: by default Node leaves a core free, but tests wait a lot. A pattern that
- * matches no file is an error, because otherwise the step would succeed without tests.
- */
-export function testFiles(name: string, ...patterns: string[]): Step {
-  const without = patterns.filter((pattern) => globSync(pattern, { cwd: root }).length === 0);
-  if (without.length > 0) throw new Error(`${name}: no test files match ${without.join(", ")}`);
-  return { name, node: ["--test", `--test-concurrency=${availableParallelism()}`, ...patterns] };
+/** Starts the steps in their order, and continues after a failure. */
+export async function runSteps(steps: readonly Step[], options: RunOptions = {}): Promise<StepResult[]> {
+  const { concurrency = availableParallelism(), isVerbose = false } = options;
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.off(signal, interrupt).on(signal, interrupt);
+  const results: StepResult[] = [];
+  const waiting = steps.values();
+  const work = async () => {
+    for (const step of waiting) {
+      const isLate = step.latestStartMs !== undefined && Date.now() > step.latestStartMs;
+      results.push(isLate ? { step, status: "no time", seconds: 0, output: "" } : await runStep(step, isVerbose));
+      const finished = results.filter((result) => result.step.name === step.name);
+      if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  for (const [index, first] of results.entries()) {
+    if (first.status !== "FAILED" || first.step.isRetried !== true) continue;
+    printFailure(first);
+    const second = await runStep(first.step, isVerbose);
+    results[index] = second.status === "ok" ? { ...second, status: "flaky" } : second;
+    printLine(`${first.step.name}, second run`, [second]);
+  }
+  return results;
 }
 
-export function runSteps(title: string, steps: readonly Step[]): void {
-  const times: [string, number, boolean][] = [];
-  let failed = false;
-  for (const step of steps) {
-    console.log(`\n── ${title}: ${step.name}`);
-    const startedMs = Date.now();
-    const env = { ...process.env, ...(step.isCoverage ? { NODE_DISABLE_COMPILE_CACHE: "1" } : {}) };
-    const result = spawnSync(process.execPath, step.node, { cwd: root, stdio: "inherit", env });
-    const ok = result.status === 0;
-    times.push([step.name, Date.now() - startedMs, ok]);
-    if (!ok) failed = true;
+/** Prints the failures and the totals, and sets the exit code. */
+export function report(title: string, results: readonly StepResult[]): void {
+  const failed = results.filter(({ status }) => status === "FAILED");
+  for (const result of failed) printFailure(result);
+  console.log();
+  for (const result of results) if (result.status !== "ok") printLine(result.step.name, [result]);
+  for (const name of ["tests", "suites", "pass", "fail", "cancelled", "skipped", "todo"])
+    console.log(`ℹ ${name} ${total(name, results)}`);
+  console.log(`ℹ duration_ms ${Math.round(performance.now())}`);
+  console.log(`${title} ${failed.length > 0 ? "FAILED" : "passed"}`);
+  if (failed.length > 0) process.exitCode = 1;
+}
+
+async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
+  const { timeoutMs = defaultTimeoutMs } = step;
+  const startedMs = performance.now();
+  const child = spawn(process.execPath, step.node, {
+    cwd: root,
+    env: { ...process.env, ...step.environment },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: hasProcessGroups,
+  });
+  running.add(child);
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      if (isVerbose) process.stdout.write(text);
+    });
+    child.once("exit", () => setTimeout(() => stream.destroy(), drainMsMax).unref());
   }
-  console.log(`\n${title}:`);
-  for (const [name, elapsedMs, ok] of times) {
-    console.log(`  ${ok ? "ok    " : "FAILED"} ${(elapsedMs / 1000).toFixed(1).padStart(7)} s  ${name}`);
+  const timer = setTimeout(() => {
+    output += `\nkilled after ${timeoutMs / 1000} s`;
+    kill(child, "SIGKILL");
+  }, timeoutMs);
+  const [code] = await once(child, "close");
+  clearTimeout(timer);
+  // A failed test can leave servers running.
+  kill(child, "SIGKILL");
+  running.delete(child);
+  const seconds = (performance.now() - startedMs) / 1000;
+  return { step, status: code === 0 ? "ok" : "FAILED", seconds, output: stripVTControlCharacters(output) };
+}
+
+function kill(child: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (hasProcessGroups && child.pid !== undefined) process.kill(-child.pid, signal);
+    else child.kill(signal);
+  } catch {
+    // The group has no processes left.
   }
-  if (failed) process.exit(1);
+}
+
+/** The terminal's signals do not reach other process groups. */
+function interrupt(): void {
+  for (const child of running) kill(child, "SIGTERM");
+  process.exit(1);
+}
+
+/** Adds up a line of the summaries of Node's test runner. */
+function total(name: string, results: readonly StepResult[]): number {
+  const pattern = new RegExp(`(?<=^ℹ ${name} )\\d+`, "gm");
+  return results.reduce((sum, { output }) => sum + Number(output.match(pattern)?.at(-1) ?? 0), 0);
+}
+
+function printLine(name: string, results: readonly StepResult[]): void {
+  const status = results.find((result) => result.status !== "ok")?.status ?? "ok";
+  const seconds = results.reduce((sum, result) => sum + result.seconds, 0);
+  const tests = total("tests", results);
+  const count = tests === 0 ? "" : ` (${tests} ${tests === 1 ? "test" : "tests"})`;
+  console.log(`${status.padEnd(7)} ${seconds.toFixed(1).padStart(6)} s  ${name}${count}`);
+}
+
+/** The cause of a crash is not in the runner's list of failures but before it, so only passed tests are left out. */
+function printFailure({ step, output }: StepResult): void {
+  const [log = "", failures = ""] = output.split("✖ failing tests:");
+  const lines = log.split("\n").filter((line) => !/^\s*[✔▶]|^ℹ \w+ [\d.]+$|^$/.test(line));
+  const shown = [...lines.slice(-failureLinesMax), ...failures.split("\n", failureLinesMax)];
+  console.log(`\n── ${step.name} failed\n${shown.join("\n")}`);
 }

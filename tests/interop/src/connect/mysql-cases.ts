@@ -1,4 +1,4 @@
-/** The cases of `binlog-setups.test.ts` that only MySQL has. */
+/** The cases of `binlog-setups.interop.test.ts` that only MySQL has. */
 import assert from "node:assert/strict";
 import type { RowDataPacket } from "mysql2/promise";
 import { BinlogServer, hasGtids, mysqlVersion } from "./binlog-server.ts";

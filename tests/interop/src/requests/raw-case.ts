@@ -1,5 +1,5 @@
 /**
- * A row of the comparison by raw frames (raw-frames.test.ts): an API, and the requests that both brokers get in each
+ * A row of the comparison by raw frames (raw-frames.interop.test.ts): an API, and the requests that both brokers get in each
  * version.
  */
 import type { Encodable, MessageCodec } from "@samsa/protocol";

@@ -1,6 +1,6 @@
 /**
  * Requests for delegation tokens by raw frames, from an unauthenticated client. Those of authenticated clients are
- * compared in `logins/delegation-tokens.test.ts`.
+ * compared in `logins/delegation-tokens.interop.test.ts`.
  */
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";

@@ -5,7 +5,7 @@
  *
  * Five kills by default. The long run, 50 kills at three brokers of Apache Kafka:
  *   SAMSA_CLIENT_KILLS=50 SAMSA_INTEROP_BROKER=apache-kafka node tools/run.mjs --bin node --test
- *   tests/interop/src/our-client/client-faults.test.ts
+ *   tests/interop/src/our-client/client-faults.interop.test.ts
  */
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";

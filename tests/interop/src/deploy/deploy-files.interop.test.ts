@@ -1,4 +1,4 @@
-/** The alerts and the systemd unit of deploy/. `metrics.test.ts` runs the queries against real nodes. */
+/** The alerts and the systemd unit of deploy/. `metrics.interop.test.ts` runs the queries against real nodes. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

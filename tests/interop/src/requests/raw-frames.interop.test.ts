@@ -862,7 +862,7 @@ const ownCases: readonly Case<unknown, unknown>[] = [
       unknown: { topics: [{ topic: "missing", partitions: [0] }] },
     }),
   }),
-  // log-directories.test.ts tests these two with two directories.
+  // log-directories.interop.test.ts tests these two with two directories.
   define({
     request: alterReplicaLogDirsRequest,
     response: alterReplicaLogDirsResponse,

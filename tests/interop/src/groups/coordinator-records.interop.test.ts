@@ -74,7 +74,7 @@ async function history(kind: BrokerKind): Promise<Record<string, Map<string, str
   const written: Record<string, Map<string, string[]>> = {};
   for (const [name, decoder] of logs) {
     const file = join(setup.logDirectory, `${name}-0`, "00000000000000000000.log");
-    // dump-log.test.ts compares this command with Kafka's own tool.
+    // dump-log.interop.test.ts compares this command with Kafka's own tool.
     const [command, args] = samsaCommand(["dump-log", "--files", file, decoder, "--skip-record-metadata"]);
     written[name] = byKey((await run(command, args)).stdout.toString());
   }

@@ -130,7 +130,7 @@ describe("other clients' transactional producers work", { concurrency: atOnce },
       const client = new TransactionalProducerProcess(name, setup.bootstrap);
       await client.take("open", "first", topic, ampleMs);
       await commitAndAbort(client, topic);
-      // franz-go can only commit offsets as a member of a group, which copy-job.test.ts tests.
+      // franz-go can only commit offsets as a member of a group, which copy-job.interop.test.ts tests.
       if (name !== "franz-go") await sendOffsets(client, topic);
       await fence(client, topic);
       await leaveOpen(client, topic);

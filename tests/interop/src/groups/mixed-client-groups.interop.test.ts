@@ -5,7 +5,7 @@
  *
  * A short list of steps by default. A hundred that are drawn (`SAMSA_SEED` draws others), at Apache Kafka:
  *   SAMSA_GROUP_STEPS=100 SAMSA_INTEROP_BROKER=apache-kafka node tools/run.mjs --bin node --test
- *   tests/interop/src/groups/mixed-client-groups.test.ts
+ *   tests/interop/src/groups/mixed-client-groups.interop.test.ts
  */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";

@@ -1,0 +1,9 @@
+/**
+ * Runs several test files in one process, because loading the sources takes longer than most files' tests. Each file is
+ * a suite, so its hooks apply to its own tests only.
+ */
+import { describe } from "node:test";
+import { pathToFileURL } from "node:url";
+
+for (const file of process.env.SAMSA_TEST_FILES?.split(",") ?? [])
+  await describe(file, () => import(pathToFileURL(file).href));

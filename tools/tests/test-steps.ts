@@ -1,0 +1,47 @@
+/** Turns test files into steps, with a timeout for each test. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Step } from "../steps.ts";
+import { packageOf, root, tierOf } from "./tiers.ts";
+
+/** For tests without a timeout of their own. They leave room for a busy machine. */
+export const testTimeoutsMs = {
+  quick: 2 * 60_000,
+  slow: 10 * 60_000,
+  browser: 3 * 60_000,
+  interop: 30 * 60_000,
+  soak: 24 * 60 * 60_000,
+} as const;
+
+/** Matches files that change or measure their process. */
+const needsOwnProcess = /"node:v8"|\bprocess\.(argv;|memoryUsage|resourceUsage|getActive|env\.\w+ = )/;
+
+export function testArguments(tier: keyof typeof testTimeoutsMs, ...rest: string[]): string[] {
+  return ["--test", "--test-reporter=spec", `--test-timeout=${testTimeoutsMs[tier]}`, ...rest];
+}
+
+const slowStep = (file: string): Step => ({ name: file, node: testArguments("slow", file) });
+
+/** Slow files have a process each. The quick files of a package share one, and the largest packages start first. */
+export function testSteps(files: readonly string[]): Step[] {
+  const quick = files.filter((file) => tierOf(file) === "quick");
+  const packages = [...Map.groupBy(quick, packageOf)].sort(([, a], [, b]) => b.length - a.length);
+  return [
+    ...files.filter((file) => tierOf(file) === "slow").map(slowStep),
+    ...packages.flatMap(([name, ofPackage]) => quickSteps(name, ofPackage)),
+  ];
+}
+
+function quickSteps(name: string, files: readonly string[]): Step[] {
+  const alone = files.filter((file) => needsOwnProcess.test(readFileSync(join(root, file), "utf8")));
+  const shared = files.filter((file) => !alone.includes(file));
+  const bundle: Step = {
+    name,
+    node: testArguments("quick", "tools/tests/bundle.ts"),
+    environment: { SAMSA_TEST_FILES: shared.join(",") },
+  };
+  return [
+    ...(shared.length > 0 ? [bundle] : []),
+    ...alone.map((file) => ({ name, node: testArguments("quick", file) })),
+  ];
+}
