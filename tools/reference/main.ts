@@ -1,5 +1,6 @@
 /**
- * Writes the generated parts of the docs. With --check nothing is written, and the exit code is 1 if a page is stale.
+ * Writes the generated parts of the docs, and the copies of the version.
+ * With --check nothing is written, and the exit code is 1 if a page is stale.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { enableCompileCache } from "node:module";
@@ -14,7 +15,12 @@ const { withPackageDiagram } = await import("./package-diagram.ts");
 const root = join(import.meta.dirname, "../..");
 const read = (path: string) => (existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "");
 
+const { version } = JSON.parse(read("package.json")) as { version: string };
+const withVersion = (path: string, copies: RegExp) => ({ [path]: read(path).replace(copies, version) });
+
 const pages = {
+  ...withVersion("packages/env/src/version.ts", /(?<= = ").*(?=")/),
+  ...withVersion("deploy/helm/Chart.yaml", /(?<=^(?:version|appVersion): ).*/gm),
   "docs/reference/settings.md": settingsPage(),
   "docs/reference/connectors.md": await connectorsPage(),
   "docs/reference/converters.md": convertersPage(),

@@ -64,4 +64,5 @@ export {
 export type { Random } from "./random.ts";
 export type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
 export type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "./thread-pool.ts";
+export { samsaVersion } from "./version.ts";
 export type { World } from "./world.ts";

@@ -6,11 +6,11 @@
 import { addClusterCommands } from "@samsa/commands";
 import { isUserFacingError, resolveFromCallerDirectory, unwrapSuppressedError } from "@samsa/commands/calling";
 import { escapeControlsKeepingLines, processTerminal } from "@samsa/commands/terminal";
+import { samsaVersion } from "@samsa/env";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
 import { addServerStartOptions } from "@samsa/servers/start-options";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
-import packageJson from "../package.json" with { type: "json" };
 import { allClusterCommands } from "./cluster-commands.ts";
 
 /** Resolves when the command has ended; a node's command ends the process itself. */
@@ -34,7 +34,7 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
 export async function buildCommandLine(isCalled: (name: string) => boolean): Promise<Command> {
   const program = new Command("samsa")
     .description("The Kafka platform in TypeScript: broker, controller and tools in one process.")
-    .version(packageJson.version)
+    .version(samsaVersion)
     .showHelpAfterError("(add --help after the command for its options)")
     .configureOutput({ outputError: (text, write) => write(inOneSentence(text)) });
   addStart(program);

@@ -8,7 +8,7 @@
  * client: the broker reads nothing during that time (KIP-219), so nothing is sent and timeouts are suspended. Errors
  * are `KafkaError`s that name the broker.
  */
-import type { World } from "@samsa/env";
+import { samsaVersion, type World } from "@samsa/env";
 import { apiKey, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
@@ -36,7 +36,7 @@ const doubtMsMax = 3000;
 /** A connection that was used so recently is not in doubt. */
 const trustedMs = 1000;
 const softwareName = "samsa";
-const softwareVersion = "0.1.0";
+const softwareVersion = samsaVersion;
 
 const loginKeys: ReadonlySet<number> = new Set([apiKey.SASL_HANDSHAKE, apiKey.SASL_AUTHENTICATE]);
 

@@ -3,8 +3,7 @@
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { builtInConnectors, ConnectError, PluginRegistry, type StringMap, Worker } from "@samsa/connect";
-import type { Logger } from "@samsa/env";
-import packageJson from "../../package.json" with { type: "json" };
+import { type Logger, samsaVersion as version } from "@samsa/env";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenedServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
@@ -17,8 +16,6 @@ import { createAuthenticator } from "./login.ts";
 import { createObjectStoreOpener } from "./object-stores.ts";
 import { createConnectServer } from "./server.ts";
 import { readWorkerProperties } from "./worker-properties.ts";
-
-const { version } = packageJson;
 
 export async function openServer(
   { world, host, own, sessions, certificate, siblings, http }: ServerContext,
