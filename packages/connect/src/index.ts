@@ -1,3 +1,4 @@
+export { pluginsAsInRelease04 } from "./compat/plugins.ts";
 export type { ConnectorConfiguration } from "./configuration/connector-configuration.ts";
 export {
   buildConfigValidationResult,

@@ -51,7 +51,7 @@ test("topic.creation.default.* accepts only topic configs", async () => {
   );
 });
 
-test("a transform with negate and without a predicate is rejected, unless the connector already has it", async () => {
+test("a transform with negate and without a predicate gets a warning, unless the connector already has it", async () => {
   const negated = { transforms: "f", "transforms.f.type": "Filter", "transforms.f.negate": "true" };
   const check = async (config: StringMap, stored?: StringMap) =>
     checkNegatedTransforms(await read(config), stored).map(({ setting }) => setting);

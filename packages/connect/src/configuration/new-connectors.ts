@@ -53,7 +53,7 @@ export function checkDeadLetterTopicLoop(framework: FrameworkSettings): SettingE
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
 }
 
-/** Without a predicate, the transform applies to all records, so a `Filter` drops them. Kafka refuses it, too. */
+/** Without a predicate, the transform applies to all records, so a `Filter` drops them. Kafka refuses it; 0.4 did not. */
 export function checkNegatedTransforms(
   { framework, written }: ConnectorConfiguration,
   stored: StringMap | undefined,

@@ -50,8 +50,9 @@ export class PluginRegistry {
     connectors: readonly ConnectorPlugin[],
     version: string,
     customTransforms: readonly TransformPlugin[] = [],
+    builtIn: readonly TransformPlugin[] = builtInTransforms,
   ) {
-    this.transforms = [...customTransforms, ...builtInTransforms];
+    this.transforms = [...customTransforms, ...builtIn];
     this.connectors = connectors;
     this.#version = version;
   }

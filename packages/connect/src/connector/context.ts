@@ -44,6 +44,12 @@ export interface MachineAccess {
 }
 
 export interface ConnectorContext<Definitions extends SettingDefinitions> extends MachineAccess {
+  openObjectStore(location: ObjectStoreLocation): Promise<
+    ObjectStore & {
+      /** @deprecated Use `location`. */
+      readonly place: string;
+    }
+  >;
   /** The connector's name. */
   readonly name: string;
   readonly config: Settings<Definitions>;

@@ -4,6 +4,8 @@ import type { PartitionOffset, SinkRecord } from "./index.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {
+  /** Release 0.4 or Kafka Connect has created the connector. */
+  readonly isUpgraded?: boolean | undefined;
   /** Returns the records that the sink will get at these offsets of the record's partition. */
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
   /** Rejects if the task belongs to another worker by now. */

@@ -81,6 +81,7 @@ export async function runSinkTask(
     requireCurrentBatch: () => task.requireCurrentBatch(),
     committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
     ofDeletedTopics: (items, timeoutMs) => filterOfDeletedTopics(kafka, group, items, timeoutMs),
+    isUpgraded: context.isUpgraded,
     writtenPartitions: createWrittenPartitions(storage.own),
   });
   const losses = sink.targetMarks && new TargetLossDetector(context, sink.targetMarks, storage.own);

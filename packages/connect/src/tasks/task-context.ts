@@ -1,6 +1,8 @@
 /** What a task needs, whatever it does, and what it reports. */
+
 import type { Kafka } from "@samsa/client";
 import { type Clock, type Logger, sleep } from "@samsa/env";
+import { withPlace } from "../compat/store-place.ts";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
@@ -89,7 +91,7 @@ export function createConnectorContext({
     sleep: (delayMs) => sleepOrThrow(clock, delayMs, signal),
     allowedPath: (path) => access.allowedPath(path),
     allowedAddress: (port) => access.allowedAddress(port),
-    openObjectStore: (location) => access.openObjectStore(location),
+    openObjectStore: async (location) => withPlace(await access.openObjectStore(location)),
   };
 }
 

@@ -19,10 +19,10 @@ export async function validateConfiguration(
   const { connector, framework, hide } = configuration;
   if (configuration.errors.length > 0) return configuration.errors;
   const stored = setup.storage.configurations.get(name)?.config;
-  const errors = [
-    ...(connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : []),
-    ...checkNegatedTransforms(configuration, stored),
-  ].map((each) => ({ ...each, message: hide(each.message) }));
+  for (const { setting, message } of checkNegatedTransforms(configuration, stored))
+    setup.logger.warn(hide(`The connector ${name} ignores ${setting}. ${message}`));
+  const loops = connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : [];
+  const errors = loops.map((each) => ({ ...each, message: hide(each.message) }));
   if (errors.length > 0 || connector.check === undefined) return errors;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(validationTimeoutMs, () => late.abort());

@@ -99,7 +99,8 @@ export async function buildTableState({
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
-    hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
+    hasOutdatedColumns:
+      version !== undefined && (typeMappingVersionOf(version.metadata) < writer.newTableMapping || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),

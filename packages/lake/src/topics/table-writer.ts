@@ -47,6 +47,8 @@ export interface TableWriterOptions extends TableSourceTopic {
   readonly isLatest: boolean;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
+  /** Of a new table; by default the newest one. */
+  readonly mapping?: TypeMappingVersion;
   /** Whether the table should exist already. */
   readonly isExpected: boolean;
   /** Those of the table's previous writer. */
@@ -146,7 +148,11 @@ export class TableWriter {
     }
   }
 
-  #empty(starts: ReadonlyMap<number, number>, mapping: TypeMappingVersion = 2): TableMetadata {
+  get newTableMapping(): TypeMappingVersion {
+    return this.#options.mapping ?? 2;
+  }
+
+  #empty(starts: ReadonlyMap<number, number>, mapping = this.newTableMapping): TableMetadata {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = initialColumns;
     const metadata = createTableMetadata({
@@ -183,7 +189,7 @@ export class TableWriter {
   async #replaceNewestVersion(starts: ReadonlyMap<number, number>, upgrade: boolean): Promise<void> {
     const version = (await this.versions.load()) ?? (await this.#create());
     const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
-    const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
+    const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : this.newTableMapping);
     const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
     const properties = { ...Object.fromEntries(kept), ...empty.properties };
     await this.versions.replace(version, { ...empty, properties });

@@ -1,9 +1,11 @@
 /** The Connect worker of a node, and what its connectors may use on the machine. */
+
 import { splitCommaList } from "@samsa/env";
+import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 
-export interface ConnectSettings {
+export interface ConnectSettings extends CompatibilitySettings {
   /** Folders for the files of connectors. */
   readonly files?: readonly string[];
   /** Folders with connectors of the user. */
@@ -52,8 +54,12 @@ export const connectServer = defineServer<ConnectSettings>({
   options: Object.values(options),
   uses: ["registry"],
   actsAsNode: true,
-  settings: (properties) =>
-    Object.fromEntries(Object.entries(options).map(([name, { key }]) => [name, splitCommaList(properties.get(key))])),
+  settings: (properties) => ({
+    ...Object.fromEntries(
+      Object.entries(options).map(([name, { key }]) => [name, splitCommaList(properties.get(key))]),
+    ),
+    ...readCompatibility(properties),
+  }),
   access: passwordAccessRule("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
   missing: createMissingServerWarning(
     "connect-configs",

@@ -3,6 +3,7 @@
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/env";
 import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
+import { compatibilitySetting } from "../compat/setting.ts";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
@@ -23,6 +24,7 @@ export const commonServerSettingKeys: readonly SettingDefinition[] = [
     defaultValue: defaultHost,
     description: "The address on which all servers listen; `0.0.0.0` for all addresses.",
   },
+  compatibilitySetting,
   ...metricsKeyDefinitions,
 ];
 

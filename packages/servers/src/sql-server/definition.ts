@@ -1,10 +1,12 @@
 /** The SQL server of a node. */
+
 import { join } from "node:path";
+import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { readStringSetting } from "../settings/setting-values.ts";
 
-export interface SqlSettings {
+export interface SqlSettings extends CompatibilitySettings {
   readonly serviceId: string;
   readonly stateDirectory: string;
   /** A directory with user-defined functions. */
@@ -35,6 +37,7 @@ export const sqlServer = defineServer<SqlSettings>({
     serviceId: defaultServiceId,
     stateDirectory: join(folder, "samsa-sql"),
     functions: readStringSetting(properties, functionsKey),
+    ...readCompatibility(properties),
   }),
   access: passwordAccessRule("sql", "run samsa sql server --command-config FILE, which uses a single user"),
   missing: createMissingServerWarning(

@@ -1,7 +1,10 @@
 /** Opens the SQL server: joins its service, and runs the queries of its statements. */
+
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
+import { readProperties } from "@samsa/commands/properties";
 import { openSqlService } from "@samsa/sql";
+import { readCompatibility } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
@@ -14,13 +17,15 @@ import { createAuthenticator } from "./users/login.ts";
 
 export async function openServer(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
-  const { serviceId, endpoint } = options;
+  const { serviceId, endpoint, commandConfig } = options;
+  const { compatibility } = commandConfig === undefined ? options : readCompatibility(readProperties(commandConfig));
   const tls = certificate && (() => certificate.clientTls);
   const registry = await resolveRegistryOptions(options, siblings.get("registry"), world);
   const connectRequesterFor = createConnectClientFactory(options, siblings.get("connect"));
   const engine = await openSqlService({
     ...own,
     serviceId,
+    compatibility,
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
     functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
     forwardQuery: createQueryForwarder({ tls }),

@@ -1,7 +1,9 @@
 /** The server that writes the tables of a node's topics and serves their catalog. It starts with the first table. */
+
 import { join } from "node:path";
 import type { KafkaNode, RegisteredTableTopic } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
+import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
@@ -9,7 +11,7 @@ import { parseTablesCatalogSettings, tablesCatalogKeys } from "../settings/table
 import { parseTablesLocation } from "../settings/tables-location.ts";
 import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
 
-export interface TablesSettings {
+export interface TablesSettings extends CompatibilitySettings {
   /** The folder, the bucket or the address of the catalog. */
   readonly place: string;
   /** The settings of the catalog, if the location is the address of one. */
@@ -77,6 +79,7 @@ export const tablesServer = defineServer<TablesSettings>({
       commitIntervalMs,
       registry: readStringSetting(properties, tablesRegistryKey),
       logDirectories,
+      ...readCompatibility(properties),
     };
   },
   access: passwordAccessRule("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),

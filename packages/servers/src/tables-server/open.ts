@@ -23,6 +23,7 @@ export async function openServer(
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new TableService({
     ...{ world, kafka, commitIntervalMs, logDirectories },
+    compatibility: settings.compatibility,
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
     committed: ({ topicId, name }, offsets) =>

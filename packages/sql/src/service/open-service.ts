@@ -1,9 +1,11 @@
 /** Starts a server of a service, which joins the others with the same id. */
+
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { createRealWorld } from "@samsa/env";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
+import { newestSqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
@@ -12,7 +14,7 @@ import { SqlService } from "./sql-service.ts";
 export async function openSqlService(options: SqlOptions): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
-  const { endpoint, readRules, registry: registryOptions, ...given } = rest;
+  const { endpoint, readRules, compatibility, registry: registryOptions, ...given } = rest;
   const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
@@ -27,6 +29,7 @@ export async function openSqlService(options: SqlOptions): Promise<SqlService> {
       registry,
       logger,
       functions,
+      version: compatibility === "0.4" ? 2 : newestSqlSemanticsVersion,
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {
         kafka: kafkaOptions,

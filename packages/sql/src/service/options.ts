@@ -28,6 +28,8 @@ export interface SqlOptions extends KafkaOptions {
   readonly readRules?: AclLoader;
   /** How to reach the schema registry, for the formats AVRO, JSON_SR and PROTOBUF: `{ url: "http://localhost:8081" }`. */
   readonly registry?: RegistryOptions;
+  /** With `0.4`, new statements infer the columns and have the meaning that they had in that release. */
+  readonly compatibility?: "0.4" | undefined;
   /** User-defined functions. */
   readonly functions?: readonly SqlFunction[];
 }

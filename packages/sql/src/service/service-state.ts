@@ -2,6 +2,7 @@
  * The catalogue and the running queries of a service on this server, as replayed from the statement log. Every change
  * is written to the log first.
  */
+
 import type { Kafka } from "@samsa/client";
 import { type Logger, toError } from "@samsa/env";
 import {
@@ -22,6 +23,7 @@ import { parseStatements } from "../parser/read-statements.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
 import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
+import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { withStatementAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
@@ -33,6 +35,8 @@ export interface SqlServiceStateOptions {
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
   readonly registry: SchemaRegistry;
+  /** Of new statements. */
+  readonly version: SqlSemanticsVersion;
   /** The topic of the statement log. */
   readonly topic: string;
   readonly environment: QueryEnvironment;
@@ -92,6 +96,10 @@ export class SqlServiceState {
     return this.#options.kafka;
   }
 
+  get version(): SqlSemanticsVersion {
+    return this.#options.version;
+  }
+
   get catalogue(): Catalogue {
     return this.#catalogue;
   }
@@ -116,8 +124,8 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry } = this.#options;
-    return { functions, number, formats: { ...defaultFormats(properties), registry }, properties };
+    const { functions, registry, version } = this.#options;
+    return { functions, version, number, formats: { ...defaultFormats(properties), registry }, properties };
   }
 
   /**
@@ -146,6 +154,7 @@ export class SqlServiceState {
         before,
       });
       return {
+        version: this.version,
         statement: printStatement(statement),
         properties: Object.fromEntries(properties),
         ...(overloads.length > 0 && { overloads }),

@@ -1,4 +1,5 @@
 /** A server of a service: executes statements and runs queries. */
+
 import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
@@ -23,6 +24,7 @@ import { createSourceReader } from "../queries/pull/source-rows.ts";
 import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
@@ -67,7 +69,7 @@ export class SqlService implements SqlEngine {
   }
 
   execute(text: string, session: Session): Promise<readonly Entity[]> {
-    return this.executeWritten(written(text, session), session);
+    return this.executeWritten(written(text, session, this.#parts.state.version), session);
   }
 
   async executeWritten({ text, statements: given }: Written, session: Session): Promise<readonly Entity[]> {
@@ -89,7 +91,7 @@ export class SqlService implements SqlEngine {
     session: Session,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
-    return this.runQuery(written(text, session), session, signal);
+    return this.runQuery(written(text, session, this.#parts.state.version), session, signal);
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
@@ -162,8 +164,8 @@ export class SqlService implements SqlEngine {
     for (const statement of given) {
       if (statement.type === "set") properties.set(statement.name.value, statement.value.value);
       if (statement.type === "unset") properties.delete(statement.name.value);
-      const { formats } = state.applyOptions(properties);
-      statements.push(await inferSourceColumns(statement, { catalogue: state.catalogue, formats, recordsOf }));
+      const { formats, version } = state.applyOptions(properties);
+      statements.push(await inferSourceColumns(statement, { catalogue: state.catalogue, formats, version, recordsOf }));
     }
     return statements;
   }
@@ -249,8 +251,10 @@ interface Written {
   readonly statements: readonly Statement[];
 }
 
-function written(given: string, { properties, variables }: Session): Written {
-  const text = isVariableSubstitutionEnabled(properties) ? substituteVariables(given, variables) : given;
+function written(given: string, { properties, variables }: Session, version: SqlSemanticsVersion): Written {
+  const text = isVariableSubstitutionEnabled(properties)
+    ? substituteVariables(given, variables, { hasEscapes: version > 2 })
+    : given;
   return { text, statements: parseStatements(text) };
 }
 

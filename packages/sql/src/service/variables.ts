@@ -3,9 +3,14 @@ import { sqlTextLengthMax } from "../parser/limits.ts";
 import { SqlError } from "../parser/sql-error.ts";
 
 /** Throws an SqlError if the text would become too long. */
-export function substituteVariables(text: string, variables: ReadonlyMap<string, string>): string {
+export function substituteVariables(
+  text: string,
+  variables: ReadonlyMap<string, string>,
+  { hasEscapes = true } = {},
+): string {
   let { length } = text;
-  return text.replaceAll(/\$\$\{|\$\{([^}\s]+)\}/g, (written, name: string | undefined, offset: number) => {
+  const pattern = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
+  return text.replaceAll(pattern, (written, name: string | undefined, offset: number) => {
     const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;
     if (length > sqlTextLengthMax)

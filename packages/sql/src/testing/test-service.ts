@@ -69,7 +69,12 @@ export class TestService {
   async execute(given: Statement): Promise<void> {
     const { catalogue } = this;
     const recordsOf = async (topic: string) => this.#newestRecords(topic);
-    const statement = await inferSourceColumns(given, { catalogue, formats: this.#formats, recordsOf });
+    const statement = await inferSourceColumns(given, {
+      catalogue,
+      formats: this.#formats,
+      version: this.version,
+      recordsOf,
+    });
     const isInsert = statement.type === "insert values" || statement.type === "insert select";
     if (isInsert) await fetchWriterSchemas(findSource(statement.into, catalogue));
     const { queryId, deletedSubjects = [] } = this.run(statement) ?? {};

@@ -4,12 +4,13 @@
  * Invariant: the records of different topics never get the same key, also if a transform gives these the same name, or
  * if a topic is deleted and created again.
  */
+
 import { type ObjectStore, ObjectStoreError, objectContentFromBytes, type StoredObject } from "@samsa/env";
-import type { SinkContext } from "../../connector/index.ts";
+import { keepsOriginalFolder } from "../../compat/s3-folders.ts";
+import type { SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { s3SettingDefinitions } from "./settings.ts";
 
 export interface ObjectSourcePartition {
-  /** The topic after the transforms. */
   readonly folder: string;
   readonly topic: string;
   readonly topicId: string;
@@ -27,11 +28,26 @@ export class S3ObjectKeys {
   readonly #context: SinkContext<typeof s3SettingDefinitions>;
   readonly #opened: OpenedObjectStore;
   readonly #firstIds = new Map<string, string>();
+  readonly #keepsFolder = new Map<string, boolean>();
   #mayList = true;
 
   constructor(context: SinkContext<typeof s3SettingDefinitions>, opened: OpenedObjectStore) {
     this.#context = context;
     this.#opened = opened;
+  }
+
+  /** `isUpgraded`: release 0.4 may have created the connector. */
+  async folderOf({ topic: routed, originalTopic: topic }: SinkRecord, isUpgraded = false): Promise<string> {
+    const chosen = this.#context.config["folder.topic"]?.toLowerCase();
+    if (chosen !== undefined || !isUpgraded) return chosen === "original" ? topic : routed;
+    const keeps =
+      this.#keepsFolder.get(topic) ??
+      (await keepsOriginalFolder(topic, {
+        has: async (parts) => (await this.findFirst(this.#join(parts))) !== undefined,
+        mark: (parts) => this.#mark(this.#join(parts), `The choice of the folder of ${topic} could not be stored`),
+      }));
+    this.#keepsFolder.set(topic, keeps);
+    return keeps ? topic : routed;
   }
 
   /** Returns the key without the suffix of the format. */
@@ -72,17 +88,21 @@ export class S3ObjectKeys {
 
   /** The id of the first topic of this name that was written here. Query engines skip names that begin with `_`. */
   async #firstIdOf(topic: string, topicId: string): Promise<string> {
-    const { store } = this.#opened;
     // An empty object with the id in its key needs no permission to read objects.
     const marker = this.#join(["_topic-ids", topic, "id="]);
     const first = await this.findFirst(marker);
     if (first !== undefined || !this.#mayList) return first?.key.slice(marker.length) ?? topicId;
-    await store.put(marker + topicId, objectContentFromBytes(Buffer.alloc(0))).catch((error: unknown) => {
-      if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
-      this.#context.logger.warn(
-        `The id of ${topic} could not be stored, so its objects will be overwritten if the topic is recreated: ${error.message}`,
-      );
-    });
+    await this.#mark(
+      marker + topicId,
+      `The id of ${topic} could not be stored, so its objects will be overwritten if the topic is recreated`,
+    );
     return topicId;
+  }
+
+  async #mark(key: string, warning: string): Promise<void> {
+    await this.#opened.store.put(key, objectContentFromBytes(Buffer.alloc(0))).catch((error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
+      this.#context.logger.warn(`${warning}: ${error.message}`);
+    });
   }
 }

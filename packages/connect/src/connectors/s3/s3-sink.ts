@@ -178,8 +178,9 @@ class S3Objects {
   }
 
   async #add(record: SinkRecord): Promise<void> {
-    const { config, clock } = this.#context;
-    const { originalTopic: topic, topic: folder, topicId, partition, offset, timestampMs } = record;
+    const { config, clock, isUpgraded } = this.#context;
+    const { originalTopic: topic, topicId, partition, offset, timestampMs } = record;
+    const folder = record.topic === topic ? topic : await this.#names.folderOf(record, isUpgraded);
     const name = `${topic}-${partition}`;
     let object = this.#objects.get(name);
     if (object !== undefined && object.topicId !== topicId) {
@@ -202,7 +203,7 @@ class S3Objects {
         record,
         'A transform has put the path segment ".." into the topic name, which is not allowed in an object name.',
       );
-    if (object !== undefined && this.#endsBefore(object, record)) {
+    if (object !== undefined && (object.folder !== folder || this.#endsBefore(object, record))) {
       await this.#finish(object);
       object = undefined;
     }
@@ -235,8 +236,7 @@ class S3Objects {
     else if (this.#waitingBytes > waitingBytesMax) await this.#finishLargest();
   }
 
-  #endsBefore(object: OpenObject, { topic: folder, offset, timestampMs }: SinkRecord): boolean {
-    if (object.folder !== folder) return true;
+  #endsBefore(object: OpenObject, { offset, timestampMs }: SinkRecord): boolean {
     if (object.endOffset !== undefined) return offset >= object.endOffset;
     const interval = this.#context.config["rotate.interval.ms"];
     return interval >= 0 && timestampMs - object.firstTimestampMs >= interval;

@@ -72,6 +72,14 @@ export const s3SettingDefinitions = {
     doc: "The first part of the objects' names.",
     check: wrongKeyPart,
   },
+  "folder.topic": {
+    type: "string",
+    optional: true,
+    values: ["routed", "original"],
+    importance: "low",
+    group: "Objects",
+    doc: "Whether folders are named by the topic after or before the transforms. By default routed, but a connector of Samsa 0.4 keeps the folders that it has last used.",
+  },
   "directory.delim": {
     type: "string",
     default: "/",

@@ -20,6 +20,8 @@ interface Envelope {
 }
 
 export interface StatementToLog {
+  /** By default the newest one. */
+  readonly version?: SqlSemanticsVersion;
   /** As SQL. */
   readonly statement: string;
   /** The properties of the session. */

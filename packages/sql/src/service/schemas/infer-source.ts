@@ -2,9 +2,11 @@
  * Completes CREATE STREAM and CREATE TABLE with the formats and columns of their topic. The log gets the completed
  * statement, so its meaning never depends on later records or schemas.
  */
+
 import { type Field, isPlainObject, type Type } from "@samsa/values";
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
+import { typeAsInRelease04 } from "../../compat/inferred-columns.ts";
 import { hasMap, isRegistryFormat } from "../../formats/create-format.ts";
 import {
   hasMongoDocumentStrings,
@@ -22,6 +24,7 @@ import { tryDecodePrintableText } from "../../queries/detected-format.ts";
 import type { SampleRecord } from "../../queries/newest-records.ts";
 import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
+import type { SqlSemanticsVersion } from "../../sources/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
@@ -31,6 +34,8 @@ import { type DetectedKeyOrValueType, TopicTypeDetector } from "./topic-types.ts
 export interface SchemaInferenceContext {
   readonly catalogue: Catalogue;
   readonly formats: DefaultFormats;
+  /** By default the newest one. */
+  readonly version?: SqlSemanticsVersion | undefined;
   /** With the permissions of the user. */
   readonly recordsOf: (topic: string) => Promise<readonly SampleRecord[]>;
 }
@@ -74,15 +79,20 @@ async function completed(
   // Such a stream is valid and writable without key columns, so its keys cause neither a refusal nor an ENVELOPE.
   const isKeyOptional =
     create.kind === "STREAM" && !isOpen && (given.window ?? given.keySchemaId ?? given.keyFullName) === undefined;
+  // 0.4 inferred only value columns, and only from the registry.
+  const isAsIn04 = context.version === 2 && !isOpen && (hasKeys || isKeyOptional);
   // A key before the listed columns would shift the values of INSERT and SELECT *.
-  const staysKeyless = old === undefined ? isKeyOptional && hasValues : columnsWithRole(old, "key").length === 0;
+  const staysKeyless =
+    old === undefined ? isKeyOptional && (hasValues || isAsIn04) : columnsWithRole(old, "key").length === 0;
   const needsKeys =
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
-  const types = new TopicTypeDetector(topic, withoutWindows(await recordsOf(topic), given), formats.registry);
-  const value = needsValues
+  const records = withoutWindows(await recordsOf(topic), given);
+  const types = new TopicTypeDetector(topic, isAsIn04 ? [] : records, formats.registry);
+  let value = needsValues
     ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
     : undefined;
+  if (isAsIn04 && value) value = { ...value, type: typeAsInRelease04(value.type, value.format === "JSON_SR") };
   if (needsValues && value === undefined) {
     if (hasValues) return create;
     throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
