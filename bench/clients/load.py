@@ -1,6 +1,7 @@
 """Load by librdkafka for the benchmarks; each verb prints one JSON line.
 
-produce BOOTSTRAP TOPIC TOTAL_BYTES RECORD_BYTES [SETTING=VALUE...]
+produce BOOTSTRAP TOPIC TOTAL_BYTES RECORD_BYTES|FILE [SETTING=VALUE...]   the file has a value on each line
+orders  BOOTSTRAP TOPIC FILE RECORDS CODEC          four idempotent producers with keys, and a group of two consumers
 single  BOOTSTRAP TOPIC COUNT                       one 100-byte record per request
 keyless BOOTSTRAP TOPIC RECORDS RECORD_BYTES        settings and partitioner are librdkafka's own
 consume BOOTSTRAP TOPIC TOTAL_RECORDS [SETTING=VALUE...]
@@ -78,9 +79,8 @@ def hand_over(producer, topic, batch, partition):
 
 
 def produce(bootstrap, topic, total_bytes, record_bytes, *extra):
-    # Half random, half repeated, so that codecs have something to do and something to find.
-    size = int(record_bytes)
-    values = [os.urandom(size // 2) + bytes(size - size // 2) for _ in range(1000)]
+    values = [os.urandom(int(record_bytes)) for _ in range(1000)] if record_bytes.isdigit() else lines_of(record_bytes)
+    size = sum(map(len, values)) // len(values)
     producer = Producer(
         {
             "bootstrap.servers": bootstrap,
@@ -97,6 +97,42 @@ def produce(bootstrap, topic, total_bytes, record_bytes, *extra):
     started = time.monotonic()
     send_in_batches(producer, topic, values, count)
     print(json.dumps({"seconds": time.monotonic() - started, "bytes": count * size, "records": count}))
+
+
+def lines_of(path):
+    with open(path, "rb") as file:
+        return file.read().splitlines()
+
+
+def orders(bootstrap, topic, path, records, codec):
+    values, total = lines_of(path), int(records)
+    group = {"bootstrap.servers": bootstrap, "group.id": topic, "auto.offset.reset": "earliest", "heartbeat.interval.ms": 100, "fetch.queue.backoff.ms": 10}
+    consumers = [Consumer(group) for _ in range(2)]
+    producing = {"bootstrap.servers": bootstrap, "enable.idempotence": True, "compression.type": codec, "linger.ms": 50, "delivery.report.only.error": True}
+    producers = [Producer(producing) for _ in range(4)]
+
+    def consume_some(timeout):
+        # The records with which the topic was prepared have no key.
+        return sum(message.key() is not None for consumer in consumers for message in consumer.consume(10_000, timeout))
+
+    for consumer in consumers:
+        consumer.subscribe([topic])
+    for producer in producers:
+        producer.list_topics(topic, 30)
+    while not all(consumer.assignment() for consumer in consumers):
+        consume_some(0.01)
+    started, seen = time.monotonic(), 0
+    for index in range(total):
+        producers[index % 4].produce(topic, values[index % len(values)], f"customer-{index}", headers=[("source", b"shop")], on_delivery=end_if_failed)
+        if index % 1000 == 0:
+            seen += consume_some(0)
+    for producer in producers:
+        flush(producer)
+    while seen < total:
+        seen += consume_some(0.005)
+    print(json.dumps({"seconds": time.monotonic() - started, "records": seen}))
+    for consumer in consumers:
+        consumer.close()
 
 
 def keyless(bootstrap, topic, records, record_bytes):
@@ -348,5 +384,5 @@ def percentiles(delays):
     return {"p50Ms": at(0.5), "p99Ms": at(0.99), "p999Ms": at(0.999)}
 
 
-verbs = {"produce": produce, "keyless": keyless, "single": single, "consume": consume, "consume_partitions": consume_partitions, "latency": latency, "tail": tail, "paced": paced, "readers": readers, "many": many}
+verbs = {"produce": produce, "orders": orders, "keyless": keyless, "single": single, "consume": consume, "consume_partitions": consume_partitions, "latency": latency, "tail": tail, "paced": paced, "readers": readers, "many": many}
 verbs[sys.argv[1]](*sys.argv[2:])

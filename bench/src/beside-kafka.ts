@@ -7,7 +7,7 @@ import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
-import { compareWithLimits, formatMarkdownReport } from "./report.ts";
+import { compareWithLimits, formatMarkdownReport, type Rounds } from "./report.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -16,7 +16,7 @@ export async function compareWithKafka(
   run: { readonly name: string; readonly rounds: number; readonly rows: Parameters<typeof compareWithLimits>[2] },
   measure: (kind: BrokerKind) => Promise<Measurements>,
 ): Promise<void> {
-  execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
+  bundleSamsa();
   const rounds: Map<BrokerKind, Measurements>[] = [];
   for (let round = 1; round <= run.rounds; round++) {
     const figures = new Map<BrokerKind, Measurements>();
@@ -29,10 +29,19 @@ export async function compareWithKafka(
     }
     rounds.push(figures);
   }
-  const results = compareWithLimits(rounds, {}, run.rows);
+  printComparison(run.name, rounds, run.rows);
+}
+
+export function bundleSamsa(): void {
+  execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
+}
+
+/** The exit code is 1 if a limit is missed. */
+export function printComparison(name: string, rounds: Rounds, rows: Parameters<typeof compareWithLimits>[2]): void {
+  const results = compareWithLimits(rounds, {}, rows);
   console.log(`\n${formatMarkdownReport(results)}\n`);
   console.log(
-    `${run.name} run, ${run.rounds} rounds, ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`,
+    `${name} run, ${rounds.length} rounds, ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`,
   );
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
 }

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 
 const clockTicksPerSecond = Number(execFileSync("getconf", ["CLK_TCK"]).toString());
 
-/** The user and system time of all threads so far, in seconds. */
-export function cpuSecondsOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
+/** The user and system time of all threads or of one so far, in seconds. */
+export function cpuSecondsOf(pid: number, threadId?: number): number {
+  const fields = readFileSync(`/proc/${pid}${threadId === undefined ? "" : `/task/${threadId}`}/stat`, "utf8")
     .replace(/^.*\) /, "")
     .split(" ");
   return (Number(fields[11]) + Number(fields[12])) / clockTicksPerSecond;

@@ -4,6 +4,7 @@
  *   figure is missed
  *   npm run bench -- side-by-side quick   a smaller one, a few minutes; nothing is written
  *   npm run bench -- side-by-side load rounds=1   one group of work, one round
+ *   npm run bench -- production       compressed JSON to 100 partitions, beside Apache Kafka; [quick]
  *   npm run bench -- compaction       the same keyed records cleaned by both; [quick]
  *   npm run bench -- groups           offset commits, heartbeats and transactions beside Apache Kafka's; [quick]
  *   npm run bench -- share            records that a share group takes and accepts; [quick]
@@ -27,6 +28,12 @@ import { useTemporaryDirectory } from "./temporary-directory.ts";
 const [name = "side-by-side", ...words] = process.argv.slice(2);
 
 switch (name) {
+  case "production": {
+    const { runProductionBench } = await import("./production/production.ts");
+    useTemporaryDirectory();
+    await runProductionBench(words);
+    break;
+  }
   case "codec": {
     const { runCodecBench } = await import("./codec.ts");
     await runCodecBench();
@@ -133,7 +140,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are side-by-side [quick], compaction [quick], groups [quick], share [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

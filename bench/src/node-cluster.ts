@@ -1,15 +1,17 @@
 /**
- * Three nodes for the benchmarks, each both broker and controller, in separate processes. Samsa formats the directories
+ * Up to three nodes for the benchmarks, each both broker and controller, in separate processes. Samsa formats the directories
  * for both kinds, so that both start with the same features.
  *
  * Invariant: all replicas of a created topic are in sync.
  */
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { type BrokerKind, freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { Broker } from "./brokers.ts";
-import { produceUntilAcknowledged } from "./raw-load.ts";
+import { cpuSecondsOf } from "./cpu.ts";
+import { fillLedPartitions, produceUntilAcknowledged } from "./raw-load.ts";
 
 export const nodeIds: readonly number[] = [1, 2, 3];
 
@@ -17,29 +19,37 @@ const lookMs = 100;
 /** Three JVMs that start at the same time on a busy machine need this long. */
 const waitMsMax = 300_000;
 
+/** By the address of their leader. */
+export type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
+
 interface Node {
   readonly setup: NodeSetup;
   broker: Broker;
 }
 
 export class NodeCluster implements AsyncDisposable {
+  readonly kind: BrokerKind;
   readonly bootstrap: string;
   readonly #kafka: Kafka;
   readonly #nodes: ReadonlyMap<number, Node>;
 
-  private constructor(nodes: ReadonlyMap<number, Node>) {
+  private constructor(kind: BrokerKind, nodes: ReadonlyMap<number, Node>) {
+    this.kind = kind;
     this.#nodes = nodes;
     this.bootstrap = Array.from(nodes.values(), ({ setup }) => setup.bootstrap).join();
     this.#kafka = new Kafka({ brokers: this.bootstrap });
   }
 
-  static async start(kind: BrokerKind): Promise<NodeCluster> {
+  static async start(kind: BrokerKind, count: number = nodeIds.length): Promise<NodeCluster> {
+    const ids = nodeIds.slice(0, count);
     const ports = await freePorts(2 * nodeIds.length);
     const addressOf = (at: number) => `127.0.0.1:${ports[at]}`;
-    const voters = nodeIds.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
+    const voters = ids.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
     const setups = await Promise.all(
-      nodeIds.map(async (id, at) => {
+      ids.map(async (id, at) => {
         const properties = {
+          "log.segment.delete.delay.ms": "100",
+          "log.initial.task.delay.ms": "0",
           "node.id": String(id),
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
@@ -49,11 +59,15 @@ export class NodeCluster implements AsyncDisposable {
       }),
     );
     const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup) }));
-    return new NodeCluster(new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
+    return new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
   }
 
   cpuSeconds(): number {
     return this.#sumOf((broker) => broker.cpuSeconds());
+  }
+
+  mainThreadCpuSeconds(): number {
+    return this.#sumOf(({ pid }) => cpuSecondsOf(pid, pid));
   }
 
   residentMb(): number {
@@ -67,12 +81,39 @@ export class NodeCluster implements AsyncDisposable {
   /** Creates a topic with one partition on all nodes, led by `leader`. New nodes may not know each other yet. */
   async createTopic(name: string, leader: number): Promise<void> {
     const replicas = [leader, ...nodeIds.filter((id) => id !== leader)];
-    const topic = { name, assignments: [replicas], configs: { "min.insync.replicas": "2" } };
+    await this.#create(name, [replicas]);
+    await this.#untilInSync(name, leader);
+  }
+
+  /** Creates a topic whose partitions are on all nodes and have one record each. The nodes lead them in turn. */
+  async createSpreadTopic(name: string, partitions: number): Promise<PartitionsByLeader> {
+    const ids = [...this.#nodes.keys()];
+    const assignments = Array.from({ length: partitions }, (_, index) =>
+      ids.map((_, at) => ids[(index + at) % ids.length]!),
+    );
+    await this.#create(name, assignments);
+    const leaders = Map.groupBy(
+      assignments.keys(),
+      (index) => this.#nodes.get(ids[index % ids.length]!)!.setup.bootstrap,
+    );
+    await Promise.all(Array.from(leaders, ([address, led]) => fillLedPartitions(address, name, led)));
+    return leaders;
+  }
+
+  /** Resolves when its files are gone. */
+  async removeTopic(name: string): Promise<void> {
+    await this.deleteTopics([name]);
+    const hasFiles = ({ setup }: Node): boolean =>
+      readdirSync(setup.logDirectory).some((entry) => entry.startsWith(`${name}-`));
+    await this.#until(`${name} is removed`, async () => ![...this.#nodes.values()].some(hasFiles));
+  }
+
+  async #create(name: string, assignments: number[][]): Promise<void> {
+    const topic = { name, assignments, configs: { "min.insync.replicas": String(Math.min(2, this.#nodes.size)) } };
     await this.#until(`${name} is made`, async () => {
       const [created] = await this.#kafka.admin().topics.create([topic]);
       return created?.error === undefined || created.error.code === "TOPIC_ALREADY_EXISTS";
     });
-    await this.#untilInSync(name, leader);
   }
 
   async deleteTopics(names: readonly string[]): Promise<void> {

@@ -121,8 +121,8 @@ export class FrameSender {
   }
 }
 
-function produceFrame(topic: string, partitions: readonly number[], records: Buffer): Buffer {
-  const topicData = [{ name: topic, partitionData: partitions.map((index) => ({ index, records })) }];
+export function produceFrame(topic: string, partitions: readonly number[], batchAt: (at: number) => Buffer): Buffer {
+  const topicData = [{ name: topic, partitionData: partitions.map((index, at) => ({ index, records: batchAt(at) })) }];
   const message = { acks: -1, timeoutMs: 30_000, topicData };
   return Buffer.concat(encodeRequestFrame(produceRequest, produceVersion, 1, "bench", message));
 }
@@ -132,7 +132,7 @@ export function batchesFrame(
   topic: string,
   options: { readonly records: number; readonly valueBytes: number; readonly compression?: Compression },
 ): Buffer {
-  return produceFrame(topic, [0], batch(options.records, options.valueBytes, options.compression));
+  return produceFrame(topic, [0], () => batch(options.records, options.valueBytes, options.compression));
 }
 
 export interface SpreadTopic {
@@ -152,7 +152,7 @@ export async function produceSpread(
   const records = batch(recordsPerBatch, 100);
   const sender = await FrameSender.open(bootstrap);
   const frames = topics.flatMap(({ name, partitions }) =>
-    Array.from({ length: partitions }, (_, index) => produceFrame(name, [index], records)),
+    Array.from({ length: partitions }, (_, index) => produceFrame(name, [index], () => records)),
   );
   await sender.sendAll(requests, 32, (index) => frames[index % frames.length] as Buffer);
   sender.socket.destroy();
@@ -171,43 +171,61 @@ const leaderMsMax = 300_000;
 
 /** Writes one record to each partition of each topic. */
 export async function fillPartitions(bootstrap: string, topics: readonly string[], partitions: number): Promise<void> {
-  const connection = await openRawConnection(bootstrap);
+  const indexes = Array.from({ length: partitions }, (_, index) => index);
+  for (const topic of topics) await fillLedPartitions(bootstrap, topic, indexes);
+}
+
+/** Writes one record to each partition, as soon as the broker leads it. */
+export async function fillLedPartitions(address: string, topic: string, partitions: readonly number[]): Promise<void> {
+  const connection = await openRawConnection(address);
   const records = batch(1, 100);
-  for (const topic of topics) {
-    const deadlineMs = performance.now() + leaderMsMax;
-    for (let left = Array.from({ length: partitions }, (_, index) => index); left.length > 0; ) {
-      assert(performance.now() < deadlineMs, `${topic}: partition ${left[0]} has no leader after ${leaderMsMax} ms`);
-      const topicData = [{ name: topic, partitionData: left.map((index) => ({ index, records })) }];
-      const body = await connection.request(produceRequest, produceVersion, { acks: -1, timeoutMs: 60_000, topicData });
-      const results = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses ?? [];
-      for (const { errorCode: error } of results) assert(error === 0 || notYet.has(error), `${topic}: error ${error}`);
-      left = results.filter(({ errorCode: error }) => error !== 0).map(({ index }) => index);
-    }
+  const deadlineMs = performance.now() + leaderMsMax;
+  for (let left = partitions; left.length > 0; ) {
+    assert(performance.now() < deadlineMs, `${topic}: partition ${left[0]} has no leader after ${leaderMsMax} ms`);
+    const topicData = [{ name: topic, partitionData: left.map((index) => ({ index, records })) }];
+    const body = await connection.request(produceRequest, produceVersion, { acks: -1, timeoutMs: 60_000, topicData });
+    const results = decodeMessage(produceResponse, produceVersion, body).responses[0]?.partitionResponses ?? [];
+    for (const { errorCode: error } of results) assert(error === 0 || notYet.has(error), `${topic}: error ${error}`);
+    left = results.filter(({ errorCode: error }) => error !== 0).map(({ index }) => index);
   }
   connection.close();
 }
 
 /** Returns the number of records in the topics, because the responses to prepared frames are not checked. */
 export async function countRecords(bootstrap: string, topics: readonly SpreadTopic[]): Promise<number> {
-  const connection = await openRawConnection(bootstrap);
   let count = 0;
-  for (const { name, partitions } of topics) {
-    const items = Array.from({ length: partitions }, (_, partitionIndex) => ({ partitionIndex, timestamp: latest }));
-    const request = { replicaId: -1, topics: [{ name, partitions: items }] };
-    const body = await connection.request(listOffsetsRequest, listOffsetsVersion, request);
-    for (const { errorCode: error, offset } of decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics[0]
-      ?.partitions ?? []) {
-      assert.equal(error, 0, name);
-      count += Number(offset);
-    }
-  }
+  for (const { name, partitions } of topics)
+    count += await countPartitionRecords(
+      bootstrap,
+      name,
+      Array.from({ length: partitions }, (_, index) => index),
+    );
+  return count;
+}
+
+/** Rejects unless the broker leads all these partitions. */
+export async function countPartitionRecords(
+  address: string,
+  name: string,
+  partitions: readonly number[],
+): Promise<number> {
+  const connection = await openRawConnection(address);
+  const items = partitions.map((partitionIndex) => ({ partitionIndex, timestamp: latest }));
+  const request = { replicaId: -1, topics: [{ name, partitions: items }] };
+  const body = await connection.request(listOffsetsRequest, listOffsetsVersion, request);
   connection.close();
+  const [topic] = decodeMessage(listOffsetsResponse, listOffsetsVersion, body).topics;
+  let count = 0;
+  for (const { errorCode: error, offset } of topic?.partitions ?? []) {
+    assert.equal(error, 0, name);
+    count += Number(offset);
+  }
   return count;
 }
 
 /** A produce request with one record of 100 bytes. */
 export function singleRecordFrame(topic: string, partition: number): Buffer {
-  return produceFrame(topic, [partition], batch(1, 100));
+  return produceFrame(topic, [partition], () => batch(1, 100));
 }
 
 export interface FetchSessionPosition {

@@ -1,4 +1,5 @@
 /** The workloads, each run once by each broker in a round. */
+
 import assert from "node:assert/strict";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { type BrokerKind, setUpNode } from "@samsa/interop-tests/targets";
@@ -20,6 +21,7 @@ import { assertStartedCold, evictProgramFromPageCache } from "./cold-files.ts";
 import { runWithoutStalls } from "./host-stalls.ts";
 import { measureConsumeOverPartitions, measureProduceOverPartitions } from "./over-partitions.ts";
 import type { PageCacheBallast } from "./page-cache-ballast.ts";
+import { writeOrdersFile } from "./production/orders.ts";
 import {
   checkInvalidRequestsFail,
   countRecords,
@@ -89,11 +91,12 @@ async function produceWork(broker: Broker, scale: WorkloadSizes, figures: Measur
   figures.set("produceCpu", cpu / (moved.bytes / 1e9));
   figures.set("produceRate", moved.bytes / 1e6 / moved.seconds);
   await rateWork(broker, scale, figures);
+  const orders = writeOrdersFile();
   for (const codec of ["lz4", "zstd", "snappy", "gzip"]) {
     await createBenchTopic(broker, codec);
     const bytes = Math.floor(scale.produceBytes / 4);
     const [moved, cpu] = await broker.cpuOf(() =>
-      runLoad<TransferResult>("produce", bootstrap, codec, bytes, 1024, `compression.type=${codec}`),
+      runLoad<TransferResult>("produce", bootstrap, codec, bytes, orders, `compression.type=${codec}`),
     );
     figures.set(codec, cpu / (moved.bytes / 1e9));
   }

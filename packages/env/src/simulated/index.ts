@@ -16,3 +16,4 @@ export type { Simulation, SimulationOptions };
 export function createSimulation(options: SimulationOptions): Simulation {
   return new Simulation(options);
 }
+export { SeededPrng } from "./prng.ts";

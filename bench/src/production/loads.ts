@@ -1,0 +1,85 @@
+/** The two ways to send orders: prepared requests, which leave the cores to the broker, and real clients. */
+import assert from "node:assert/strict";
+import { compression } from "@samsa/protocol/records";
+import { runLoad } from "../broker-turn.ts";
+import type { PartitionsByLeader } from "../node-cluster.ts";
+import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
+import { Orders, writeOrdersFile } from "./orders.ts";
+
+const codecs = { lz4: compression.LZ4, snappy: compression.SNAPPY, zstd: compression.ZSTD, gzip: compression.GZIP };
+export type CodecName = keyof typeof codecs;
+
+export type Load = (topic: string, leaders: PartitionsByLeader) => Promise<{ records: number; seconds: number }>;
+
+const connectionsPerNode = 4;
+const requestsInFlight = 3;
+const batchesPerRequestMax = 25;
+/** The default `max.request.size` of Java's producer. */
+const requestBytesMax = 1024 * 1024;
+const durationMs = 2000;
+const clientRecords = 200_000;
+
+export function preparedLoad(codec: CodecName, batchRecords: number): Load {
+  const orders = new Orders();
+  // With fewer different records, the processor would learn their branches.
+  const batches = Array.from({ length: Math.ceil(5000 / batchRecords) }, () =>
+    orders.batch(batchRecords, codecs[codec]),
+  );
+  const perRequest = Math.min(batchesPerRequestMax, Math.floor(requestBytesMax / batches[0]!.length));
+  return async (topic, leaders) => {
+    const nodes = Array.from(leaders, ([address, partitions]) => {
+      const frames = Array.from(
+        { length: Math.ceil(Math.max(partitions.length, batches.length) / perRequest) },
+        (_, frame) => {
+          const indexes = Array.from({ length: perRequest }, (_, index) => frame * perRequest + index);
+          const batchAt = (index: number): Buffer => batches[indexes[index]! % batches.length]!;
+          return produceFrame(
+            topic,
+            indexes.map((index) => partitions[index % partitions.length]!),
+            batchAt,
+          );
+        },
+      );
+      return { address, partitions, frames };
+    });
+    const startMs = performance.now();
+    let records = 0;
+    await Promise.all(
+      nodes.map(async ({ address, partitions, frames }) => {
+        const senders = Array.from({ length: connectionsPerNode }, (_, first) =>
+          sendUntil(startMs + durationMs, address, (index) => frames[(first + index) % frames.length]!),
+        );
+        const sent = (await Promise.all(senders)).reduce((sum, requests) => sum + requests) * perRequest * batchRecords;
+        assert.equal(
+          await countPartitionRecords(address, topic, partitions),
+          partitions.length + sent,
+          "all records are in the log",
+        );
+        records += sent;
+      }),
+    );
+    return { records, seconds: (performance.now() - startMs) / 1000 };
+  };
+}
+
+/** Returns the number of requests. */
+async function sendUntil(endMs: number, address: string, frameAt: (index: number) => Buffer): Promise<number> {
+  const sender = await FrameSender.open(address);
+  let sent = 0;
+  let done = 0;
+  await new Promise<void>((resolve, reject) => {
+    sender.socket.once("close", () => reject(new Error(`${address} has closed the connection`)));
+    sender.onResponse = () => {
+      if (performance.now() < endMs) sender.socket.write(frameAt(sent++));
+      if (++done === sent) resolve();
+    };
+    while (sent < requestsInFlight) sender.socket.write(frameAt(sent++));
+  });
+  sender.socket.destroy();
+  return sent;
+}
+
+export function clientLoad(codec: CodecName): Load {
+  const file = writeOrdersFile();
+  return (topic, leaders) => runLoad("orders", [...leaders.keys()].join(), topic, file, clientRecords, codec);
+}
