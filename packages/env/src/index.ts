@@ -3,5 +3,6 @@
  */
 
 export { realNowMs, wallClockUnderFakeTimers } from "./real/timers.ts";
+export { serveWorkerProgram } from "./real/workers/worker-thread.ts";
 export { createRealWorld } from "./real/world.ts";
 export * from "./seams.ts";

@@ -65,4 +65,5 @@ export type { Random } from "./random.ts";
 export type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
 export type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "./thread-pool.ts";
 export { samsaVersion } from "./version.ts";
+export type { WorkerProgram, WorkerThreads } from "./worker-threads.ts";
 export type { World } from "./world.ts";

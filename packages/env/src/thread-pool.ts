@@ -4,6 +4,8 @@
  * Invariants: `run` calls back once, never synchronously; tasks may finish in a different order than they were started.
  * The input of a task must not change until it has called back.
  */
+import type { Logger } from "./logger.ts";
+import type { WorkerProgram, WorkerThreads } from "./worker-threads.ts";
 
 /** Either `error` or `result` is set. */
 export type ThreadPoolCallback<T> = (error: Error | undefined, result: T | undefined) => void;
@@ -21,4 +23,9 @@ export interface ThreadPoolTask<T> {
 
 export interface ThreadPool {
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void;
+  /** Starts no thread yet. */
+  openWorkers<Request, Response>(
+    program: WorkerProgram<Request, Response>,
+    logger: Logger,
+  ): WorkerThreads<Request, Response>;
 }

@@ -14,6 +14,7 @@ import { TailCache } from "./reading/tail-cache.ts";
 import { loadPartition } from "./recovery/load-partition.ts";
 import { IndexCache } from "./segments/index-cache.ts";
 import type { StorageContext } from "./storage-context.ts";
+import { BatchThreads } from "./threads/batch-threads.ts";
 
 export interface PartitionLogOptions {
   /** Created if it does not exist. */
@@ -52,6 +53,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     reserve: new DiskSpaceReserve(),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
+    batchThreads: new BatchThreads(world),
     writeTurns: new AppendCoalescer(world.clock),
     producerIdExpirationMs: Number.POSITIVE_INFINITY,
     // There is no checkpoint: recovery checks the whole log.

@@ -12,6 +12,7 @@ import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
+import type { BatchThreads } from "./threads/batch-threads.ts";
 
 export interface StorageContext {
   readonly world: World;
@@ -24,6 +25,7 @@ export interface StorageContext {
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
   readonly inflationBudget: DecompressionBudget;
+  readonly batchThreads: BatchThreads;
   readonly writeTurns: AppendCoalescer<QueuedAppend>;
   /** `producer.id.expiration.ms`. The store may change it while partitions are open. */
   producerIdExpirationMs: number;

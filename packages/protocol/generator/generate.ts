@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { generateCoordinatorRecordsFile } from "./coordinator-records-file.ts";
+import { generateKernelsFile } from "./kernels-file.ts";
 import { generateMessageFile } from "./message-file.ts";
 import { generateRecordFieldsFile } from "./record-fields-file.ts";
 import { readMessageSchemas, toKebabCase } from "./schema.ts";
@@ -20,6 +21,7 @@ export function generateProtocolFiles(): GeneratedFiles {
     ...messages.map(
       (message) => [`src/messages/${toKebabCase(message.name)}.ts`, generateMessageFile(message)] as const,
     ),
+    ["src/generated/kernels-wasm.ts", generateKernelsFile()],
     ["src/generated/errors.ts", generateErrorsFile()],
     ["src/generated/api-keys.ts", generateApiKeysFile(messages)],
     ["src/generated/config-keys.ts", generateConfigKeysFile()],

@@ -43,7 +43,10 @@ export class InMemoryTestWorld {
         request: () => assert.fail("InMemoryTestWorld has no network"),
         stream: () => assert.fail("InMemoryTestWorld has no network"),
       },
-      threads: { run: () => assert.fail("InMemoryTestWorld has no threads") },
+      threads: {
+        run: () => assert.fail("InMemoryTestWorld has no threads"),
+        openWorkers: () => assert.fail("InMemoryTestWorld has no threads"),
+      },
     };
   }
 

@@ -17,7 +17,7 @@ after(() => rmSync(directory, { recursive: true }));
 const packed = join(directory, "packed.mjs");
 buildSync({
   ...bundling,
-  entryPoints: [join(root, "packages/protocol/src/records/native.ts")],
+  entryPoints: [join(root, "packages/protocol/src/native.ts")],
   outfile: packed,
   format: "esm",
 });

@@ -45,6 +45,7 @@ async function buildModules() {
     entryPoints: {
       samsa: join(root, "packages/samsa/src/packed.ts"),
       server: join(root, "packages/servers/src/program/server-program.ts"),
+      "batch-thread": join(root, "packages/log/src/threads/batch-thread.ts"),
       ...library,
     },
     format: "esm",

@@ -33,7 +33,7 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/appending/append-validation.ts`,
-        from: "if (!recordBatch.isCrcValid(b, 0)) return errorCode.CORRUPT_MESSAGE;",
+        from: "if (!isCrcChecked && !recordBatch.isCrcValid(b, 0)) return errorCode.CORRUPT_MESSAGE;",
         to: "",
       },
     ],

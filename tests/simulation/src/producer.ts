@@ -86,7 +86,7 @@ export async function runPlainProducer(workload: Workload, client: Client): Prom
         const records = drawRecords(workload, client, `${client.name}.${client.connectionNumber}`, number);
         number += records.length;
         batch = ledger.note(records);
-        return buildRecordBatch({ records: records.map(toRecordToWrite) });
+        return buildRecordBatch({ records: records.map(toRecordToWrite), compression: workload.compression });
       });
       if (batch === undefined) throw new Error("an answer to nothing");
       if (outcome.error === errorCode.NONE) acknowledge(workload, ledger, batch, outcome);
@@ -155,7 +155,11 @@ class IdempotentProducer {
     const identity = { producerId, producerEpoch: 0, baseSequence };
     for (;;) {
       const outcome = await this.#attempt(ledger, () =>
-        buildRecordBatch({ records: records.map(toRecordToWrite), ...identity }),
+        buildRecordBatch({
+          records: records.map(toRecordToWrite),
+          compression: this.#workload.compression,
+          ...identity,
+        }),
       );
       if (outcome?.error === errorCode.NONE) {
         acknowledge(this.#workload, ledger, batch, outcome);

@@ -6,6 +6,7 @@
  */
 import { createBufferPool, type Logger, type World } from "@samsa/env";
 import { createSimulation, type FaultKind, type Simulation } from "@samsa/env/simulated";
+import type { Compression } from "@samsa/protocol/records";
 import { randomApiVersions } from "./apis.ts";
 import { LogAuditor } from "./auditor.ts";
 import { Client } from "./client.ts";
@@ -39,6 +40,8 @@ export interface ScenarioResult {
 export interface ScenarioOptions {
   /** Where the node's log lines go. */
   readonly logger?: Logger;
+  /** The producers' codec. Worker threads validate some compressed batches, and die at random. */
+  readonly compression?: Compression;
 }
 
 /** Rejects with the invariant that is violated. */
@@ -60,7 +63,7 @@ class Scenario {
     this.#seed = seed;
     this.#simulation = createSimulation({ seed, logger: (host) => this.#loggerOf(host, options.logger) });
     const { random } = this.#director;
-    this.#workload = new Workload(random, randomApiVersions(random));
+    this.#workload = new Workload(random, randomApiVersions(random), options.compression);
     const directories = random.integer(2) === 0 ? ["/data"] : ["/data", "/more-data"];
     this.#node = new SimulatedNode(this.#simulation, { host: nodeHost, directories, pending: this.#pending });
   }

@@ -1,5 +1,7 @@
 /** State that all clients of one run share: the topics, what is known about them, and when to pause and to stop. */
+
 import type { Random } from "@samsa/env";
+import { type Compression, compression } from "@samsa/protocol/records";
 import type { Apis } from "./apis.ts";
 import type { Client } from "./client.ts";
 import { ClientGate } from "./gate.ts";
@@ -40,6 +42,7 @@ export class Workload {
   readonly gate = new ClientGate();
   readonly random: Random;
   readonly apis: Apis;
+  readonly compression: Compression;
   readonly partitions: readonly PartitionLedger[];
   readonly counts: WorkloadCounts = {
     recordsAcknowledged: 0,
@@ -56,7 +59,8 @@ export class Workload {
   endOfReading = false;
   readonly #topicIds = new Map<string, string>();
 
-  constructor(random: Random, apis: Apis) {
+  constructor(random: Random, apis: Apis, codec: Compression = compression.NONE) {
+    this.compression = codec;
     this.random = random;
     this.apis = apis;
     this.partitions = workloadTopics.flatMap(({ name, partitions, configs }) => {

@@ -46,6 +46,10 @@ export class TopicLogConfigs {
     return this.#effective(image).broker.number("replica.alter.log.dirs.io.max.bytes.per.second");
   }
 
+  ioThreads(image: MetadataImage): number {
+    return this.#effective(image).broker.number("num.io.threads");
+  }
+
   /** `producer.id.expiration.ms` */
   producerIdExpirationMs(image: MetadataImage): number {
     return this.#effective(image).broker.number("producer.id.expiration.ms");

@@ -7,6 +7,8 @@
  * are for writes, syncs and directory operations.
  */
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
+import { realClock } from "./clock.ts";
+import { RealWorkerThreads } from "./workers/worker-threads.ts";
 
 /** As in libuv: four threads by default, at most 1024. */
 const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4) || 4), 1024);
@@ -78,4 +80,5 @@ export const realThreadPool: ThreadPool = {
       }),
     );
   },
+  openWorkers: (program, logger) => new RealWorkerThreads(program, realClock, logger),
 };

@@ -3,7 +3,9 @@
  * meanwhile is not called back.
  */
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
+import type { WorkerProgram, WorkerThreads } from "../worker-threads.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
+import { SimulatedWorkerThreads } from "./worker-threads.ts";
 
 const workUs = { min: 50, max: 3000 };
 
@@ -14,6 +16,10 @@ export class SimulatedThreadPool implements ThreadPool {
   constructor(timeline: SimulationTimeline, process: HostProcess) {
     this.#timeline = timeline;
     this.#process = process;
+  }
+
+  openWorkers<Request, Response>(program: WorkerProgram<Request, Response>): WorkerThreads<Request, Response> {
+    return new SimulatedWorkerThreads(program, this.#timeline, this.#process);
   }
 
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void {

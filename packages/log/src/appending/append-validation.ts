@@ -23,18 +23,22 @@ import {
   validateRecords,
 } from "@samsa/protocol/records";
 import {
+  batchCompression,
   isCompressedBatch,
+  isFastCodec,
   syncBatchBytesMax,
   syncBatchRecordsMax,
   wouldBatchBlockEventLoop,
 } from "../batches/batch-decompression.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
+import type { BatchSummary } from "../threads/batch-program.ts";
 
 /** The most record errors that are returned for a batch; Kafka returns all. */
 const recordErrorsMax = 100;
-/** The throughput of the slowest codec. */
-const shortBytesPerMs = 512 * 1024;
+/** The throughput of gzip and zstd, and that of lz4 and snappy. */
+const slowCodecBytesPerMs = 512 * 1024;
+const fastCodecBytesPerMs = 1536 * 1024;
 
 const magicAt = 16;
 /** The smallest valid size field of any format: Kafka treats anything smaller as corrupt. */
@@ -78,27 +82,40 @@ export interface UnvalidatedLargeBatch {
   readonly framed: Buffer;
 }
 
+type RecordFindings = Pick<RecordValidationResult, "ok" | "recordsBytes" | "minTimestamp" | "maxTimestamp">;
+
+/** With a worker thread's `summary` of the batch, the CRC and the records are not read again. */
 export function validateAppend(
   records: Buffer,
   context: AppendValidationContext,
+  summary?: BatchSummary,
 ): ValidBatch | InvalidBatch | UnvalidatedLargeBatch {
   const framed = frameOf(records);
   if (typeof framed !== "object") return invalidBatchResult(framed);
-  const problem = headerProblem(framed, context);
+  const problem = headerProblem(framed, context, summary !== undefined);
   if (problem !== 0) return invalidBatchResult(problem);
+  if (summary !== undefined) {
+    const { hasAllKeys, recordsBytes, minTimestamp, maxTimestamp } = summary;
+    const found = { ok: hasAllKeys || !requiresRecordKeys(context), recordsBytes, minTimestamp, maxTimestamp };
+    const needsRecords =
+      mayHaveInvalidRecords(framed, found, context) || targetCompression(framed, context.config) !== undefined;
+    return needsRecords ? { valid: undefined, framed } : finishBatchValidation(framed, undefined, found, context);
+  }
   if (isLong(framed, context.config)) return { valid: undefined, framed };
   const isInflated = isCompressedBatch(framed);
   const walk = validateRecords(framed, 0, {
     decompressedBytesMax: syncBatchBytesMax,
     requireKeys: requiresRecordKeys(context),
   });
-  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
+  if (isInflated) spend(context, framed, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
   if (walk.error === "too-large") return { valid: undefined, framed };
   if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
   if (mayHaveInvalidRecords(framed, walk, context)) {
     const errors = new RecordErrorCollector(framed, context);
-    if (isInflated) spend(context, walk.recordsBytes);
-    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax }, (record) => errors.visit(record));
+    if (isInflated) spend(context, framed, walk.recordsBytes);
+    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax, borrow: true }, (record) =>
+      errors.visit(record),
+    );
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
@@ -112,8 +129,9 @@ export function validateAppend(
 }
 
 /** Estimates the time from the size: reading the clock for each batch would cost more than the smallest ones do. */
-function spend({ turns }: AppendValidationContext, inflatedBytes: number): void {
-  turns.spend(inflatedBytes, inflatedBytes / shortBytesPerMs);
+function spend({ turns }: AppendValidationContext, b: Buffer, inflatedBytes: number): void {
+  const bytesPerMs = isFastCodec(batchCompression(b)) ? fastCodecBytesPerMs : slowCodecBytesPerMs;
+  turns.spend(inflatedBytes, inflatedBytes / bytesPerMs);
 }
 
 function isLong(b: Buffer, config: LogConfig): boolean {
@@ -150,11 +168,11 @@ function endOfFrame(b: Buffer, at: number): number {
 }
 
 /** Returns an error code; 0 if the header is valid. */
-function headerProblem(b: Buffer, { config, origin }: AppendValidationContext): number {
+function headerProblem(b: Buffer, { config, origin }: AppendValidationContext, isCrcChecked: boolean): number {
   const isClient = origin === "client";
   if (isClient && (b.readInt32BE(0) !== 0 || b.readInt32BE(4) !== 0)) return errorCode.INVALID_RECORD;
   if (b.length > config.maxMessageBytes) return errorCode.MESSAGE_TOO_LARGE;
-  if (!recordBatch.isCrcValid(b, 0)) return errorCode.CORRUPT_MESSAGE;
+  if (!isCrcChecked && !recordBatch.isCrcValid(b, 0)) return errorCode.CORRUPT_MESSAGE;
   if (isClient) {
     const count = recordBatch.recordCount(b, 0);
     if (count <= 0 || recordBatch.lastOffsetDelta(b, 0) !== count - 1) return errorCode.INVALID_RECORD;
@@ -184,11 +202,7 @@ function hasSafeProducerId(b: Buffer): boolean {
  * Returns whether single records may be invalid (missing keys on compacted topics, timestamps out of range). Only then
  * are the records checked one by one.
  */
-export function mayHaveInvalidRecords(
-  b: Buffer,
-  walk: RecordValidationResult,
-  context: AppendValidationContext,
-): boolean {
+export function mayHaveInvalidRecords(b: Buffer, walk: RecordFindings, context: AppendValidationContext): boolean {
   if (context.origin !== "client") return false;
   const { config, nowMs } = context;
   if (isCompressedBatch(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
@@ -293,7 +307,7 @@ function summaryOf(recordErrors: readonly RecordError[]): string {
 export function finishBatchValidation(
   b: Buffer,
   convertedBytes: Buffer | undefined,
-  walk: RecordValidationResult,
+  walk: RecordFindings,
   context: AppendValidationContext,
 ): ValidBatch | InvalidBatch {
   const { config, nowMs } = context;
@@ -341,6 +355,7 @@ export function targetCompression(b: Buffer, config: LogConfig): Compression | u
 function converted(b: Buffer, target: Compression, config: LogConfig): Buffer {
   const plain = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), {
     bytesMax: syncBatchBytesMax,
+    borrow: true,
   });
   return rebuildBatchWithCodec(b, target, compress(target, configuredCompressionLevel(target, config), [plain]));
 }

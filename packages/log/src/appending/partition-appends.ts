@@ -14,11 +14,13 @@ import {
 } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { ProducerBatch, ProducerStateUpdate } from "../producers/producer-entry.ts";
+import type { BatchSummary } from "../threads/batch-program.ts";
 import type { AppendQueue } from "./append-queue.ts";
 import {
   type AppendValidationContext,
   type InvalidBatch,
   isIdempotentBatch,
+  targetCompression,
   type ValidBatch,
   validateAppend,
 } from "./append-validation.ts";
@@ -43,6 +45,10 @@ export class PartitionLogAppender {
   }
 
   append(request: AppendRequest, done: (result: AppendResult) => void): void {
+    if (this.#isForThread(request.records)) {
+      this.#waitingAppends().takeForThread(request, done);
+      return;
+    }
     if (this.#waiting !== undefined || mustDeferAppend(request, this.#state.context.inflationBudget)) {
       this.#waitingAppends().take(request, done);
       return;
@@ -51,12 +57,19 @@ export class PartitionLogAppender {
     if (left !== undefined) this.#waitingAppends().begin(request, done, left);
   }
 
+  /** A batch that is converted would be decompressed twice. */
+  #isForThread(records: Buffer): boolean {
+    const { config, context } = this.#state;
+    if (records.length < recordBatchHeaderBytes || records.length > config.maxMessageBytes) return false;
+    return targetCompression(records, config) === undefined && context.batchThreads.shouldValidate(records);
+  }
+
   #waitingAppends(): DeferredAppendQueue {
-    const { world, inflationBudget: turns } = this.#state.context;
+    const { world, batchThreads, inflationBudget: turns } = this.#state.context;
     this.#waiting ??= new DeferredAppendQueue(
-      { clock: world.clock, threads: world.threads, logger: world.logger, turns },
+      { clock: world.clock, threads: world.threads, batchThreads, logger: world.logger, turns },
       {
-        append: (request, done) => this.#append(request, done),
+        append: (request, done, summary) => this.#append(request, done, summary),
         noteRefused: (records) => this.noteRefused(records),
         refuse: (done, error) => this.#queue.push(undefined, { result: refusedAppendResult(error), done }),
       },
@@ -64,10 +77,14 @@ export class PartitionLogAppender {
     return this.#waiting;
   }
 
-  #append(request: AppendRequest, done: (result: AppendResult) => void): DeferredAppend | undefined {
+  #append(
+    request: AppendRequest,
+    done: (result: AppendResult) => void,
+    summary?: BatchSummary,
+  ): DeferredAppend | undefined {
     if (this.#refuses(request, done)) return undefined;
     const context = this.#validationContext(request);
-    const valid = validateAppend(request.records, context);
+    const valid = validateAppend(request.records, context, summary);
     if (valid.valid !== undefined) {
       this.#enqueue(request, { valid, nowMs: context.nowMs }, done);
       return undefined;

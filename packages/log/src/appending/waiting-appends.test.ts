@@ -2,12 +2,14 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
 import { buildTestBatch, createCollectingLogger, createFrozenClock, smallTestLogConfig, TestLog } from "../test-log.ts";
+import { BatchThreads } from "../threads/batch-threads.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
 import { DeferredAppendQueue } from "./waiting-appends.ts";
 
@@ -19,7 +21,7 @@ const text = Array.from({ length: 440_000 }, (_, index) => `record ${Math.imul(i
   .join("")
   .slice(0, 5_000_000);
 
-/** Returns a batch that decompresses to 5 MB in several steps. */
+/** Returns a batch that decompresses to 5 MB. */
 function bomb(name: string, codec: (typeof codecs)[number] = compression.LZ4): Buffer {
   return buildTestBatch({ values: [name + text], compression: codec });
 }
@@ -31,31 +33,25 @@ function smallBomb(name: string): Buffer {
 
 test("appends keep their order when large appends take several event loop iterations", async () => {
   const t = await TestLog.open({ config });
-  let turns = 0;
-  const count = (): void => {
-    turns++;
-    if (turns < 100) t.world.clock.defer(count);
-  };
   const results: string[] = [];
   const appends = ["a", "b", "c", "d", "e"].flatMap((name) => [
     t.start(smallBomb(name)).then((result) => results.push(`${result.error} ${name} ${result.baseOffset}`)),
     t
       .start(buildTestBatch({ values: ["small"] }))
-      .then(({ baseOffset }) => results.push(`small ${baseOffset} in ${turns}`)),
+      .then(({ baseOffset }) => results.push(`small ${baseOffset} in ${t.world.clock.monotonicMs()}`)),
   ]);
-  count();
   await t.settle(Promise.all(appends));
   assert.deepStrictEqual(
     results.filter((result) => !result.startsWith("small")),
     ["0 a 0", "0 b 2", "0 c 4", "0 d 6", "0 e 8"],
   );
   const small = results.filter((result) => result.startsWith("small"));
-  const inTurns = small.map((result) => Number(result.split(" ").at(-1)));
+  const timesMs = small.map((result) => Number(result.split(" ").at(-1)));
   assert.deepStrictEqual(
     small.map((result) => result.split(" ")[1]),
     ["1", "3", "5", "7", "9"],
   );
-  assert((inTurns[0] ?? 0) < (inTurns[4] ?? 0), `in turns ${inTurns}`);
+  assert((timesMs[0] ?? 0) < (timesMs[4] ?? 0), `at ${timesMs}`);
   assert.strictEqual(t.log.logEndOffset, 10);
 });
 
@@ -275,8 +271,15 @@ for (const isGranted of [false, true]) {
       nowMs: 0,
       turns,
     } as const;
+    const world = createSimulation({ seed: 1 }).world("node");
     const waiting = new DeferredAppendQueue(
-      { clock, threads: { run: () => {} }, turns, logger: createCollectingLogger([]) },
+      {
+        clock,
+        threads: world.threads,
+        batchThreads: new BatchThreads(world),
+        turns,
+        logger: createCollectingLogger([]),
+      },
       {
         append: ({ records }) => {
           const validation = new LargeBatchValidation(records, {

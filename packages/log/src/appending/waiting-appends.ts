@@ -1,6 +1,6 @@
 /**
  * A partition's appends that wait to be validated: for a turn of the event loop that may still decompress
- * (decompression-budget.ts), or for the long batch before them.
+ * (decompression-budget.ts), for a worker thread, or for the long batch before them.
  *
  * Invariant: a partition's appends are validated in the order in which they arrived, compressed or not; each is
  * validated or refused once.
@@ -14,6 +14,7 @@ import type { IncrementalWork } from "../batches/large-batch.ts";
 import { formatErrorWithStack } from "../files/storage-error.ts";
 import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
+import type { BatchSummary } from "../threads/batch-program.ts";
 import { type InvalidBatch, invalidBatchResult, type ValidBatch } from "./append-validation.ts";
 
 /** The most bytes of a partition's batches that may wait. Beyond it, only the refusals are queued. */
@@ -40,11 +41,13 @@ interface WaitingAppend {
   /** Undefined if too many bytes were already waiting. */
   readonly request: AppendRequest | undefined;
   readonly done: Done;
+  isOnThread: boolean;
+  summary: BatchSummary | undefined;
 }
 
 interface WaitingAppendsActions {
   /** Validates and queues a batch. Returns the remaining work if that would take too long; else undefined. */
-  append(request: AppendRequest, done: Done): DeferredAppend | undefined;
+  append(request: AppendRequest, done: Done, summary?: BatchSummary): DeferredAppend | undefined;
   /** Called for each waiting batch that is refused, because its producer will retry it. */
   noteRefused(records: Buffer): void;
   /** Fails an append with an error. */
@@ -84,21 +87,48 @@ export class DeferredAppendQueue {
     if (this.#waiting.length === 1) this.#tools.turns.wait(this.#resume);
   }
 
+  /** Threads validate a partition's batches concurrently. Each gets its offsets when it is the first in the queue. */
+  takeForThread(request: AppendRequest, done: Done): void {
+    const append = this.#wait(request, done);
+    if (append.request === undefined) return;
+    append.isOnThread = true;
+    this.#beginWork(request);
+    this.#tools.batchThreads.validate(request.records, (summary) => {
+      append.isOnThread = false;
+      append.summary = summary;
+      if (this.#waiting[0] === append) this.#advance();
+      this.#endWork(request);
+    });
+  }
+
   /** For an append that did not have to wait, but whose validation would take too long. */
   begin(request: AppendRequest, done: Done, left: DeferredAppend): void {
     this.#wait(request, done);
     this.#step(left);
   }
 
-  #wait(request: AppendRequest, done: Done): void {
-    if (this.#waitingBytes >= waitingBytesMax) {
+  #wait(request: AppendRequest, done: Done): WaitingAppend {
+    const isFull = this.#waitingBytes >= waitingBytesMax;
+    if (isFull) {
       this.#actions.noteRefused(request.records);
-      this.#waiting.push({ request: undefined, done });
-      return;
+    } else {
+      request.owner?.retain();
+      this.#waitingBytes += request.records.length;
     }
-    request.owner?.retain();
-    this.#waitingBytes += request.records.length;
-    this.#waiting.push({ request, done });
+    const append = { request: isFull ? undefined : request, done, isOnThread: false, summary: undefined };
+    this.#waiting.push(append);
+    return append;
+  }
+
+  /** The work reads the batch until it ends, even if the append has been refused meanwhile. */
+  #beginWork(request: AppendRequest | undefined): void {
+    request?.owner?.retain();
+    this.#unfinished++;
+  }
+
+  #endWork(request: AppendRequest | undefined): void {
+    request?.owner?.release();
+    if (--this.#unfinished === 0 && this.#idle.length > 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
   /** Validates waiting batches until this turn has decompressed enough. */
@@ -112,16 +142,17 @@ export class DeferredAppendQueue {
     }
   }
 
-  /** Returns false if the batch must wait for a later turn. */
+  /** Returns false if the batch must wait for a later turn or for its thread. */
   #validateFirst(): boolean {
-    const { request, done } = this.#waiting[0] as WaitingAppend;
-    if (request !== undefined && mustDeferAppend(request, this.#tools.turns)) {
+    const { request, done, isOnThread, summary } = this.#waiting[0] as WaitingAppend;
+    if (isOnThread) return false;
+    if (request !== undefined && summary === undefined && mustDeferAppend(request, this.#tools.turns)) {
       this.#tools.turns.wait(this.#resume);
       return false;
     }
     let left: DeferredAppend | undefined;
     if (request === undefined) this.#actions.refuse(done, errorCode.KAFKA_STORAGE_ERROR);
-    else left = this.#actions.append(request, done);
+    else left = this.#actions.append(request, done, summary);
     if (left === undefined) this.#leave();
     else this.#step(left);
     return true;
@@ -130,19 +161,15 @@ export class DeferredAppendQueue {
   /** Continues the first append step by step. */
   #step({ work, finish }: DeferredAppend): void {
     const request = this.#waiting[0]?.request;
-    // The work reads the batch until it ends, even if the append has been refused meanwhile.
-    request?.owner?.retain();
-    this.#unfinished++;
+    this.#beginWork(request);
     const ended = (outcome: Outcome): void => {
-      request?.owner?.release();
-      this.#unfinished--;
       if (this.#inProgress === runner) {
         this.#inProgress = undefined;
         finish(outcome);
         this.#leave();
         this.#advance();
       }
-      if (this.#unfinished === 0) for (const resolve of this.#idle.splice(0)) resolve();
+      this.#endWork(request);
     };
     const runner = new IncrementalWorkRunner<Outcome>(this.#tools, work, {
       ended,

@@ -2,13 +2,10 @@
  * Predicts from the header of a v2 batch how much it decompresses to, and whether processing its records would block
  * the event loop. Also defines the limits for decompression.
  */
-import { ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
-  canDecompressIncrementally,
   compression,
   declaredDecompressedBytes,
-  decompressedSizeExceeds,
   recordBatch,
   recordBatchHeaderBytes,
 } from "@samsa/protocol/records";
@@ -34,6 +31,10 @@ export function isCompressedBatch(b: Buffer): boolean {
   return recordBatch.compressionCode(b, 0) !== compression.NONE;
 }
 
+export function isFastCodec(codec: Compression): codec is typeof compression.LZ4 | typeof compression.SNAPPY {
+  return codec === compression.LZ4 || codec === compression.SNAPPY;
+}
+
 /** Returns NONE for an unknown codec, too. */
 export function batchCompression(b: Buffer): Compression {
   return recordBatch.compressionCode(b, 0) <= compression.ZSTD ? recordBatch.compression(b, 0) : compression.NONE;
@@ -48,20 +49,11 @@ export function wouldBatchBlockEventLoop(b: Buffer): boolean {
   // Uncompressed, or an unknown codec.
   if (codec === compression.NONE) return false;
   const stored = b.subarray(recordBatchHeaderBytes);
-  if (canDecompressIncrementally(codec)) return isOver(codec, stored);
   // Reading this many compressed bytes takes time even if they decompress to almost nothing.
   if (stored.length > syncBatchBytesMax) return true;
+  // An attempt with these codecs takes less time than determining the size.
+  if (isFastCodec(codec)) return false;
   const claimed = declaredDecompressedBytes(codec, stored) ?? 0;
   if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > syncDecompressedBytesMax;
   return claimed > syncBatchBytesMax;
-}
-
-/** Returns false for malformed content, which is rejected when it is decompressed. */
-function isOver(codec: Parameters<typeof decompressedSizeExceeds>[0], stored: Buffer): boolean {
-  try {
-    return decompressedSizeExceeds(codec, stored, syncBatchBytesMax);
-  } catch (error) {
-    if (error instanceof ProtocolError) return false;
-    throw error;
-  }
 }

@@ -5,7 +5,7 @@
  * Invariant: work ends exactly once, even if it is abandoned; a buffer that a pool thread reads is kept until the
  * thread is done.
  */
-import type { Clock, ThreadPool } from "@samsa/env";
+import type { Clock } from "@samsa/env";
 import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { decompressedBatchBytesMax } from "./batch-decompression.ts";
@@ -16,12 +16,12 @@ import {
   largeBatchBytesPerStep,
   type MemoryAllocator,
   MemoryBudgetPause,
+  type OtherThreads,
   ThreadPoolPause,
 } from "./large-batch.ts";
 
-export interface IncrementalWorkContext {
+export interface IncrementalWorkContext extends OtherThreads {
   readonly clock: Clock;
-  readonly threads: ThreadPool;
   readonly turns: DecompressionBudget;
 }
 
@@ -62,18 +62,15 @@ export class IncrementalWorkRunner<T> {
         return;
       }
       const pause = this.#next();
+      const nowMs = clock.monotonicMs();
+      turns.spend(largeBatchBytesPerStep, nowMs - atMs);
+      atMs = nowMs;
       if (pause === undefined) return;
       if (pause instanceof ThreadPoolPause) {
         this.#wait(pause);
         return;
       }
-      if (pause instanceof MemoryBudgetPause) {
-        if (this.#waitsForMemory(pause)) return;
-        continue;
-      }
-      const nowMs = clock.monotonicMs();
-      turns.spend(largeBatchBytesPerStep, nowMs - atMs);
-      atMs = nowMs;
+      if (pause instanceof MemoryBudgetPause && this.#waitsForMemory(pause)) return;
     }
   }
 
@@ -90,7 +87,7 @@ export class IncrementalWorkRunner<T> {
   }
 
   #wait(pause: ThreadPoolPause): void {
-    this.#tools.threads.run(pause.work, (error, result) => {
+    pause.start(this.#tools, (error, result) => {
       pause.error = error;
       pause.result = result;
       this.go();
@@ -126,7 +123,7 @@ export function processLargeBatch<T>(
   context: StorageContext,
   work: (memory: LargeBatchMemory) => IncrementalWork<T>,
 ): Promise<T> {
-  const { world, inflationBudget: turns } = context;
+  const { world, batchThreads, inflationBudget: turns } = context;
   const memory = new LargeBatchMemory(createMemoryAllocator(context), decompressedBatchBytesMax);
   function* withMemory(): IncrementalWork<T | Promise<T>> {
     try {
@@ -138,7 +135,7 @@ export function processLargeBatch<T>(
   return new Promise((resolve) => {
     const end = { failed: (error: unknown) => Promise.reject<T>(error), ended: resolve };
     new IncrementalWorkRunner<T | Promise<T>>(
-      { clock: world.clock, threads: world.threads, turns },
+      { clock: world.clock, threads: world.threads, batchThreads, turns },
       withMemory(),
       end,
     ).go();

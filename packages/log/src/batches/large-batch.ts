@@ -1,23 +1,22 @@
 /**
  * Processes a batch that would block the event loop, because it decompresses to more than 64 KiB or has very many
- * records. The work is a generator that yields regularly: gzip and zstd run in the thread pool, everything else in
- * steps of about 0.1 ms. `incremental-work-runner.ts` runs it.
+ * records. The work is a generator that yields regularly: long decompressions run on other threads, and records
+ * are parsed in steps of about 0.1 ms. `incremental-work-runner.ts` runs it.
  *
  * Invariants: memory is taken only within the node's budget, and returned by `release` however the work ends; the
  * batch must not change until then.
  */
-import type { SharedBuffer, ThreadPoolTask } from "@samsa/env";
+import type { SharedBuffer, ThreadPool, ThreadPoolCallback } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
   type CompressionTask,
-  canDecompressIncrementally,
   compression,
   createCompressionTask,
   createDecompressionTask,
-  createIncrementalDecompressor,
   DecompressedSizeError,
   declaredDecompressedBytes,
+  decompress,
   forEachRecord,
   type RecordView,
   recordBatch,
@@ -25,14 +24,18 @@ import {
   releaseDecompressed,
   visitRecords,
 } from "@samsa/protocol/records";
+import type { BatchThreads } from "../threads/batch-threads.ts";
 import {
   batchCompression,
   isCompressedBatch,
+  isFastCodec,
   syncDecompressedBytesMax,
   wouldBatchBlockEventLoop,
 } from "./batch-decompression.ts";
 
-/** The bytes that are decompressed, checksummed or compressed per step. */
+/** The most bytes of lz4 or snappy that are decompressed in one step. That takes about a millisecond. */
+const fastCodecBytesMax = 2 * 1024 * 1024;
+/** The bytes that are compressed per step. */
 export const largeBatchBytesPerStep = 64 * 1024;
 /** The records that are parsed per step. */
 export const largeBatchRecordsPerStep = 8 * 1024;
@@ -44,15 +47,16 @@ export function sliceBatch(b: Buffer, at: number): Buffer {
 
 /**
  * Visits the records of a stored v2 batch synchronously. If that would take too long, it visits none and returns false:
- * use `LargeBatchMemory.records` with `sliceBatch` then. Throws ProtocolError.
+ * use `LargeBatchMemory.records` with `sliceBatch` then. The records are valid until anything else is decompressed.
+ * Throws ProtocolError.
  */
 export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
   if (wouldBatchBlockEventLoop(sliceBatch(b, at))) return false;
   try {
-    forEachRecord(b, at, { decompressedBytesMax: syncDecompressedBytesMax }, visit);
+    forEachRecord(b, at, { decompressedBytesMax: syncDecompressedBytesMax, borrow: true }, visit);
     return true;
   } catch (error) {
-    // The stream consists of several gzip members, and only the size of the last one was known.
+    // The size of lz4, of snappy and of several gzip members is not known in advance.
     if (error instanceof DecompressedSizeError) return false;
     throw error;
   }
@@ -62,14 +66,21 @@ export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: Recor
 export class EventLoopPause {}
 export const eventLoopPause = new EventLoopPause();
 
-/** Continues when the thread pool has finished the work. */
+export interface OtherThreads {
+  readonly threads: Pick<ThreadPool, "run">;
+  readonly batchThreads: BatchThreads;
+}
+
+type StartOnThread = (threads: OtherThreads, done: ThreadPoolCallback<Buffer>) => void;
+
+/** Continues when another thread has finished the work. */
 export class ThreadPoolPause {
-  readonly work: ThreadPoolTask<Buffer>;
+  readonly start: StartOnThread;
   error: Error | undefined;
   result: Buffer | undefined;
 
-  constructor(work: CompressionTask<Buffer>) {
-    this.work = work;
+  constructor(start: StartOnThread) {
+    this.start = start;
   }
 }
 
@@ -124,20 +135,10 @@ export class LargeBatchMemory {
     if (!isCompressedBatch(framed)) return stored;
     const codec = batchCompression(framed);
     if (codec === compression.NONE) throw new ProtocolError("", "unknown compression type");
-    if (canDecompressIncrementally(codec)) {
-      const inflation = createIncrementalDecompressor(codec, stored, this.#inflatedBytesMax);
-      yield* this.reserve(inflation.memoryBytes * times);
-      this.#memory = this.#tools.takeMemory(inflation.memoryBytes);
-      inflation.begin(this.#memory.bytes);
-      for (;;) {
-        const inflated = inflation.step(largeBatchBytesPerStep);
-        yield eventLoopPause;
-        if (inflated !== undefined) return inflated;
-      }
-    }
     const most = this.#inflatedBytesMax;
     const claimed = Math.min(most, declaredDecompressedBytes(codec, stored) ?? most);
     yield* this.reserve(claimed * times);
+    if (isFastCodec(codec)) return yield* this.#decode(codec, stored, claimed);
     try {
       this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, claimed));
     } catch (error) {
@@ -147,6 +148,24 @@ export class LargeBatchMemory {
       yield* this.reserve(most * times);
       this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, most));
     }
+    return this.#inflated;
+  }
+
+  *#decode(codec: Compression, stored: Buffer, bytesMax: number): IncrementalWork<Buffer> {
+    try {
+      if (stored.length <= fastCodecBytesMax) {
+        const content = decompress(codec, stored, { bytesMax: Math.min(bytesMax, fastCodecBytesMax), borrow: true });
+        this.#memory = this.#tools.takeMemory(content.length);
+        this.#memory.bytes.set(content);
+      }
+    } catch (error) {
+      if (!(error instanceof DecompressedSizeError) || bytesMax <= fastCodecBytesMax) throw error;
+    }
+    yield eventLoopPause;
+    if (this.#memory !== undefined) return this.#memory.bytes;
+    this.#inflated = yield* onThread(({ batchThreads }, done) =>
+      batchThreads.decompress(stored, { codec, bytesMax }, done),
+    );
     return this.#inflated;
   }
 
@@ -190,8 +209,12 @@ export function* compressIncrementally(
   }
 }
 
-function* elsewhere(work: CompressionTask<Buffer>): IncrementalWork<Buffer> {
-  const inPool = new ThreadPoolPause(work);
+function elsewhere(work: CompressionTask<Buffer>): IncrementalWork<Buffer> {
+  return onThread(({ threads }, done) => threads.run(work, done));
+}
+
+function* onThread(start: StartOnThread): IncrementalWork<Buffer> {
+  const inPool = new ThreadPoolPause(start);
   yield inPool;
   if (inPool.error !== undefined) throw inPool.error;
   return inPool.result as Buffer;

@@ -72,7 +72,7 @@ async function pausesOfSearch(batch: Buffer): Promise<number> {
     pauses++;
     threads.run(work, done);
   };
-  t.world = { ...t.world, clock: countingClock, threads: { ...threads, run } };
+  t.world = { ...t.world, clock: countingClock, threads: { run, openWorkers: threads.openWorkers.bind(threads) } };
   await t.reopen();
   pauses = 0;
   await t.offsetFor("maxTimestamp");

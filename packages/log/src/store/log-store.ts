@@ -28,6 +28,7 @@ import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
 import { PartitionRemover, renameLogAsDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
+import { BatchThreads } from "../threads/batch-threads.ts";
 import { DiskMonitor, type DiskState } from "./disk-monitor.ts";
 import { LogDirectory, type SharedStorageContext } from "./log-directory.ts";
 
@@ -149,6 +150,7 @@ export interface CreatePartitionOptions {
 }
 
 export class LogStore {
+  readonly batchThreads: BatchThreads;
   readonly #world: World;
   readonly #directories: LogDirectory[];
   readonly #partitions = new Map<string, { readonly log: PartitionLog; readonly directory: LogDirectory }>();
@@ -166,12 +168,13 @@ export class LogStore {
   #closed = false;
 
   private constructor(
-    world: World,
+    { world, batchThreads }: SharedStorageContext,
     limits: LogStoreLimits,
     directories: LogDirectory[],
     damageFound: (damage: DamagedBatch) => void,
   ) {
     this.#world = world;
+    this.batchThreads = batchThreads;
     this.#directories = directories;
     for (const directory of directories) {
       for (const [name, log] of directory.partitions) this.#adopt(name, log, directory);
@@ -215,6 +218,7 @@ export class LogStore {
       indexCache: new IndexCache({ bytesMax: limits.indexCacheBytesMax }),
       tailCache: new TailCache(options.pool, { bytesMax: limits.tailCacheBytesMax }),
       inflationBudget: new DecompressionBudget(world.clock),
+      batchThreads: new BatchThreads(world),
       writeTurns: new AppendCoalescer(world.clock),
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
@@ -245,7 +249,7 @@ export class LogStore {
         });
       throw error;
     }
-    const store = new LogStore(world, limits, directories, options.damageFound ?? (() => {}));
+    const store = new LogStore(shared, limits, directories, options.damageFound ?? (() => {}));
     for (const [{ state }, disk] of store.#disks) if (state === "online") await disk.measure();
     return store;
   }
@@ -547,6 +551,11 @@ export class LogStore {
     }
   }
 
+  /** `num.io.threads` */
+  updateIoThreads(threadsMax: number): void {
+    this.batchThreads.workers.threadsMax = threadsMax;
+  }
+
   /** `log.cleaner.*` */
   updateCleaner(config: CleanerConfig): void {
     this.#cleaner.updateConfig(config);
@@ -609,6 +618,7 @@ export class LogStore {
     await this.#moves.close();
     await this.#removal.stop();
     for (const directory of this.#directories) await directory.close(options.brokerEpoch ?? -1);
+    this.batchThreads.workers.close();
     this.#partitions.clear();
   }
 }

@@ -6,8 +6,8 @@
  * are given.
  */
 import assert from "node:assert";
+import { compress } from "../compression/compression.ts";
 import type { Int64 } from "../int64.ts";
-import { compress } from "./compression.ts";
 import {
   type Compression,
   compression,

@@ -3,21 +3,17 @@
 export { releaseDecompressed } from "#compression";
 export { crc32c } from "#crc32c";
 export { decompress, loadCodecs } from "#decompression";
-export { batchesUpToEpoch } from "./batches-up-to-epoch.ts";
-export { type BatchToWrite, buildRecordBatch, type RecordToWrite } from "./build-record-batch.ts";
 export {
-  canDecompressIncrementally,
   compress,
   createCompressionTask,
   createDecompressionTask,
-  createIncrementalDecompressor,
   declaredDecompressedBytes,
-  decompressedSizeExceeds,
-} from "./compression.ts";
-export type { CompressionTask } from "./compression-task.ts";
+} from "../compression/compression.ts";
+export type { CompressionTask } from "../compression/compression-task.ts";
+export { DecompressedSizeError } from "../compression/decompression-errors.ts";
+export { batchesUpToEpoch } from "./batches-up-to-epoch.ts";
+export { type BatchToWrite, buildRecordBatch, type RecordToWrite } from "./build-record-batch.ts";
 export { buildControlBatch, type ControlRecord, decodeControlRecord, isAbortMarker } from "./control-records.ts";
-export { DecompressedSizeError } from "./decompression-errors.ts";
-export type { IncrementalDecompressor } from "./incremental-decompressor.ts";
 export { type LegacyMessage, readMessageSet } from "./message-set.ts";
 export {
   type Compression,

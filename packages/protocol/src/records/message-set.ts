@@ -6,9 +6,9 @@
  * offsets within a compressed message of magic 1 are returned as absolute ones.
  */
 import { decompress } from "#decompression";
+import { crc32Range } from "../checksums/crc32c-table.ts";
 import { type Int64, readInt64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { crc32Range } from "./crc32c-table.ts";
 import { type Compression, compression, type TimestampType, timestampType } from "./record-batch.ts";
 
 export interface LegacyMessage {

@@ -7,7 +7,7 @@
  * sequence.
  */
 import assert from "node:assert";
-import { compress } from "./compression.ts";
+import { compress } from "../compression/compression.ts";
 import {
   type Compression,
   compression,

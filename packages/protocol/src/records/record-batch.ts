@@ -6,6 +6,7 @@
  * partition leader epoch, so they may be changed freely; after any other change the caller must set the CRC again.
  */
 import { crc32cRange } from "#crc32c";
+import { type Compression, compression } from "../compression/compression-types.ts";
 import { type Int64, readInt64, writeInt64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
 
@@ -14,8 +15,7 @@ export const recordBatchOverheadBytes = 12;
 /** The size from the base offset to the record count; the records follow. */
 export const recordBatchHeaderBytes = 61;
 
-export const compression = { NONE: 0, GZIP: 1, SNAPPY: 2, LZ4: 3, ZSTD: 4 } as const;
-export type Compression = (typeof compression)[keyof typeof compression];
+export { type Compression, compression };
 
 export const timestampType = { CREATE_TIME: 0, LOG_APPEND_TIME: 1 } as const;
 export type TimestampType = (typeof timestampType)[keyof typeof timestampType];

@@ -7,9 +7,10 @@
  * Timestamps are signed 64-bit values: deltas are compared as numbers while that is exact; otherwise the timestamps are
  * read again as bigints.
  */
+
+import { DecompressedSizeError } from "../compression/decompression-errors.ts";
 import type { Int64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { DecompressedSizeError } from "./decompression-errors.ts";
 import {
   compression,
   findBatchEndPosition,
@@ -65,24 +66,6 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 const noTimestamp = -1;
 const headerBytesMin = 2;
 
-/** Larger batches are decompressed into memory of their own. Only pages that were written use physical memory. */
-const scratchBytesMax = 8 * 1024 * 1024;
-const scratchBytesMin = 64 * 1024;
-let scratch = Buffer.alloc(0);
-
-/** Returns memory for decompressing that later walks reuse; nothing may refer to it after a walk. */
-function walkScratch(sizeInBytes: number): Buffer {
-  if (sizeInBytes > scratchBytesMax) return Buffer.allocUnsafe(sizeInBytes);
-  if (scratch.length < sizeInBytes) scratch = Buffer.allocUnsafeSlow(scratchLength(sizeInBytes));
-  return scratch.subarray(0, sizeInBytes);
-}
-
-function scratchLength(sizeInBytes: number): number {
-  let length = scratchBytesMin;
-  while (length < sizeInBytes) length *= 2;
-  return length;
-}
-
 /** Validates the batch at `at`. Does not check the CRC. The result is valid until the next call. */
 export function validateRecords(b: Buffer, at: number, options: RecordValidationOptions): RecordValidationResult {
   let kind: RecordValidationResult["error"] = "malformed";
@@ -92,7 +75,7 @@ export function validateRecords(b: Buffer, at: number, options: RecordValidation
     if (recordBatch.compression(b, at) === compression.NONE) {
       wholeWalk.begin(b, at, b, at + recordBatchHeaderBytes, end, options.requireKeys);
     } else {
-      const bytes = decompressRecords(b, at, end, options.decompressedBytesMax, walkScratch);
+      const bytes = decompressRecords(b, at, end, options.decompressedBytesMax, true);
       wholeWalk.begin(b, at, bytes, 0, bytes.length, options.requireKeys);
     }
   } catch (error) {

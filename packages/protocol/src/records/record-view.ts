@@ -42,16 +42,19 @@ export interface Record {
 export interface ReadRecordsOptions {
   /** A compressed batch that decompresses to more is rejected. */
   readonly decompressedBytesMax: number;
+  /** The records of a compressed batch are valid only until anything else is decompressed. */
+  readonly borrow?: boolean;
 }
 
 /** Length, attributes, two deltas, two lengths and the header count, with one byte each. */
 const recordBytesMin = 7;
 const headerBytesMin = 2;
+const noBytes = Buffer.alloc(0);
 
 /** A record. Valid only during the callback. */
 export class RecordView {
   /** The buffer that contains key, value and headers. */
-  bytes: Buffer = Buffer.alloc(0);
+  bytes: Buffer = noBytes;
   /** The index in the batch, from 0. */
   index = 0;
   offset = 0;
@@ -139,16 +142,16 @@ export function malformedRecordError(index: number, what: string): ProtocolError
   return new ProtocolError(`records[${index}]`, `${what} does not match the size of the record or its batch`);
 }
 
-/** Decompresses the records of a batch, into memory from `allocate` if the codec supports it. Throws ProtocolError. */
+/** Decompresses the records of a batch. `borrow` as in `ReadRecordsOptions`. Throws ProtocolError. */
 export function decompressRecords(
   b: Buffer,
   at: number,
   end: number,
   decompressedBytesMax: number,
-  allocate: (sizeInBytes: number) => Buffer = Buffer.allocUnsafe,
+  borrow: boolean,
 ): Buffer {
   const stored = b.subarray(at + recordBatchHeaderBytes, end);
-  return decompress(recordBatch.compression(b, at), stored, { bytesMax: decompressedBytesMax, allocate });
+  return decompress(recordBatch.compression(b, at), stored, { bytesMax: decompressedBytesMax, borrow });
 }
 
 /** Returns the batch's record count, after checking it against the size of the records. */
@@ -174,7 +177,7 @@ export function forEachRecord(
   const end = findBatchEndPosition(b, at);
   if (recordBatch.recordCount(b, at) === 0) return;
   const isPlain = recordBatch.compression(b, at) === compression.NONE;
-  const bytes = isPlain ? b : decompressRecords(b, at, end, options.decompressedBytesMax);
+  const bytes = isPlain ? b : decompressRecords(b, at, end, options.decompressedBytesMax, options.borrow === true);
   const cursor = { at: isPlain ? at + recordBatchHeaderBytes : 0, index: 0 };
   visitRecords(b, at, bytes, isPlain ? end : bytes.length, cursor, Number.POSITIVE_INFINITY, visit);
 }

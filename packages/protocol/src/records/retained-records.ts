@@ -6,8 +6,8 @@
  * base timestamp; one object can process any number of batches, one after another.
  */
 import assert from "node:assert";
+import { compress } from "../compression/compression.ts";
 import type { Int64 } from "../int64.ts";
-import { compress } from "./compression.ts";
 import {
   compression,
   encodeBatchAttributes,

@@ -60,6 +60,21 @@ const ofServices: readonly MetricFamily<NodeServices>[] = [
   defineGauge("kafka_log_logmanager_offlinelogdirectorycount", "Offline log directories", ({ partitions }) => {
     return partitions.store.directories.filter(({ state }) => state === "offline").length;
   }),
+  defineGauge(
+    "samsa_io_threads",
+    "Running worker threads",
+    ({ partitions }) => partitions.store.batchThreads.workers.threadCount,
+  ),
+  defineCounter(
+    "samsa_io_threads_busy_seconds_total",
+    "Time that all worker threads have worked",
+    ({ partitions }) => partitions.store.batchThreads.workers.busyMs / 1000,
+  ),
+  defineCounter(
+    "samsa_io_threads_batches_total",
+    "Batches that worker threads have validated",
+    ({ partitions }) => partitions.store.batchThreads.validatedBatches,
+  ),
 ];
 
 /** kafka_exporter reports this for each broker; here each broker reports its own. */

@@ -49,6 +49,7 @@ export function openPartitions(
     (image) => limits.update(image, listeners),
     (image) => replication.update(image),
     (image) => logs.store.updateCleaner(logConfigs.cleaner(image)),
+    (image) => logs.store.updateIoThreads(logConfigs.ioThreads(image)),
     (image) => logs.store.updateMoves(logConfigs.movesBytesPerSecondMax(image)),
     (image) => logs.store.updateProducerIdExpiration(logConfigs.producerIdExpirationMs(image)),
   ];

@@ -79,7 +79,7 @@ async function findInBatch(
   found: Take,
 ): Promise<void> {
   const stored = batches.subarray(at + recordBatchHeaderBytes, end);
-  const bytes = await decompressBatchRecords(recordBatch.compression(batches, at), stored, turns);
+  const bytes = await decompressBatchRecords(recordBatch.compression(batches, at), stored);
   const hasSchemas = query.context?.schemas !== undefined;
   let hasTexts = true;
   for (const { pattern } of query.texts) hasTexts &&= await isSomewhereIn(bytes, pattern, turns);

@@ -1,37 +1,16 @@
-/**
- * Decompresses the records of a batch without blocking the event loop: in a thread if the codec supports it, or in
- * steps.
- */
-import {
-  type Compression,
-  compression,
-  createDecompressionTask,
-  createIncrementalDecompressor,
-  decompress,
-} from "@samsa/protocol/records";
-import type { EventLoopYielder } from "../records/time-slicer.ts";
+/** Decompresses the records of a batch. The slow codecs run in the thread pool, so that they do not block the event loop. */
+import { type Compression, compression, createDecompressionTask, decompress } from "@samsa/protocol/records";
 
 /** A batch that decompresses to more is refused, as in consumers. */
 const inflatedBytesMax = 2 ** 30;
 /** Smaller batches are decompressed synchronously. */
 const smallBytesMax = 16 * 1024;
-const stepBytes = 4 * 1024 * 1024;
 
-export async function decompressBatchRecords(
-  codec: Compression,
-  stored: Buffer,
-  turns: EventLoopYielder,
-): Promise<Buffer> {
+export async function decompressBatchRecords(codec: Compression, stored: Buffer): Promise<Buffer> {
   if (codec === compression.NONE) return stored;
-  if (stored.length <= smallBytesMax) return decompress(codec, stored, { bytesMax: inflatedBytesMax });
-  if (codec === compression.GZIP || codec === compression.ZSTD) return inflateElsewhere(codec, stored);
-  const inflation = createIncrementalDecompressor(codec, stored, inflatedBytesMax);
-  inflation.begin(Buffer.allocUnsafe(inflation.memoryBytes));
-  for (;;) {
-    const inflated = inflation.step(stepBytes);
-    if (inflated !== undefined) return inflated;
-    if (turns.isOver) await turns.next();
-  }
+  const isSlow = codec === compression.GZIP || codec === compression.ZSTD;
+  if (isSlow && stored.length > smallBytesMax) return inflateElsewhere(codec, stored);
+  return decompress(codec, stored, { bytesMax: inflatedBytesMax });
 }
 
 function inflateElsewhere(codec: typeof compression.GZIP | typeof compression.ZSTD, stored: Buffer): Promise<Buffer> {

@@ -157,7 +157,7 @@ export const brokerConfigDocs: Readonly<Record<string, string>> = {
   "metrics.recording.level": "The level of detail of the metrics.",
   "metrics.sample.window.ms": "The duration of a metric's sample.",
   "node.id": "The id of this node, unique in the cluster.",
-  "num.io.threads": "The number of threads that process requests.",
+  "num.io.threads": "The most worker threads that validate compressed batches while the node is busy.",
   "num.network.threads": "The number of threads that receive requests and send responses.",
   "num.partitions": "The default number of partitions of new topics.",
   "num.recovery.threads.per.data.dir": "The number of threads per log directory that load logs at startup.",

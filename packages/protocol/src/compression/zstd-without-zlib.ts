@@ -1,20 +1,21 @@
 /**
- * Decompresses zstd in browsers, which have no codec for it.
+ * Decompresses zstd in browsers and in Node 20, which have no codec for it.
  *
  * The library allocates whatever a frame claims: its size, or the window that its blocks may refer to. Invariant: no
- * more is allocated than the blocks can contain. So a frame that claims more is rejected, and a larger window is made
- * smaller, which changes nothing.
+ * more is allocated than the blocks can contain or the caller allows. So a frame that claims more is rejected, and a
+ * larger window is made smaller, which changes nothing.
  */
-import { decompress } from "fzstd";
+import { Decompress, decompress } from "fzstd";
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import { readZstdFrame } from "./zstd-frame.ts";
 
+const blockBytes = 128 * 1024;
 const windowAt = 5;
 /** A window of 2^(10 + n) bytes is written as n in the upper five bits. */
 const windowPowerMin = 10;
 
 /** Several frames are concatenated. */
-export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
+export function zstdDecompress(bytes: Buffer, bytesMax: number): Buffer {
   const contents: Buffer[] = [];
   let left = bytesMax;
   for (let at = 0; at < bytes.length; ) {
@@ -25,7 +26,9 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
     if (claimedBytes > blockBytesMax) throw malformedCompressedDataError("zstd", "invalid frame size");
     if (claimedBytes > left) throw decompressedSizeError("zstd", bytesMax);
     if (blockBytesMax > 0) {
-      const content = contentOf(withSmallWindow(bytes.subarray(at, end), blockBytesMax));
+      const whole = withSmallWindow(bytes.subarray(at, end), Math.min(blockBytesMax, left + blockBytes));
+      const content = contentOf(whole, blockBytesMax <= left ? undefined : left);
+      if (content === undefined) throw decompressedSizeError("zstd", bytesMax);
       if (frame.claimedBytes !== undefined && content.length !== claimedBytes)
         throw malformedCompressedDataError("zstd", "invalid frame size");
       left -= content.length;
@@ -37,11 +40,21 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
   return contents.length === 1 && contents[0] !== undefined ? contents[0] : Buffer.concat(contents);
 }
 
-function contentOf(frame: Uint8Array): Buffer {
+/** Returns undefined beyond `bytesMax`. Only the library's slower stream can stop there. */
+function contentOf(frame: Uint8Array, bytesMax: number | undefined): Buffer | undefined {
+  const blocks: Uint8Array[] = [];
+  let left = bytesMax ?? Number.POSITIVE_INFINITY;
+  const keep = (block: Uint8Array): void => {
+    left -= block.length;
+    if (left < 0) throw new RangeError("the output is too large");
+    blocks.push(block);
+  };
   try {
-    const { buffer, byteOffset, length } = decompress(frame);
-    return Buffer.from(buffer as ArrayBuffer, byteOffset, length);
+    if (bytesMax === undefined) keep(decompress(frame));
+    else new Decompress(keep).push(frame, true);
+    return Buffer.concat(blocks);
   } catch (error) {
+    if (left < 0) return undefined;
     throw malformedCompressedDataError("zstd", String(error));
   }
 }

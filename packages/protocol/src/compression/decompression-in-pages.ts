@@ -5,8 +5,8 @@
  */
 import { ProtocolError } from "../protocol-error.ts";
 import type { DecompressOptions } from "./compression.ts";
+import { type Compression, compression } from "./compression-types.ts";
 import type { FetchResponseBatches } from "./decompression.ts";
-import { type Compression, compression } from "./record-batch.ts";
 
 type Codecs = typeof import("./compression.ts");
 

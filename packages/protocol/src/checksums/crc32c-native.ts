@@ -3,8 +3,9 @@
  *
  * Invariant: returns the same results as crc32c-table.ts, which browsers use.
  */
+
+import { loadNativeCrc32 } from "../native.ts";
 import { crc32cRange as tableRange } from "./crc32c-table.ts";
-import { loadNativeCrc32 } from "./native.ts";
 
 /** Below this size, a native call takes longer than the table (measured: 231 ns per call). */
 const nativeBytesMin = 300;

@@ -4,13 +4,14 @@
  * Its own output is valid but uncompressed, because a page does not need to save bytes. Invariant: decompression throws only ProtocolError and
  * never allocates more than the limit.
  */
-import type { CompressionTask } from "./compression-task.ts";
-import { crc32Range } from "./crc32c-table.ts";
+
+import { crc32Range } from "../checksums/crc32c-table.ts";
+import { type CompressionTask, taskOnEventLoop } from "./compression-task.ts";
 import { malformedCompressedDataError } from "./decompression-errors.ts";
 import { DeflateDecoder } from "./deflate.ts";
 import { uncompressedLz4Frame } from "./lz4-frame.ts";
-import { uncompressedSnappyBlock } from "./snappy-block.ts";
-import { zstdDecompress } from "./zstd-in-browsers.ts";
+import { uncompressedSnappyBlock } from "./snappy-framing.ts";
+import { zstdDecompress } from "./zstd-without-zlib.ts";
 
 export { zstdDecompress };
 
@@ -42,48 +43,30 @@ export function gzip(bytes: Buffer, _level: number): Buffer {
 }
 
 export function gzipTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
-  return workOf(() => gzip(bytes, level));
-}
-
-/** There is no thread pool, so the work runs synchronously. */
-function workOf(now: () => Buffer): CompressionTask<Buffer> {
-  return {
-    now,
-    start: (done) =>
-      queueMicrotask(() => {
-        let result: Buffer | undefined;
-        let failure: Error | undefined;
-        try {
-          result = now();
-        } catch (error) {
-          failure = Error.isError(error) ? error : new Error(String(error));
-        }
-        done(failure, result);
-      }),
-  };
+  return taskOnEventLoop(() => gzip(bytes, level));
 }
 
 export function gunzipTask(bytes: Buffer, bytesMax: number): CompressionTask<Buffer> {
-  return workOf(() => gunzip(bytes, bytesMax));
+  return taskOnEventLoop(() => gunzip(bytes, bytesMax));
 }
 
 export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
-  return workOf(() => zstdCompress(bytes, level));
+  return taskOnEventLoop(() => zstdCompress(bytes, level));
 }
 
 export function zstdDecompressTask(bytes: Buffer, bytesMax: number): CompressionTask<Buffer> {
-  return workOf(() => zstdDecompress(bytes, bytesMax));
+  return taskOnEventLoop(() => zstdDecompress(bytes, bytesMax));
 }
 
 export function lz4CompressTask(bytes: Buffer): CompressionTask<Buffer> {
-  return workOf(() => lz4CompressFrame(bytes));
+  return taskOnEventLoop(() => lz4CompressFrame(bytes));
 }
 
 /** Does nothing: the garbage collector frees the memory. */
 export function releaseDecompressed(_inflated: Buffer): void {}
 
 /** Several gzip members are concatenated. */
-export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
+export function gunzip(bytes: Buffer, bytesMax: number): Buffer {
   const contents: Buffer[] = [];
   let left = bytesMax;
   let at = 0;

@@ -1,6 +1,6 @@
 /**
  * The four codecs for a batch's records, with Kafka's framing and a limit for the decompressed size. They can run at
- * once, in steps, or in the thread pool.
+ * once or in the thread pool.
  *
  * Invariants: `decompress` throws only ProtocolError, and rejects data larger than `bytesMax` before it allocates
  * memory for it; it accepts whatever Kafka's readers accept (several gzip members or zstd frames, snappy with and
@@ -22,15 +22,9 @@ import {
 } from "#compression";
 import { ProtocolError } from "../protocol-error.ts";
 import type { CompressionTask } from "./compression-task.ts";
-import { decompressToCompletion, type IncrementalDecompressor } from "./incremental-decompressor.ts";
-import { Lz4Decompressor, lz4DecompressedSizeExceeds, measureLz4Frame } from "./lz4-frame.ts";
-import { type Compression, compression } from "./record-batch.ts";
-import {
-  compressFramedSnappy,
-  SnappyDecompressor,
-  SnappyFrameCompressor,
-  snappyDecompressedSizeExceeds,
-} from "./snappy-framing.ts";
+import { type Compression, compression } from "./compression-types.ts";
+import { decodeLz4Frame, lz4ContentBytesMax } from "./lz4-frame.ts";
+import { compressFramedSnappy, decodeSnappy, SnappyFrameCompressor, snappyContentBytes } from "./snappy-framing.ts";
 import { zstdContentBytesMax } from "./zstd-frame.ts";
 
 /** Kafka's default levels. snappy has no levels, and neither have JavaScript's lz4 libraries. */
@@ -62,65 +56,35 @@ export interface DecompressOptions {
   readonly bytesMax: number;
   /** For lz4 in message sets v0, whose writers computed a wrong checksum of the frame header. */
   readonly ignoreLz4HeaderChecksum?: boolean;
-  /**
-   * Allocates at least this many bytes for the output of snappy and lz4; a new buffer if undefined. gzip and zstd
-   * allocate their own.
-   */
-  readonly allocate?: (sizeInBytes: number) => Buffer;
+  /** The result may be in reused memory, and is then valid only until anything else is decompressed. */
+  readonly borrow?: boolean;
 }
 
 /** Throws ProtocolError if the data is invalid or larger than `bytesMax`. */
 export function decompress(codec: Compression, bytes: Buffer, options: DecompressOptions): Buffer {
-  const { bytesMax, allocate = Buffer.allocUnsafe } = options;
+  const content = decode(codec, bytes, options);
+  if (options.borrow === true || codec === compression.NONE) return content;
+  const copy = Buffer.allocUnsafe(content.length);
+  copy.set(content);
+  return copy;
+}
+
+function decode(codec: Compression, bytes: Buffer, options: DecompressOptions): Buffer {
+  const { bytesMax } = options;
   switch (codec) {
     case compression.NONE:
       if (bytes.length > bytesMax)
         throw new ProtocolError("", `the records have ${bytes.length} bytes, but at most ${bytesMax} are allowed`);
       return bytes;
     case compression.GZIP:
-      return gunzip(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
+      return gunzip(bytes, bytesMax);
     case compression.SNAPPY:
-      return decompressToCompletion(new SnappyDecompressor(bytes, bytesMax), allocate);
-    case compression.LZ4: {
-      const frame = measureLz4Frame(bytes, bytesMax, options.ignoreLz4HeaderChecksum === true);
-      return decompressToCompletion(new Lz4Decompressor(frame), allocate);
-    }
+      return decodeSnappy(bytes, bytesMax);
+    case compression.LZ4:
+      return decodeLz4Frame(bytes, bytesMax, options.ignoreLz4HeaderChecksum === true);
     case compression.ZSTD:
-      return zstdDecompress(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
+      return zstdDecompress(bytes, bytesMax);
   }
-}
-
-/** Returns whether the codec can decompress in steps. zlib's codecs cannot. */
-export function canDecompressIncrementally(
-  codec: Compression,
-): codec is typeof compression.LZ4 | typeof compression.SNAPPY {
-  return codec === compression.LZ4 || codec === compression.SNAPPY;
-}
-
-/**
- * Returns whether the decompressed size exceeds the limit, as far as that is known without decompressing. Throws
- * ProtocolError.
- */
-export function decompressedSizeExceeds(
-  codec: typeof compression.LZ4 | typeof compression.SNAPPY,
-  bytes: Buffer,
-  limit: number,
-): boolean {
-  return codec === compression.LZ4
-    ? lz4DecompressedSizeExceeds(bytes, limit)
-    : snappyDecompressedSizeExceeds(bytes, limit);
-}
-
-/**
- * Throws ProtocolError if the data is larger than `bytesMax`, or invalid as far as that is known without decompressing.
- */
-export function createIncrementalDecompressor(
-  codec: typeof compression.LZ4 | typeof compression.SNAPPY,
-  bytes: Buffer,
-  bytesMax: number,
-): IncrementalDecompressor {
-  if (codec === compression.SNAPPY) return new SnappyDecompressor(bytes, bytesMax);
-  return new Lz4Decompressor(measureLz4Frame(bytes, bytesMax, false));
 }
 
 /** `decompress` for the thread pool; only for gzip and zstd. Fails with ProtocolError. */
@@ -163,13 +127,18 @@ const trustedBytesMin = 64 * 1024;
 
 /**
  * Returns the probable decompressed size, for allocating memory. gzip: the size in the last member, which is right if
- * there is only one. zstd: an upper limit; Infinity if computing it would take too long. Undefined if there is no
- * plausible size.
+ * there is only one. Other codecs: an upper limit; Infinity if computing it would take too long. Undefined if there is
+ * no plausible size.
  */
-export function declaredDecompressedBytes(
-  codec: typeof compression.GZIP | typeof compression.ZSTD,
-  bytes: Buffer,
-): number | undefined {
+export function declaredDecompressedBytes(codec: Compression, bytes: Buffer): number | undefined {
+  if (codec === compression.NONE) return bytes.length;
+  try {
+    if (codec === compression.LZ4) return lz4ContentBytesMax(bytes);
+    if (codec === compression.SNAPPY) return snappyContentBytes(bytes, Number.POSITIVE_INFINITY);
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
   if (codec === compression.ZSTD) return zstdContentBytesMax(bytes);
   if (bytes.length < gzipBytesMin) return undefined;
   const length = bytes.readUInt32LE(bytes.length - 4);

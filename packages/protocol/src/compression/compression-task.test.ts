@@ -1,5 +1,5 @@
 /**
- * Decompressing in steps or in the thread pool has the same result as at once, for valid and corrupt data; and streams
+ * Decompressing in the thread pool has the same result as at once, for valid and corrupt data; and streams
  * state their size.
  */
 import assert from "node:assert";
@@ -7,17 +7,6 @@ import { test } from "node:test";
 import { createZstdCompress, gzipSync, zstdCompressSync } from "node:zlib";
 import fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
-import {
-  canDecompressIncrementally,
-  createCompressionTask,
-  createDecompressionTask,
-  createIncrementalDecompressor,
-  declaredDecompressedBytes,
-  decompressedSizeExceeds,
-} from "./compression.ts";
-import * as browser from "./compression-browser.ts";
-import * as native from "./compression-native.ts";
-import type { CompressionTask } from "./compression-task.ts";
 import {
   buildRecordBatch,
   compress,
@@ -28,8 +17,12 @@ import {
   recordBatch,
   recordBatchHeaderBytes,
   validateRecords,
-} from "./index.ts";
-import { arbitraryRecords, testCompressionCodecs } from "./testing.ts";
+} from "../records/index.ts";
+import { arbitraryRecords, testCompressionCodecs } from "../records/testing.ts";
+import { createCompressionTask, createDecompressionTask, declaredDecompressedBytes } from "./compression.ts";
+import * as browser from "./compression-browser.ts";
+import * as native from "./compression-native.ts";
+import type { CompressionTask } from "./compression-task.ts";
 import { zstdContentBytesMax } from "./zstd-frame.ts";
 
 const bytesMax = 400_000;
@@ -73,36 +66,23 @@ function elsewhere(work: CompressionTask<Buffer>): Promise<Buffer | string> {
 }
 
 for (const [name, codec] of testCompressionCodecs) {
-  if (codec === compression.NONE) continue;
-  test(`${name} decompression gives the same bytes in one call, in steps and on the thread pool`, async () => {
-    const property = fc.asyncProperty(
-      anyBytes,
-      anyDamage,
-      fc.integer({ min: 1, max: 100_000 }),
-      async (bytes, damage, stepBytes) => {
-        const stored = damaged(compress(codec, undefined, [bytes]), damage);
-        const atOnce = outcomeOf(() => decompress(codec, stored, { bytesMax }));
-        if (canDecompressIncrementally(codec)) {
-          const inSteps = outcomeOf(() => {
-            const inflation = createIncrementalDecompressor(codec, stored, bytesMax);
-            inflation.begin(Buffer.alloc(inflation.memoryBytes, 0xdb));
-            let inflated: Buffer | undefined;
-            while (inflated === undefined) inflated = inflation.step(stepBytes);
-            return inflated;
-          });
-          assert.deepStrictEqual(inSteps, atOnce);
-        } else {
-          assert.deepStrictEqual(await elsewhere(createDecompressionTask(codec, stored, bytesMax)), atOnce);
-          assert.deepStrictEqual(
-            outcomeOf(() => createDecompressionTask(codec, stored, bytesMax).now()),
-            atOnce,
-          );
-        }
-      },
-    );
+  if (codec !== compression.GZIP && codec !== compression.ZSTD) continue;
+  test(`${name} decompression gives the same bytes in one call and on the thread pool`, async () => {
+    const property = fc.asyncProperty(anyBytes, anyDamage, async (bytes, damage) => {
+      const stored = damaged(compress(codec, undefined, [bytes]), damage);
+      const atOnce = outcomeOf(() => decompress(codec, stored, { bytesMax }));
+      assert.deepStrictEqual(await elsewhere(createDecompressionTask(codec, stored, bytesMax)), atOnce);
+      assert.deepStrictEqual(
+        outcomeOf(() => createDecompressionTask(codec, stored, bytesMax).now()),
+        atOnce,
+      );
+    });
     await fc.assert(property, { numRuns: 300 });
   });
+}
 
+for (const [name, codec] of testCompressionCodecs) {
+  if (codec === compression.NONE) continue;
   test(`${name} compression gives the same result in one call, in steps and on the thread pool`, async () => {
     const property = fc.asyncProperty(anyBytes, async (bytes) => {
       const work = createCompressionTask(codec, undefined, bytes);
@@ -130,10 +110,10 @@ test("the browser codecs' thread pool tasks give the same results as their synch
 });
 
 test("releaseDecompressed frees a large buffer, and leaves a small buffer with shared memory intact", () => {
-  const large = native.gunzip(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20);
+  const large = native.gunzipTask(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20).now();
   native.releaseDecompressed(large);
   assert.strictEqual(large.length, 0);
-  const small = native.gunzip(gzipSync(Buffer.alloc(100, "x")), 100, 100);
+  const small = native.gunzipTask(gzipSync(Buffer.alloc(100, "x")), 100, 100).now();
   native.releaseDecompressed(small);
   assert.strictEqual(small.toString(), "x".repeat(100));
 });
@@ -191,7 +171,7 @@ test("every compression codec distinguishes output over the size limit from malf
     if (codec === compression.NONE) continue;
     const stored = compress(codec, undefined, [bytes]);
     assert.throws(() => decompress(codec, stored, { bytesMax: 99_999 }), DecompressedSizeError, name);
-    if (canDecompressIncrementally(codec)) continue;
+    if (codec === compression.LZ4 || codec === compression.SNAPPY) continue;
     const error = await new Promise((resolve) =>
       createDecompressionTask(codec as 1 | 4, stored, 99_999).start(resolve),
     );
@@ -227,17 +207,12 @@ test("validating records in steps gives the same result as in one call", () => {
   fc.assert(property, { numRuns: 1000 });
 });
 
-test("lz4 and snappy detect output over a limit before decompression", () => {
-  const property = fc.property(anyBytes, fc.integer({ min: -2, max: 2 }), (bytes, difference) => {
-    const limit = bytes.length + difference;
-    fc.pre(limit >= 0);
-    for (const codec of [compression.LZ4, compression.SNAPPY] as const) {
-      assert.strictEqual(decompressedSizeExceeds(codec, compress(codec, undefined, [bytes]), limit), difference < 0);
-    }
-    assert.strictEqual(
-      decompressedSizeExceeds(compression.SNAPPY, native.snappyCompressBlock(bytes), limit),
-      difference < 0,
-    );
+test("the declared size of lz4 is an upper limit, and that of snappy is exact", () => {
+  const property = fc.property(anyBytes, (bytes) => {
+    const declared = (codec: 2 | 3) => declaredDecompressedBytes(codec, compress(codec, undefined, [bytes]));
+    assert(declared(compression.LZ4)! >= bytes.length);
+    assert.strictEqual(declared(compression.SNAPPY), bytes.length);
+    assert.strictEqual(declaredDecompressedBytes(compression.SNAPPY, native.snappyCompressBlock(bytes)), bytes.length);
   });
   fc.assert(property, { numRuns: 200 });
 });

@@ -42,12 +42,18 @@ export function zstdContentBytesMax(bytes: Buffer): number | undefined {
   let headers = 0;
   for (let at = 0; at < bytes.length && total < Number.POSITIVE_INFINITY; ) {
     const frame = readZstdFrame(bytes, at, headersMax - headers);
-    if (frame === undefined) return undefined;
+    if (frame === undefined || frame.end > bytes.length) return undefined;
     total += Math.min(frame.claimedBytes ?? Number.POSITIVE_INFINITY, frame.blockBytesMax);
     headers += frame.headers;
     at = frame.end;
   }
   return total;
+}
+
+/** Returns whether the bytes are exactly one whole frame with content. */
+export function isSingleZstdFrame(bytes: Buffer): boolean {
+  const frame = readZstdFrame(bytes, 0, headersMax);
+  return frame?.end === bytes.length && frame.blockBytesMax > 0 && Number.isFinite(frame.blockBytesMax);
 }
 
 function tooMany(end: number): Frame {

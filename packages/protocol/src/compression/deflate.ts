@@ -5,7 +5,6 @@
  * beyond the input.
  */
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
-import { copyLongMatch } from "./lz4-block.ts";
 
 const codeBitsMax = 15;
 const endOfBlock = 256;
@@ -192,5 +191,16 @@ export class DeflateDecoder {
     if (symbol > 29) throw malformedCompressedDataError("gzip", "invalid distance code");
     const extraBits = (symbol >>> 1) - 1;
     return ((2 + (symbol & 1)) << extraBits) + 1 + this.#take(extraBits);
+  }
+}
+
+/** Repeats the output from `distance` bytes before `to`. The copied length doubles with each step. */
+function copyLongMatch(output: Buffer, to: number, distance: number, length: number): void {
+  let there = Math.min(distance, length);
+  output.copyWithin(to, to - distance, to - distance + there);
+  while (there < length) {
+    const count = Math.min(there, length - there);
+    output.copyWithin(to + there, to, to + count);
+    there += count;
   }
 }

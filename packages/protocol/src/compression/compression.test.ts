@@ -9,14 +9,13 @@ import fc from "fast-check";
 import lz4 from "lz4-napi";
 import snappy from "snappy";
 import { ProtocolError } from "../protocol-error.ts";
+import { compression } from "../records/record-batch.ts";
+import { testCompressionCodecs } from "../records/testing.ts";
 import { compress, decompress } from "./compression.ts";
 import * as browser from "./compression-browser.ts";
 import * as native from "./compression-native.ts";
-import { measureLz4Frame } from "./lz4-frame.ts";
-import { compression } from "./record-batch.ts";
 import { compressFramedSnappy } from "./snappy-framing.ts";
-import { testCompressionCodecs } from "./testing.ts";
-import { xxHash32 } from "./xxhash32.ts";
+import { loadWorkspace } from "./workspace.ts";
 
 const mebibyte = 1024 * 1024;
 const text = Buffer.from(Array.from({ length: 30_000 }, (_, index) => `record ${index % 777} `).join(""));
@@ -28,6 +27,10 @@ const anyBytes = fc.oneof(
     .tuple(fc.uint8Array({ minLength: 1, maxLength: 20, size: "max" }), fc.nat(200_000))
     .map(([unit, length]) => Buffer.alloc(length, unit)),
 );
+
+function xxHash32(bytes: Buffer, start: number, end: number): number {
+  return loadWorkspace(bytes, 0).kernels.xxHash32(start, end) >>> 0;
+}
 
 function refused(call: () => unknown): void {
   assert.throws(call, ProtocolError);
@@ -170,48 +173,30 @@ test("a small lz4 frame that declares a large block size is decompressed within 
   const small = Buffer.alloc(5000, "ab");
   const frame = Buffer.from(lz4.compressFrameSync(small));
   const largeBlocks = withFlags(Buffer.concat([frame.subarray(0, 5), Buffer.from([0x70]), frame.subarray(6)]), 0x60);
-  assert.strictEqual(measureLz4Frame(largeBlocks, small.length, false).outputBytesMax, small.length);
   assert(decompress(compression.LZ4, largeBlocks, { bytesMax: small.length }).equals(small));
 });
 
-/**
- * Data that compresses to every kind of literal and copy: text, repetitions at short and long distances, random bytes.
- */
-const anyPieces = fc
-  .array(
-    fc.oneof(
-      fc.uint8Array({ maxLength: 100, size: "max" }).map((bytes) => Buffer.from(bytes)),
-      fc
-        .tuple(fc.uint8Array({ minLength: 1, maxLength: 40, size: "max" }), fc.nat(400))
-        .map(([unit, length]) => Buffer.alloc(length, unit)),
-      fc.tuple(fc.nat(5000), fc.nat(300)).map(([at, length]) => text.subarray(at, at + length)),
-    ),
-    { maxLength: 60, size: "max" },
-  )
-  .map((pieces) => Buffer.concat(pieces));
+test("a batch that is larger than the reused memory is decompressed by every codec", () => {
+  const large = Buffer.alloc(17 * mebibyte, "abcde");
+  for (const [name, codec] of testCompressionCodecs)
+    assert(decompress(codec, compress(codec, 1, [large]), { bytesMax: large.length }).equals(large), name);
+});
 
-test("snappy and lz4 write only within their output buffer", () => {
-  const guard = 64;
-  const property = fc.property(anyPieces, (bytes) => {
-    const streams: [2 | 3, Buffer][] = [
-      [compression.LZ4, lz4.compressFrameSync(bytes)],
-      [compression.SNAPPY, snappy.compressSync(bytes)],
-      [compression.SNAPPY, compressFramedSnappy(bytes, native.snappyCompressBlock)],
-    ];
-    for (const [codec, stream] of streams) {
-      let memory = Buffer.alloc(0);
-      const allocate = (sizeInBytes: number) => {
-        memory = Buffer.alloc(sizeInBytes + 2 * guard, 0xee);
-        return memory.subarray(guard, guard + sizeInBytes);
-      };
-      const inflated = decompress(codec, stream, { bytesMax: bytes.length, allocate });
-      assert(inflated.equals(bytes));
-      assert.strictEqual(inflated.buffer, memory.buffer);
-      assert(memory.subarray(0, guard).every((byte) => byte === 0xee));
-      assert(memory.subarray(-guard).every((byte) => byte === 0xee));
-    }
-  });
-  fc.assert(property, { numRuns: 200 });
+test("a result that is not borrowed is unchanged by later batches", () => {
+  for (const [name, codec] of testCompressionCodecs) {
+    const results = ["first", "other"].map((word) =>
+      decompress(codec, compress(codec, 1, [Buffer.from(word)]), { bytesMax }),
+    );
+    assert.deepStrictEqual(results.map(String), ["first", "other"], name);
+  }
+});
+
+test("borrowed results of every codec are in reused memory", () => {
+  for (const [name, codec] of testCompressionCodecs) {
+    const stored = compress(codec, 1, [text]);
+    const memory = () => decompress(codec, stored, { bytesMax, borrow: true }).buffer;
+    assert(Object.is(memory(), memory()), name);
+  }
 });
 
 test("XXH32 gives the known hashes for the empty input and for a reference input", () => {
@@ -224,11 +209,11 @@ test("the native and browser compression codecs read each other's output", () =>
   const property = fc.property(anyBytes, (bytes) => {
     const limit = bytes.length;
     for (const level of [1, 6, 9]) assert(browser.gunzip(native.gzip(bytes, level), limit).equals(bytes));
-    assert(native.gunzip(browser.gzip(bytes, 6), limit, undefined).equals(bytes));
+    assert(native.gunzip(browser.gzip(bytes, 6), limit).equals(bytes));
     assert(
       browser.gunzip(Buffer.concat([browser.gzip(bytes, 6), native.gzip(bytes, 6)]), limit * 2).length === limit * 2,
     );
-    assert(native.zstdDecompress(browser.zstdCompress(bytes, 3), limit, undefined).equals(bytes));
+    assert(native.zstdDecompress(browser.zstdCompress(bytes, 3), limit).equals(bytes));
     assert(browser.zstdDecompress(browser.zstdCompress(bytes, 3), limit).equals(bytes));
     assert(lz4.decompressFrameSync(browser.lz4CompressFrame(bytes)).equals(bytes));
     for (const frame of [native.lz4CompressFrame(bytes), browser.lz4CompressFrame(bytes)]) {
@@ -278,6 +263,11 @@ test("the browser zstd decoder allocates no more than the blocks can contain, wh
   const before = process.memoryUsage().arrayBuffers;
   assert.equal(browser.zstdDecompress(Buffer.from("28b52ffd00a009000061", "hex"), 1000).toString(), "a");
   assert(process.memoryUsage().arrayBuffers - before < 10 * mebibyte);
+});
+
+test("the browser zstd decoder stops at the limit in a frame of 13 GB without a content size", () => {
+  const bomb = Buffer.from(`28b52ffd0058${"02001061".repeat(100_000)}010000`, "hex");
+  assert.throws(() => browser.zstdDecompress(bomb, mebibyte), /decompresses to more than/);
 });
 
 test("the browser decompressors reject corrupt data with ProtocolError", () => {

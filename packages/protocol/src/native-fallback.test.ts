@@ -6,9 +6,9 @@ import { registerHooks } from "node:module";
 import { after, test } from "node:test";
 import { lz4CompressFrame, lz4CompressTask, snappyCompressBlock } from "#compression";
 import { crc32c } from "#crc32c";
-import { crc32c as tableCrc32c } from "./crc32c-table.ts";
-import { uncompressedLz4Frame } from "./lz4-frame.ts";
-import { uncompressedSnappyBlock } from "./snappy-block.ts";
+import { crc32c as tableCrc32c } from "./checksums/crc32c-table.ts";
+import { uncompressedLz4Frame } from "./compression/lz4-frame.ts";
+import { uncompressedSnappyBlock } from "./compression/snappy-framing.ts";
 
 const refused = new Set<string>();
 const hooks = registerHooks({

@@ -2,22 +2,42 @@
  * The codecs in Node: zlib's gzip and zstd, and native modules for compressing snappy and lz4. compression-browser.ts
  * exports the same functions.
  *
- * Invariants: everything except `CompressionTask` is synchronous; decompression fails only with ProtocolError. snappy and lz4
- * are decompressed in TypeScript on all platforms (snappy-framing.ts, lz4-frame.ts), into memory of the caller.
+ * Invariants: everything except `CompressionTask` is synchronous; decompression fails only with ProtocolError. The results
+ * of `gunzip` and `zstdDecompress` are valid until the next call of either; those of tasks belong to the caller.
  */
 import assert from "node:assert";
 // A default import, because a Node without zstd has no such named export: it must still reach the error message that
 // states which version is required.
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
+import { loadNativeLz4, loadNativeSnappy } from "../native.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import type { CompressionTask } from "./compression-task.ts";
+import { type CompressionTask, taskOnEventLoop } from "./compression-task.ts";
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import { uncompressedLz4Frame } from "./lz4-frame.ts";
-import { loadNativeLz4, loadNativeSnappy } from "./native.ts";
-import { uncompressedSnappyBlock } from "./snappy-block.ts";
+import { uncompressedSnappyBlock } from "./snappy-framing.ts";
+import { ReusedZlibContext } from "./zlib-context.ts";
+import { isSingleZstdFrame, zstdContentBytesMax } from "./zstd-frame.ts";
+import { zstdDecompress as zstdDecompressWithoutZlib } from "./zstd-without-zlib.ts";
 
 /** The smallest output chunk that zlib accepts. */
 const chunkBytesMin = 64;
+
+/** From Node 22.15 on. */
+const hasZstd = "ZSTD_e_end" in zlib.constants;
+
+const gzipContext = new ReusedZlibContext({
+  createStream: () => zlib.createGunzip(),
+  probe: "1f8b08000000000000034b4c4c04002d7307f003000000",
+  finishFlush: zlib.constants.Z_FINISH,
+  needsReset: true,
+});
+
+const zstdContext = new ReusedZlibContext({
+  createStream: () => zlib.createZstdDecompress(),
+  probe: "28b52ffd2003190000616161",
+  finishFlush: zlib.constants.ZSTD_e_end,
+  needsReset: false,
+});
 
 export function gzip(bytes: Buffer, level: number): Buffer {
   return zlib.gzipSync(bytes, { level });
@@ -27,8 +47,9 @@ export function gzipTask(bytes: Buffer, level: number): CompressionTask<Buffer> 
   return { now: () => gzip(bytes, level), start: (done) => zlib.gzip(bytes, { level }, callbackOf(done)) };
 }
 
-export function gunzip(bytes: Buffer, bytesMax: number, expectedBytes: number | undefined): Buffer {
-  return inflate("gzip", bytesMax, () => zlib.gunzipSync(bytes, inflateOptions(bytesMax, expectedBytes)));
+export function gunzip(bytes: Buffer, bytesMax: number): Buffer {
+  const content = gzipContext.decode(bytes, bytesMax);
+  return content === undefined ? gunzipTask(bytes, bytesMax, undefined).now() : withinLimit("gzip", content, bytesMax);
 }
 
 export function gunzipTask(
@@ -38,7 +59,7 @@ export function gunzipTask(
 ): CompressionTask<Buffer> {
   const options = inflateOptions(bytesMax, expectedBytes);
   return {
-    now: () => gunzip(bytes, bytesMax, expectedBytes),
+    now: () => inflate("gzip", bytesMax, () => zlib.gunzipSync(bytes, options)),
     start: (done) =>
       zlib.gunzip(bytes, options, (error, inflated) => finish("gzip", bytesMax, error, () => inflated, done)),
   };
@@ -60,9 +81,11 @@ export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<
   };
 }
 
-export function zstdDecompress(bytes: Buffer, bytesMax: number, expectedBytes: number | undefined): Buffer {
-  const options = { ...inflateOptions(bytesMax, expectedBytes), info: true };
-  return inflate("zstd", bytesMax, () => wholeZstd(bytes, zlib.zstdDecompressSync(bytes, options)));
+export function zstdDecompress(bytes: Buffer, bytesMax: number): Buffer {
+  // Not every version of Node reports an unfinished frame, which the next batch would then continue.
+  const content = isSingleZstdFrame(bytes) ? zstdContext.decode(bytes, bytesMax) : undefined;
+  if (content === undefined) return zstdDecompressTask(bytes, bytesMax, undefined).now();
+  return withinLimit("zstd", content, bytesMax);
 }
 
 export function zstdDecompressTask(
@@ -70,9 +93,10 @@ export function zstdDecompressTask(
   bytesMax: number,
   expectedBytes: number | undefined,
 ): CompressionTask<Buffer> {
+  if (!hasZstd) return taskOnEventLoop(() => zstdDecompressWithoutZlib(bytes, bytesMax));
   const options = { ...inflateOptions(bytesMax, expectedBytes), info: true };
   return {
-    now: () => zstdDecompress(bytes, bytesMax, expectedBytes),
+    now: () => inflate("zstd", bytesMax, () => wholeZstd(bytes, zlib.zstdDecompressSync(bytes, options))),
     start: (done) =>
       zlib.zstdDecompress(bytes, options, (error, result) =>
         finish("zstd", bytesMax, error, () => wholeZstd(bytes, result), done),
@@ -80,11 +104,13 @@ export function zstdDecompressTask(
   };
 }
 
-/** zlib ignores trailing data after the last frame, but Kafka's reader would fail. */
+/** zlib ignores trailing data after the last frame, and in older versions of Node a truncated one. Kafka's reader would fail. */
 function wholeZstd(bytes: Buffer, result: unknown): Buffer {
   assert(isWithEngine(result), "zlib must return the buffer and the engine");
   if (result.engine.bytesWritten < bytes.length)
     throw malformedCompressedDataError("zstd", "trailing bytes after the last frame");
+  if (bytes.length === 0 || zstdContentBytesMax(bytes) === undefined)
+    throw malformedCompressedDataError("zstd", "the stream is truncated");
   return result.buffer;
 }
 
@@ -137,11 +163,14 @@ function inflateOptions(bytesMax: number, expectedBytes: number | undefined): Zl
   return options;
 }
 
+function withinLimit(codec: string, content: Buffer, bytesMax: number): Buffer {
+  if (content.length > bytesMax) throw decompressedSizeError(codec, bytesMax);
+  return content;
+}
+
 function inflate(codec: string, bytesMax: number, call: () => Buffer): Buffer {
   try {
-    const inflated = call();
-    if (inflated.length > bytesMax) throw decompressedSizeError(codec, bytesMax);
-    return inflated;
+    return withinLimit(codec, call(), bytesMax);
   } catch (error) {
     throw inflateError(codec, bytesMax, error);
   }
