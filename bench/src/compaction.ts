@@ -17,6 +17,7 @@ import { fillingProperties, KeyedLoad, type KeyedLoadSize, keyedTopics } from "@
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
+import { Orders } from "./production/orders.ts";
 import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 import { compactionRows } from "./rows.ts";
 
@@ -89,7 +90,8 @@ async function fill(size: Size): Promise<NodeSetup> {
     keyedTopics.map((name) => ({ name, configs })),
   );
   console.log("Apache Kafka is given the records");
-  await new KeyedLoad(size).fill(setup.bootstrap);
+  const orders = new Orders();
+  await new KeyedLoad({ ...size, nextValue: () => orders.json() }).fill(setup.bootstrap);
   await broker.stop();
   return setup;
 }

@@ -1,4 +1,7 @@
 /** The contents of the frames in the codec benchmark, independent of any library. */
+import { Orders } from "../production/orders.ts";
+
+const orders = new Orders();
 export const partitionCount = 1000;
 export const batchCount = 10;
 export const recordsPerBatch = 1000;
@@ -34,7 +37,7 @@ export const batches: readonly (readonly SampleRecord[])[] = Array.from({ length
   Array.from({ length: recordsPerBatch }, (_each, index) => ({
     timestamp: firstTimestamp + index * 3,
     key: Buffer.from(`customer-${partition}-${index}`),
-    value: Buffer.from(`{"order":${index},"items":[${"17,".repeat(20 + (index % 7))}4],"at":"${partition}"}`),
+    value: Buffer.from(orders.json()),
     headers: [
       ["trace-id", Buffer.from(`${partition}a9f3c1d7e5b2${index}`)],
       ["source", Buffer.from("shop")],

@@ -9,15 +9,19 @@ import { Orders, writeOrdersFile } from "./orders.ts";
 const codecs = { lz4: compression.LZ4, snappy: compression.SNAPPY, zstd: compression.ZSTD, gzip: compression.GZIP };
 export type CodecName = keyof typeof codecs;
 
-export type Load = (topic: string, leaders: PartitionsByLeader) => Promise<{ records: number; seconds: number }>;
+export type Load = (
+  topic: string,
+  leaders: PartitionsByLeader,
+  durationMs: number,
+) => Promise<{ records: number; seconds: number }>;
 
 const connectionsPerNode = 4;
 const requestsInFlight = 3;
 const batchesPerRequestMax = 25;
 /** The default `max.request.size` of Java's producer. */
 const requestBytesMax = 1024 * 1024;
-const durationMs = 2000;
-const clientRecords = 200_000;
+/** About what the clients send and read on two cores. */
+const clientRecordsPerMs = 70;
 
 export function preparedLoad(codec: CodecName, batchRecords: number): Load {
   const orders = new Orders();
@@ -26,7 +30,7 @@ export function preparedLoad(codec: CodecName, batchRecords: number): Load {
     orders.batch(batchRecords, codecs[codec]),
   );
   const perRequest = Math.min(batchesPerRequestMax, Math.floor(requestBytesMax / batches[0]!.length));
-  return async (topic, leaders) => {
+  return async (topic, leaders, durationMs) => {
     const nodes = Array.from(leaders, ([address, partitions]) => {
       const frames = Array.from(
         { length: Math.ceil(Math.max(partitions.length, batches.length) / perRequest) },
@@ -81,5 +85,6 @@ async function sendUntil(endMs: number, address: string, frameAt: (index: number
 
 export function clientLoad(codec: CodecName): Load {
   const file = writeOrdersFile();
-  return (topic, leaders) => runLoad("orders", [...leaders.keys()].join(), topic, file, clientRecords, codec);
+  return (topic, leaders, durationMs) =>
+    runLoad("orders", [...leaders.keys()].join(), topic, file, Math.round(clientRecordsPerMs * durationMs), codec);
 }

@@ -14,6 +14,9 @@ import { type CodecName, clientLoad, type Load, preparedLoad } from "./loads.ts"
 
 const codecs: readonly CodecName[] = ["lz4", "snappy", "zstd", "gzip"];
 const partitionCount = 100;
+const measuredMs = 1500;
+/** For each node, over all workloads. The JVM's compilers need longer than V8's. */
+const warmUpMs = { samsa: 5000, "apache-kafka": 25_000 };
 
 interface Workload {
   readonly nodes: number;
@@ -50,7 +53,8 @@ export async function runProductionBench(words: readonly string[]): Promise<void
     for (const [round, figures] of [new Map<BrokerKind, Measurements>(), ...rounds].entries()) {
       for (const [name, load] of loads) {
         for (const cluster of round % 2 === 0 ? [samsa, kafka] : [kafka, samsa]) {
-          const measured = Object.entries(await measure(cluster, load, ballast));
+          const durationMs = round === 0 ? (warmUpMs[cluster.kind] * nodes) / loads.size : measuredMs;
+          const measured = Object.entries(await measure(cluster, load, durationMs, ballast));
           const all = figures.get(cluster.kind) ?? new Map();
           for (const [figure, value] of measured) figures.set(cluster.kind, all.set(`${name}: ${figure}`, value));
           const summary = measured.map(([figure, value]) => `${figure} ${value.toFixed(2)}`).join(", ");
@@ -69,12 +73,17 @@ function loadOf({ codec, batch }: Workload): Load {
 let topicCount = 0;
 
 /** Each measurement has its own topic, which is deleted before the disk becomes the limit. */
-async function measure(cluster: NodeCluster, load: Load, ballast: PageCacheBallast): Promise<Record<string, number>> {
+async function measure(
+  cluster: NodeCluster,
+  load: Load,
+  durationMs: number,
+  ballast: PageCacheBallast,
+): Promise<Record<string, number>> {
   const topic = `orders-${topicCount++}`;
   const leaders = await cluster.createSpreadTopic(topic, partitionCount);
   ballast.fill();
   const [cpuBefore, loopBefore] = [cluster.cpuSeconds(), cluster.mainThreadCpuSeconds()];
-  const { records, seconds } = await load(topic, leaders);
+  const { records, seconds } = await load(topic, leaders, durationMs);
   const cpuSeconds = cluster.cpuSeconds() - cpuBefore;
   const loopSeconds = cluster.mainThreadCpuSeconds() - loopBefore;
   await cluster.removeTopic(topic);

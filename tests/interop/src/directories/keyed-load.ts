@@ -19,6 +19,8 @@ export interface KeyedLoadSize {
   /** The size of the batches that one `fill` writes to each topic. */
   readonly bytes: Readonly<Record<KeyedTopic, number>>;
   readonly valueBytesMax: number;
+  /** Returns the next value. By default the values repeat a few letters. */
+  readonly nextValue?: () => string;
 }
 
 interface BatchShape {
@@ -100,12 +102,12 @@ export class KeyedLoad {
 
   #batch({ topic, countMax, producerId, isTransactional = false, compression = 0 }: BatchShape): Buffer {
     const count = 1 + this.#random(countMax);
-    const { keys, valueBytesMax } = this.#size;
+    const { keys, valueBytesMax, nextValue } = this.#size;
     const records = Array.from({ length: count }, () => {
       this.#timestamp += this.#random(5);
       const key = Buffer.from(`key-${this.#random(keys[topic])}`);
       const sizeInBytes = valueBytesMin + this.#random(valueBytesMax - valueBytesMin);
-      const text = `value ${this.#timestamp} ${filler.slice(0, sizeInBytes)}`;
+      const text = nextValue?.() ?? `value ${this.#timestamp} ${filler.slice(0, sizeInBytes)}`;
       const value = this.#random(tombstoneEvery) === 0 ? null : Buffer.from(text, "latin1");
       return { timestamp: this.#timestamp - this.#random(1000), key, value, headers: [] };
     });
