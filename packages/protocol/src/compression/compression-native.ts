@@ -96,20 +96,24 @@ export function zstdDecompressTask(
   if (!hasZstd) return taskOnEventLoop(() => zstdDecompressWithoutZlib(bytes, bytesMax));
   const options = { ...inflateOptions(bytesMax, expectedBytes), info: true };
   return {
-    now: () => inflate("zstd", bytesMax, () => wholeZstd(bytes, zlib.zstdDecompressSync(bytes, options))),
+    now: () => inflate("zstd", bytesMax, () => wholeZstd(bytes, bytesMax, zlib.zstdDecompressSync(bytes, options))),
     start: (done) =>
       zlib.zstdDecompress(bytes, options, (error, result) =>
-        finish("zstd", bytesMax, error, () => wholeZstd(bytes, result), done),
+        finish("zstd", bytesMax, error, () => wholeZstd(bytes, bytesMax, result), done),
       ),
   };
 }
 
 /** zlib ignores trailing data after the last frame, and in older versions of Node a truncated one. Kafka's reader would fail. */
-function wholeZstd(bytes: Buffer, result: unknown): Buffer {
+function wholeZstd(bytes: Buffer, bytesMax: number, result: unknown): Buffer {
   assert(isWithEngine(result), "zlib must return the buffer and the engine");
-  if (result.engine.bytesWritten < bytes.length)
+  const contentBytesMax = zstdContentBytesMax(bytes);
+  if (result.engine.bytesWritten < bytes.length) {
+    // Node 22 stops after the first of several frames.
+    if (Number.isFinite(contentBytesMax)) return zstdDecompressWithoutZlib(bytes, bytesMax);
     throw malformedCompressedDataError("zstd", "trailing bytes after the last frame");
-  if (bytes.length === 0 || zstdContentBytesMax(bytes) === undefined)
+  }
+  if (bytes.length === 0 || contentBytesMax === undefined)
     throw malformedCompressedDataError("zstd", "the stream is truncated");
   return result.buffer;
 }

@@ -53,7 +53,7 @@ export class ReusedZlibContext {
     const decodesSample = (): boolean => this.#decode(sample, 3)?.toString() === "aaa";
     try {
       if (!decodesSample() || !decodesSample()) return false;
-      this.#decode(sample.fill(0xff, 4), 3);
+      this.#decode(sample.fill(0xff), 3);
       return this.#hasFailed;
     } catch {
       return false;
