@@ -12,7 +12,13 @@ type HeadersByName = Readonly<Record<string, HeaderToWrite["value"]>> & {
 export function headersByName(
   list: readonly { readonly key: string; readonly value: Buffer | null }[],
 ): Record<string, Buffer | null> {
-  const byName = Object.fromEntries(list.map(({ key, value }) => [key, value]));
+  let byName: Record<string, Buffer | null> = {};
+  // `Object.fromEntries` takes longer than decompressing the record.
+  for (const { key, value } of list) {
+    // Assigning an inherited name, such as `__proto__`, might not create a property.
+    if (key in Object.prototype && !Object.hasOwn(byName, key)) byName = { ...byName, [key]: value };
+    else byName[key] = value;
+  }
   if (list.length > 1 && Object.keys(byName).length < list.length) Object.assign(byName, { [listKey]: list });
   return byName;
 }

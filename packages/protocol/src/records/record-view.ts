@@ -8,7 +8,7 @@
 import { decompress } from "#decompression";
 import type { Int64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { decodeShortAscii, shortAsciiCharactersMax } from "../short-ascii.ts";
+import { cachedAsciiString, cachedStringLengthMax } from "../string-cache.ts";
 import {
   compression,
   findBatchEndPosition,
@@ -134,7 +134,7 @@ export class RecordView {
 }
 
 function textAt(bytes: Buffer, start: number, length: number): string {
-  const short = length <= shortAsciiCharactersMax ? decodeShortAscii(bytes, start, length) : undefined;
+  const short = length <= cachedStringLengthMax ? cachedAsciiString(bytes, start, length) : undefined;
   return short ?? bytes.toString("utf8", start, start + length);
 }
 
