@@ -94,6 +94,22 @@ test("admin.groups describes a group with its members, committed offsets and tim
   assert.deepEqual(codes(await groups.delete(["none", "billing"])), ["GROUP_ID_NOT_FOUND", undefined]);
 });
 
+test("the time lag of an offset below the log start is that of the oldest remaining record", async () => {
+  const { topics, groups, records } = kafka.admin();
+  const position = { topic: "expired", partition: 0, offset: 0 };
+  await topics.create([{ name: "expired", partitions: 1 }]);
+  const producer = kafka.producer();
+  for (const ageMs of [7_200_000, 3_600_000])
+    await producer.send("expired", { value: "x", timestamp: Date.now() - ageMs });
+  await producer.close();
+  const hoursAfterDeleting = async (offset: number) => {
+    await records.delete([{ ...position, offset }]);
+    return Math.round(Number((await groups.waitingMs([position]))[0]?.waitingMs) / 3_600_000);
+  };
+  assert.deepEqual([await hoursAfterDeleting(1), await hoursAfterDeleting(2)], [1, 0]);
+  await topics.delete(["expired"]);
+});
+
 test("admin.records finds offsets by timestamp and deletes records before an offset", async () => {
   const { records } = kafka.admin();
   const partition = { topic: "orders", partition: 1 };

@@ -1,4 +1,5 @@
 /** The committed offsets of a group: reads them with their lag in records and in time, changes and deletes them. */
+import { errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
@@ -229,6 +230,12 @@ export class GroupOffsets {
     });
     await importClientModule(async () => loadCodecs(response));
     const returned = response.responses[0]?.partitions[0];
+    if (returned?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
+      // Retention has deleted the record, so the oldest remaining one has waited longest.
+      const [start] = await this.#records.offsets([{ topic, partition }], "earliest", timeLeft(deadline));
+      if (start?.offset !== undefined && start.offset > offset)
+        return this.#timestampAt(broker, { topic, partition, offset: start.offset }, deadline);
+    }
     throwOnErrorCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
     const records = returned?.records ?? Buffer.alloc(0);
     return new FetchedRecords(`${topic}-${partition}`, records, offset).take()[0]?.timestamp;
