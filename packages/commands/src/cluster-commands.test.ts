@@ -468,3 +468,13 @@ test("samsa groups validates a subscription regex by the broker's rules", async 
   assert.equal(invalid.code, 1);
   assert.match(invalid.stderr, /^The regular expression `a\(` is invalid: /);
 });
+
+test("--replica-assignment excludes a topic from the balancer, if that is enabled", async () => {
+  const place = (topic: string) => samsa("topics", "create", topic, "--replica-assignment", "1,1");
+  const key = "samsa.balancer.excluded.topics";
+  assert.equal((await place("unbalanced")).stderr, "");
+  await samsa("configs", "alter", "--broker-defaults", "samsa.balancer.enable=true", `${key}=own`);
+  assert.match((await place("placed")).stderr, /^Added placed to samsa.balancer.excluded.topics/);
+  await samsa("topics", "create", "movable");
+  assert.match((await samsa("configs", "describe", "--broker-defaults")).output, /own,placed\s/);
+});

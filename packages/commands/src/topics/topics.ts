@@ -1,4 +1,5 @@
 /** `samsa topics`: kafka-topics.sh with its options. */
+
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
@@ -12,6 +13,7 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { keepPlacement } from "../reassignment/keep-placement.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -181,6 +183,7 @@ async function create(
   const counted = outcomes.filter(({ error }) => !(ifNotExists === true && error?.code === "TOPIC_ALREADY_EXISTS"));
   const created = successfulOutcomes(terminal, counted.map(addUnsupportedTableHint));
   printResult(terminal, options, counted, () => created.map(({ name }) => `Created topic ${name}.\n`).join(""));
+  if (assignments !== undefined) await keepPlacement(terminal, admin, created);
   if (options.table === true) for (const { name } of created) await addTable(terminal, admin, name, options);
 }
 
@@ -216,6 +219,7 @@ async function alter(
   printResult(terminal, options, outcomes, () =>
     altered.map(({ name }) => `Topic ${name} has ${partitions} partitions.\n`).join(""),
   );
+  if (assignments !== undefined) await keepPlacement(terminal, admin, altered);
 }
 
 const resumeWarning =
