@@ -1,4 +1,6 @@
 /** What a node needs to run its servers. */
+
+export { readCompatibility } from "./compat/setting.ts";
 export { serverAddressKeys } from "./definition/define-server.ts";
 export { SidecarServers } from "./node/node-servers.ts";
 export {

@@ -9,7 +9,7 @@ export interface CompatibilitySettings {
 export const compatibilitySetting: SettingDefinition = {
   key: "samsa.compatibility",
   description:
-    "`0.4` gives SQL, new tables and connectors [the results of that release](../upgrading.md#programs-of-04) where 0.5 has other ones.",
+    "`0.4` gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
 };
 
 /** Throws `StartError` for an unknown release. */

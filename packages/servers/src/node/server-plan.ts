@@ -3,7 +3,7 @@
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/env";
 import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
-import { compatibilitySetting } from "../compat/setting.ts";
+import { compatibilitySetting, readCompatibility } from "../compat/setting.ts";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
@@ -110,6 +110,7 @@ function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedSer
 /** Throws `StartError` for an invalid value. */
 export function checkServerSettings(config: BrokerConfig): void {
   planServers(config, []);
+  readCompatibility(config.layers.fixed);
   metricsSettingsOf(config.layers.fixed);
 }
 

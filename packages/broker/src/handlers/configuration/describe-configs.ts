@@ -196,5 +196,7 @@ function brokerConfigs(
     config.name === "samsa.tables.location" && tablesFolder !== undefined
       ? { ...config, value: tablesFolder, isSensitive: false }
       : config;
-  return { configs: describeBrokerConfigs(broker).map(withFolder).map(withBalancer) };
+  const withFormerName = (config: DescribedConfig): DescribedConfig[] =>
+    config.name === "samsa.tables.location" ? [config, { ...config, name: "samsa.tables.place" }] : [config];
+  return { configs: describeBrokerConfigs(broker).map(withFolder).map(withBalancer).flatMap(withFormerName) };
 }
