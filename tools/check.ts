@@ -9,6 +9,7 @@ export const checks: readonly Step[] = [
   { name: "types of the pages (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "packages/console"] },
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
   { name: "undeclared imports, dead exports (knip)", node: ["node_modules/knip/bin/knip.js", "--no-progress"] },
+  { name: "the released API is kept", node: ["tools/api-report/main.ts", "--check"] },
   { name: "house rules", node: testArguments("quick", houseRules) },
   { name: "generated code is fresh", node: ["packages/protocol/generator/main.ts", "--check"] },
   { name: "checks of calls are fresh", node: ["tools/call-shapes/main.ts", "--check"] },

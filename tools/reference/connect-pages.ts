@@ -15,7 +15,7 @@ import { builtInHeaderConverters } from "../../packages/connect/src/converters/i
 import { builtInPredicates, builtInTransforms } from "../../packages/connect/src/transforms/index.ts";
 import { code, codeList, description, page, table } from "./markdown.ts";
 
-interface Plugin {
+export interface Plugin {
   /** The short name, and the Java classes that it replaces. */
   readonly names: readonly string[];
   readonly doc?: string;
@@ -79,7 +79,7 @@ function section(plugin: Plugin): string[] {
   return [`## ${code(titleOf(plugin))}`, introduction, settingTable(plugin), ...ruleBlocks(plugin.rules)];
 }
 
-async function loaded(plugin: ConnectorPlugin): Promise<Plugin> {
+export async function loadConnector(plugin: ConnectorPlugin): Promise<Plugin> {
   const connector = await plugin.load();
   return {
     ...connector,
@@ -90,7 +90,7 @@ async function loaded(plugin: ConnectorPlugin): Promise<Plugin> {
 }
 
 export async function connectorsPage(): Promise<string> {
-  const connectors = await Promise.all(builtInConnectors("").map(loaded));
+  const connectors = await Promise.all(builtInConnectors("").map(loadConnector));
   const common = (config: SettingDefinitions) => settingTable({ names: [], config });
   return page("Connectors", [
     "The settings of all connectors, as in `npx samsa connect add NAME CONNECTOR key=value`. Each also has [the common settings](#common-settings). The guides are [Connect](../develop/connect.md), [Databases](../develop/databases.md) and [Copying a cluster](../operate/mirroring.md). See also [converters](converters.md) and [transforms](transforms.md).",

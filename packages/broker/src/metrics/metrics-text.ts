@@ -15,21 +15,25 @@ export interface MetricFamily<Subject> {
 /** The work on a page in small steps; after a yielded promise it resumes when that is settled. */
 export type IncrementalMetricsWrite = Generator<Promise<void> | undefined>;
 
-export function defineGauge<Subject>(
+/** The type of each metric by its name, for the API report. It has those that modules define when they are loaded. */
+export const definedMetrics: Map<string, string> = new Map();
+
+type DefineMetric = <Subject>(
   name: string,
   help: string,
   value: MetricFamily<Subject>["value"],
-): MetricFamily<Subject> {
-  return { name, type: "gauge", help, value };
+) => MetricFamily<Subject>;
+
+function definerOf(type: MetricFamily<never>["type"]): DefineMetric {
+  return (name, help, value) => {
+    definedMetrics.set(name, type);
+    return { name, type, help, value };
+  };
 }
 
-export function defineCounter<Subject>(
-  name: string,
-  help: string,
-  value: MetricFamily<Subject>["value"],
-): MetricFamily<Subject> {
-  return { name, type: "counter", help, value };
-}
+export const defineGauge: DefineMetric = definerOf("gauge");
+export const defineCounter: DefineMetric = definerOf("counter");
+export const defineSummary: DefineMetric = definerOf("summary");
 
 /** `labels`: the text between the braces; "" for none. */
 export interface LabelledMetricSubject<Subject> {

@@ -3,10 +3,10 @@ import { errorByCode } from "@samsa/protocol";
 import { snakeToPascalCase } from "../../authorization/audit-log.ts";
 import {
   defineCounter,
+  defineSummary,
   formatMetricLabels,
   type IncrementalMetricsWrite,
   type LabelledMetricSubject,
-  type MetricFamily,
   type PrometheusTextWriter,
 } from "../metrics-text.ts";
 import type { ApiCounters, RequestCounters, RequestPhaseTimes } from "../request-counters.ts";
@@ -29,9 +29,12 @@ const parts: readonly { readonly name: string; readonly time: keyof RequestPhase
 
 const prefix = "kafka_network_requestmetrics";
 const itself = (value: number) => value;
-const count = (name: string, help: string): MetricFamily<number>[] => [
-  defineCounter(`${prefix}_${name}`, help, itself),
-];
+const requestsTotal = defineCounter(`${prefix}_requests_total`, "Answered requests", itself);
+const errorsTotal = defineCounter(`${prefix}_errors_total`, "Error codes in responses; NONE is a success", itself);
+const summaries = parts.map(({ name, time, help }) => ({
+  time,
+  family: defineSummary(`${prefix}_${name}`, `${help} (ms)`, itself),
+}));
 
 export function* writeRequestMetrics(
   text: PrometheusTextWriter,
@@ -42,9 +45,9 @@ export function* writeRequestMetrics(
   const called = [...counters.all()]
     .filter(([, { requests }]) => requests.length > 0)
     .map(([api, of]) => ({ request: snakeToPascalCase(api), of }));
-  yield* text.write(count("requests_total", "Answered requests"), called.flatMap(byVersion));
-  yield* text.write(count("errors_total", "Error codes in responses; NONE is a success"), called.flatMap(byError));
-  for (const { name, time, help } of parts) {
+  yield* text.write([requestsTotal], called.flatMap(byVersion));
+  yield* text.write([errorsTotal], called.flatMap(byError));
+  for (const { time, family } of summaries) {
     const samples = called.flatMap(({ request, of }) => {
       const times = of.times[time].quantiles(quantiles, nowMs);
       return times.map((subject, at) => ({
@@ -52,8 +55,7 @@ export function* writeRequestMetrics(
         subject,
       }));
     });
-    const family = { name: `${prefix}_${name}`, type: "summary", help: `${help} (ms)` } as const;
-    yield* text.write([{ ...family, value: itself }], samples);
+    yield* text.write([family], samples);
   }
 }
 

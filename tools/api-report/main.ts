@@ -1,0 +1,41 @@
+/**
+ * Writes api/current.txt, and compares it with api/released.txt. With --check nothing is written. The exit code is 1
+ * for a break, or for a stale report.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { buildCommandLine } from "../../packages/samsa/src/command-line.ts";
+import { bundledDeclarations, library } from "../../packages/samsa/tools/declarations.mjs";
+import { addCommand } from "./commands.ts";
+import { addMetrics } from "./metrics.ts";
+import { findBreaks, Report } from "./report.ts";
+import { addRoutes } from "./routes.ts";
+import { addSettings } from "./settings.ts";
+import { addTypes } from "./types.ts";
+
+const root = join(import.meta.dirname, "../..");
+const read = (path: string): string => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n");
+
+const report = new Report();
+const { exports } = JSON.parse(read("package.json")) as { exports: Record<string, object | string> };
+for (const [path, target] of Object.entries(exports))
+  report.add(`entry ${path}`, ...(typeof target === "string" ? [] : Object.keys(target)));
+for (const [entry, path] of Object.entries({ ...library, kafkajs: join(root, "packages/kafkajs/src/declarations.ts") }))
+  addTypes(report, entry, await bundledDeclarations(path));
+addCommand(report, await buildCommandLine(() => true));
+await addSettings(report);
+await addRoutes(report);
+addMetrics(report);
+
+const compatible = new Set(read("api/compatible.txt").split("\n"));
+const errors = findBreaks(Report.parse(read("api/released.txt")), report).filter((line) => !compatible.has(line));
+if (errors.length > 0) errors.push("These changes break released programs; see api/README.md.");
+if (read("api/current.txt") !== `${report}`) {
+  if (process.argv.includes("--check")) errors.push("stale: api/current.txt; run: npm run generate");
+  else {
+    writeFileSync(join(root, "api/current.txt"), `${report}`);
+    console.log("written: api/current.txt");
+  }
+}
+for (const error of errors) console.error(error);
+if (errors.length > 0) process.exitCode = 1;

@@ -1,0 +1,11 @@
+/** Lists the names and types of the metrics. Importing a node's metrics defines them. */
+import "../../packages/broker/src/metrics/node-metrics.ts";
+import { definedMetrics } from "../../packages/broker/src/metrics/metrics-text.ts";
+import { formatGatewayMetrics } from "../../packages/servers/src/web-gateway/gateway-metrics.ts";
+import type { Report } from "./report.ts";
+
+export function addMetrics(report: Report): void {
+  for (const [name, type] of definedMetrics) report.add(`metric ${name}`, type);
+  const page = formatGatewayMetrics({ connections: 0, connectionsTotal: 0, refused: {} } as never);
+  for (const [, name, type] of page.matchAll(/^# TYPE (\w+) (\w+)$/gm)) report.add(`metric ${name}`, type);
+}

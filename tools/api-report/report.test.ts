@@ -1,0 +1,55 @@
+/** Which changes of types and flags the API report takes for breaks. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { buildCommandLine } from "../../packages/samsa/src/command-line.ts";
+import { addCommand } from "./commands.ts";
+import { findBreaks, Report } from "./report.ts";
+import { addTypes } from "./types.ts";
+
+const released = `
+interface Options { port?: number; mode: "a" | "b"; onStop?: (event: { code: number }) => void }
+interface Node { place: string; stop(): Promise<{ clean: boolean }> }
+export declare function start(options: Options): Node;`;
+
+function reportOf(source: string): Report {
+  const report = new Report();
+  addTypes(report, "index", source);
+  return Report.parse(`${report}`);
+}
+
+const changes: readonly (readonly [change: string, from: string, to: string, breaks?: RegExp])[] = [
+  ["a new optional option", "port?", "tls?: { key: string }; port?"],
+  ["a new method of a result", "place:", "pause(ms: number): void; place:"],
+  ["a new field of a result", "clean:", "ms: number; clean:"],
+  ["a new field for a callback", "code:", "signal: string; code:"],
+  ["a new optional parameter", "stop()", "stop(ms?: number)"],
+  ["a renamed parameter", "options:", "given:"],
+  ["a further accepted value", '"b"', '"b" | "c"'],
+  ["an option that becomes optional", "mode:", "mode?:"],
+  ["a removed export", "export ", "", /export index start is gone/],
+  ["a renamed field", "place", "location", /^type index Node place is gone$/],
+  ["a changed type", "clean: boolean", "clean: number", /clean has changed from boolean to number/],
+  ["a value that is no longer accepted", ' | "b"', "", /mode has changed from "b"/],
+  ["a new required option", "port?", "host: string; port?", /host is required now/],
+  ["an option that becomes required", "port?", "port", /port is required now/],
+  ["a new required parameter", "stop()", "stop(ms: number)", /stop \(1\) is required now/],
+  ["a result that may be missing", "place: string", "place: string | undefined", /never missing/],
+];
+
+for (const [change, from, to, breaks] of changes)
+  test(`${change} is ${breaks ? "a" : "no"} break`, () => {
+    assert(released.includes(from));
+    assert.match(findBreaks(reportOf(released), reportOf(released.replace(from, to))).join("\n"), breaks ?? /^$/);
+  });
+
+test("a new flag is no break, but a removed flag and a changed default are", async () => {
+  const withFlag = async (defaultValue?: string): Promise<Report> => {
+    const [report, program] = [new Report(), await buildCommandLine(() => false)];
+    addCommand(report, defaultValue ? program.option("--rate <n>", "", defaultValue) : program);
+    return report;
+  };
+  const [without, slow, fast] = [await withFlag(), await withFlag("1"), await withFlag("2")];
+  assert.deepEqual(findBreaks(without, slow), []);
+  assert.deepEqual(findBreaks(slow, without), ["command samsa --rate is gone"]);
+  assert.deepEqual(findBreaks(slow, fast), ['command samsa --rate has changed from default "1" to default "2"']);
+});

@@ -1,0 +1,41 @@
+/**
+ * Checks and packs a release, and writes the checksums of its files. It publishes nothing and creates no tag.
+ *
+ *   npm run release [-- DIRECTORY]
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { hash } from "node:crypto";
+import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+const root = join(import.meta.dirname, "..");
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+const { version } = JSON.parse(read("package.json")) as { version: string };
+const release = version.replace(/\.0$/, "");
+const destination = resolve(process.env.INIT_CWD ?? ".", process.argv[2] ?? join(root, "release"));
+
+const headings: readonly string[] = read("CHANGELOG.md").match(/(?<=^## )\S+/gm) ?? [];
+const errors = [
+  execFileSync("git", ["status", "--porcelain"], { cwd: root }).length > 0 && "There are uncommitted changes.",
+  !headings.includes(version) && !headings.includes(release) && `CHANGELOG.md has no section ${release}.`,
+  !read("docs/upgrading.md").includes(`\n| ${release} |`) && `docs/upgrading.md has no row for ${release}.`,
+  globSync("*.tgz", { cwd: destination }).length > 0 && `${destination} already has packages. Remove them first.`,
+].filter((error) => error !== false);
+if (errors.length > 0) {
+  console.error(errors.join("\n"));
+  process.exit(1);
+}
+
+function run(...args: string[]): void {
+  if (spawnSync(process.execPath, args, { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);
+}
+
+run("tools/check.ts");
+mkdirSync(destination, { recursive: true });
+run("packages/samsa/tools/pack.ts", destination);
+const sums = globSync("*.tgz", { cwd: destination })
+  .sort()
+  .map((name) => `${hash("sha256", readFileSync(join(destination, name)))}  ${name}\n`)
+  .join("");
+writeFileSync(join(destination, "SHA256SUMS"), sums);
+console.log(`${sums}Samsa ${version} is in ${destination}. Nothing was published.`);
