@@ -93,7 +93,7 @@ export async function connectorsPage(): Promise<string> {
   const connectors = await Promise.all(builtInConnectors("").map(loadConnector));
   const common = (config: SettingDefinitions) => settingTable({ names: [], config });
   return page("Connectors", [
-    "The settings of all connectors, as in `npx samsa connect add NAME CONNECTOR key=value`. Each also has [the common settings](#common-settings). The guides are [Connect](../develop/connect.md), [Databases](../develop/databases.md) and [Copying a cluster](../operate/mirroring.md). See also [converters](converters.md) and [transforms](transforms.md).",
+    "The settings of all connectors, as in `npx samsa connect add NAME CONNECTOR key=value`. Each also has [the common settings](#common-settings). The guides are [Connect](../develop/connect.md), [Databases](../develop/postgresql.md) and [Copying a cluster](../operate/mirroring.md). See also [converters](converters.md) and [transforms](transforms.md).",
     "Some defaults differ if `connector.class` is the Java class that the connector replaces. In a default, `samsa_name` stands for `samsa_` and the connector's name.",
     overview(connectors),
     "## Common settings",

@@ -23,7 +23,7 @@ function keyTable(keys: readonly SettingDefinition[]): string {
 
 export function settingsPage(): string {
   return page("Settings", [
-    "Nodes and topics have Apache Kafka's settings, with [some gaps](gaps.md#configuration-keys-that-stop-the-start). This page lists those that Samsa adds. Apache Kafka ignores them with a warning, so both can use the same `server.properties`.",
+    "Nodes and topics have Apache Kafka's settings, with [some gaps](limits.md#configuration-keys-that-stop-the-start). This page lists those that Samsa adds. Apache Kafka ignores them with a warning, so both can use the same `server.properties`.",
     "A node reads its settings at the start only: from [its configuration file](../start/running.md#with-a-configuration-file), from `--override KEY=VALUE`, or [in a container](../start/docker.md) from variables such as `KAFKA_SAMSA_SERVERS`.",
     "## Node",
     keyTable(samsaNodeSettingKeys),

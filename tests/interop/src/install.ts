@@ -346,7 +346,9 @@ export type Prerequisite =
   | "newer-kafka"
   | "kafka-connect"
   | "debezium"
+  | "ip"
   | "kcat"
+  | "psql"
   | "mariadb"
   | `mysql-${(typeof mysqlVersions)[number]}`
   | "python"
@@ -381,6 +383,8 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need === "debezium") installDebezium();
     if (need === "mariadb") debian("mariadbd", ["mariadb-server"]);
     if (need.startsWith("mysql-")) installConda(join(cacheDirectory, need), [need.replace("-", "-server=")]);
+    if (need === "ip") debian("ip", ["iproute2"]);
+    if (need === "psql") debian("psql", ["postgresql-client"]);
     if (need === "kcat") debian("kcat", ["kcat"]);
     if (need === "python") installPython(paths.python, "requirements.txt");
     // Readers of tables. DuckDB's extensions must be of exactly its version.

@@ -32,6 +32,19 @@ export const suites: readonly Suite[] = [
     file: "installed-package",
     environment: { SAMSA_INSTALL_FROM_GIT: "true" },
   },
+  {
+    name: "manual",
+    needs: ["ip", "kcat", "psql", "tables", "postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis"],
+    brokers: ["samsa"],
+  },
+  {
+    name: "readme",
+    needs: ["ip"],
+    brokers: ["samsa"],
+    file: "manual",
+    environment: { SAMSA_PAGE: "README" },
+    core: true,
+  },
   { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },
   { name: "kafkajs-scenarios", needs: ["kafka"], brokers: both },
   {

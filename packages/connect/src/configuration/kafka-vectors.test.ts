@@ -101,7 +101,10 @@ function comparable(result: unknown, given: Case): unknown {
   return walk({ ...(given.transform && partsOf(recordOf(given))), ...(result as object) });
 }
 
-/** Each pattern is matched against the line of the vector. docs/develop/connect.md lists the differences for users. */
+/**
+ * Each pattern is matched against the line of the vector. docs/reference/conversions.md lists the differences for
+ * users.
+ */
 const reasons: Readonly<Record<string, RegExp>> = {
   "Cast ignores spaces, and turns an empty cell into null": /^{"transform":"Cast.*"a":"( 7 )?"}/,
   "Cast prints lists and structs as JSON": /"spec":"a:string".*\t"error"/,

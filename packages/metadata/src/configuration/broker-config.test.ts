@@ -152,8 +152,8 @@ test("all broker config keys that enable unsupported features are reported, not 
   );
 });
 
-test("docs/reference/gaps.md lists the broker config keys that prevent startup, with their reasons", () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../../docs/reference/gaps.md"), "utf8");
+test("docs/reference/limits.md lists the broker config keys that prevent startup, with their reasons", () => {
+  const page = readFileSync(join(import.meta.dirname, "../../../../docs/reference/limits.md"), "utf8");
   const section = page.split("\n## ").find((each) => each.startsWith("Configuration keys that stop the start")) ?? "";
   const rows = section.split("\n").filter((line) => line.startsWith("| `"));
   assert.deepEqual(

@@ -1,6 +1,7 @@
 /**
  * Keys that enable a feature that Samsa does not support yet. They stop the node from starting, with the reason. Keys
- * that only tune something that works differently here are accepted without effect. docs/reference/gaps.md lists both.
+ * that only tune something that works differently here are accepted without effect. docs/reference/limits.md lists
+ * both.
  */
 import { splitCommaList } from "@samsa/env";
 import { standardAuthorizerClassName } from "./authorizer-settings.ts";

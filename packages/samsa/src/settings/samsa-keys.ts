@@ -83,7 +83,7 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
       key,
       defaultValue: true,
       description:
-        "Whether formatting enables [the balancer](../operate/clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts.",
+        "Whether formatting enables [the balancer](../operate/balancer.md) for a new cluster. Afterwards only the cluster-wide setting counts.",
     })),
   { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },

@@ -44,7 +44,11 @@ function start(file: string | undefined): Daemon {
 }
 
 test("the examples of the streams manual compile as one program", async () => {
-  const page = { page: "docs/develop/streams.md", entry: "streams", isOneProgram: true } as const;
+  const page = {
+    page: ["docs/develop/streams.md", "docs/develop/streams-processors.md"],
+    entry: "streams",
+    isOneProgram: true,
+  } as const;
   const own = join(directory, "manual");
   const [manual] = await compileExamples({ ...page, bootstrapServers: node.bootstrapServers, directory: own });
   assert(manual !== undefined);

@@ -18,7 +18,7 @@ const count = 5100;
 const standingMin = 5000;
 /** The goal was 100 MB, and the result is 108 MB, because OpenSSL needs 50 KB for each encrypted connection. */
 const grownMbMax = 125;
-/** Clients must log in within 30 seconds (docs/operate/security.md). The rest is for a busy machine. */
+/** Clients must log in within 30 seconds (docs/operate/authentication.md). The rest is for a busy machine. */
 const livesMsMax = 45_000;
 const baselineMs = 10_000;
 const pauseMs = 5;
