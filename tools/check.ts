@@ -1,10 +1,10 @@
 /** The static checks: types, format and lint, imports and exports, stale generated code. */
 import { report, runSteps, type Step } from "./steps.ts";
-import { testArguments } from "./tests/test-steps.ts";
+import { testArguments, testSteps } from "./tests/test-steps.ts";
 
-export const houseRules = "tools/house-rules.test.ts";
+const houseRules = "tools/house-rules.test.ts";
 
-export const checks: readonly Step[] = [
+const checks: readonly Step[] = [
   { name: "types (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "."] },
   { name: "types of the pages (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "packages/console"] },
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
@@ -15,5 +15,10 @@ export const checks: readonly Step[] = [
   { name: "checks of calls are fresh", node: ["tools/call-shapes/main.ts", "--check"] },
   { name: "the reference is fresh", node: ["tools/reference/main.ts", "--check"] },
 ];
+
+/** Returns the steps of the checks and of the test files. */
+export function withChecks(files: readonly string[]): Step[] {
+  return [...checks, ...testSteps(files.filter((file) => file !== houseRules))];
+}
 
 if (import.meta.main) report("npm run check", await runSteps(checks));

@@ -15,8 +15,8 @@ export interface Step {
   readonly timeoutMs?: number;
   /** A failed step runs once more at the end, alone. Its first failure is printed in any case. */
   readonly isRetried?: boolean;
-  /** The step is reported as not started if its turn comes after this time since the epoch. */
-  readonly latestStartMs?: number;
+  /** Since the start of this process. A step that has not ended by then is stopped, and reported as "no time". */
+  readonly deadlineMs?: number;
 }
 
 export interface StepResult {
@@ -48,8 +48,7 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   const waiting = steps.values();
   const work = async () => {
     for (const step of waiting) {
-      const isLate = step.latestStartMs !== undefined && Date.now() > step.latestStartMs;
-      results.push(isLate ? { step, status: "no time", seconds: 0, output: "" } : await runStep(step, isVerbose));
+      results.push(await runStep(step, isVerbose));
       const finished = results.filter((result) => result.step.name === step.name);
       if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
     }
@@ -58,7 +57,7 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   for (const [index, first] of results.entries()) {
     if (first.status !== "FAILED" || first.step.isRetried !== true) continue;
     printFailure(first);
-    const second = await runStep(first.step, isVerbose);
+    const second = await runStep({ ...first.step, deadlineMs: Infinity }, isVerbose);
     results[index] = second.status === "ok" ? { ...second, status: "flaky" } : second;
     printLine(`${first.step.name}, second run`, [second]);
   }
@@ -79,8 +78,10 @@ export function report(title: string, results: readonly StepResult[]): void {
 }
 
 async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
-  const { timeoutMs = defaultTimeoutMs } = step;
+  const { timeoutMs = defaultTimeoutMs, deadlineMs = Infinity } = step;
   const startedMs = performance.now();
+  const limitMs = Math.min(timeoutMs, deadlineMs - startedMs);
+  if (limitMs <= 0) return { step, status: "no time", seconds: 0, output: "" };
   const child = spawn(process.execPath, step.node, {
     cwd: root,
     env: { ...process.env, ...step.environment },
@@ -96,17 +97,19 @@ async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
     });
     child.once("exit", () => setTimeout(() => stream.destroy(), drainMsMax).unref());
   }
+  let failure: StepResult["status"] = "FAILED";
   const timer = setTimeout(() => {
-    output += `\nkilled after ${timeoutMs / 1000} s`;
+    if (limitMs < timeoutMs && !output.includes("✖")) failure = "no time";
+    output += `\nkilled after ${Math.round(limitMs) / 1000} s`;
     kill(child, "SIGKILL");
-  }, timeoutMs);
+  }, limitMs);
   const [code] = await once(child, "close");
   clearTimeout(timer);
   // A failed test can leave servers running.
   kill(child, "SIGKILL");
   running.delete(child);
   const seconds = (performance.now() - startedMs) / 1000;
-  return { step, status: code === 0 ? "ok" : "FAILED", seconds, output: stripVTControlCharacters(output) };
+  return { step, status: code === 0 ? "ok" : failure, seconds, output: stripVTControlCharacters(output) };
 }
 
 function kill(child: ChildProcess, signal: NodeJS.Signals): void {

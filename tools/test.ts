@@ -5,11 +5,12 @@ import { basename, join, resolve, sep } from "node:path";
 import { browserSuites } from "../tests/browser/src/suites.ts";
 import { installFor, suiteSteps } from "../tests/interop/src/suite-steps.ts";
 import { suites } from "../tests/interop/src/suites.ts";
-import { checks, houseRules } from "./check.ts";
+import { withChecks } from "./check.ts";
 import { report, runSteps, type Step } from "./steps.ts";
 import { affectedTests, changedFiles } from "./tests/changed.ts";
 import { testSteps, testTimeoutsMs } from "./tests/test-steps.ts";
 import { filesOfTier, packageOf, root, stemOf, testFiles, tierOf } from "./tests/tiers.ts";
+import { recordTimes } from "./tests/times.ts";
 
 const usage = `npm test                       the checks and the quick tests
 npm test -- PACKAGE|FOLDER…    its quick and slow tests
@@ -48,10 +49,6 @@ function runFiles(): never {
 }
 
 function chooseSteps(): Step[] {
-  const withChecks = (files: readonly string[]) => [
-    ...checks,
-    ...testSteps(files.filter((file) => file !== houseRules)),
-  ];
   const [first, second] = args;
   if (first === undefined) return withChecks(filesOfTier("quick"));
   if (first === "--changed") return withChecks(affectedTests(changedFiles(second ?? "main")));
@@ -70,4 +67,5 @@ if (args[0] === "--all") {
   installFor(steps);
   results.push(...(await runSteps(steps, { concurrency: 1 })));
 }
+recordTimes(results);
 report("npm test", results);

@@ -47,13 +47,14 @@ test("a step in an endless loop is killed at its timeout, and fails although it 
   assert.match(stdout, /killed after 0.05 s/);
 });
 
-test("a step that passes only its retry, and one that starts too late, are named in the summary", () => {
+test("a step that passes only its retry, and one that reaches its deadline, are named in the summary", () => {
   const marker = JSON.stringify(join(directory, "marker"));
   const failsOnce = `if (fs.mkdirSync(${marker}, { recursive: true })) throw Error("first run")`;
   const { status, stdout } = run(
     { name: "race", node: ["-e", failsOnce], isRetried: true },
-    { name: "late", node: ["-e", "throw 1"], latestStartMs: 0 },
+    { name: "late", node: ["-e", "for (;;);"], deadlineMs: 500 },
   );
   assert.equal(status, 0);
-  assert.match(stdout, /Error: first run.*no time .* late\nflaky .* race\n/s);
+  assert.match(stdout, /Error: first run.*\nflaky [ \d.]+s +race\n/s);
+  assert.match(stdout, /no time .* late\n/);
 });

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Step } from "../steps.ts";
 import { packageOf, root, tierOf } from "./tiers.ts";
+import { slowestFirst } from "./times.ts";
 
 /** For tests without a timeout of their own. They leave room for a busy machine. */
 export const testTimeoutsMs = {
@@ -14,7 +15,7 @@ export const testTimeoutsMs = {
 } as const;
 
 /** Matches files that change or measure their process. */
-const needsOwnProcess = /"node:v8"|\bprocess\.(argv;|memoryUsage|resourceUsage|getActive|env\.\w+ = )/;
+const needsOwnProcess = /"node:(v8|module)"|\bprocess\.(argv;|memoryUsage|resourceUsage|getActive|env\.\w+ = )/;
 
 export function testArguments(tier: keyof typeof testTimeoutsMs, ...rest: string[]): string[] {
   return ["--test", "--test-reporter=spec", `--test-timeout=${testTimeoutsMs[tier]}`, ...rest];
@@ -27,7 +28,7 @@ export function testSteps(files: readonly string[]): Step[] {
   const quick = files.filter((file) => tierOf(file) === "quick");
   const packages = [...Map.groupBy(quick, packageOf)].sort(([, a], [, b]) => b.length - a.length);
   return [
-    ...files.filter((file) => tierOf(file) === "slow").map(slowStep),
+    ...slowestFirst(files.filter((file) => tierOf(file) === "slow").map(slowStep)),
     ...packages.flatMap(([name, ofPackage]) => quickSteps(name, ofPackage)),
   ];
 }

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import type { Suite } from "@samsa/interop-tests/suites";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety", "client-in-pages"];
+const core: readonly string[] = ["safety"];
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   "remote-storage": ["tiered-plug-in"],
   shop: ["postgres-server", "redis"],

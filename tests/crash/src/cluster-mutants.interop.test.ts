@@ -1,6 +1,6 @@
 /**
  * Tests the checkers of clusters and clients: each mutant is detected by one of its seeds, all of which pass with the
- * original sources (`quorum.test.ts`, `cluster.browser.test.ts`, `refusals.test.ts`).
+ * original sources (`quorum.slow.test.ts`, `cluster.browser.test.ts`, `refusals.slow.test.ts`).
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";

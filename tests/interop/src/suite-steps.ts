@@ -2,6 +2,7 @@
 import { report, runSteps, type Step } from "../../../tools/steps.ts";
 import { testArguments, testTimeoutsMs } from "../../../tools/tests/test-steps.ts";
 import { stemOf, testFiles, tierOf } from "../../../tools/tests/tiers.ts";
+import { recordTimes } from "../../../tools/tests/times.ts";
 import { install, type Prerequisite } from "./install.ts";
 import type { Suite } from "./suites.ts";
 
@@ -61,5 +62,7 @@ export async function runSuites(title: string, suites: readonly Suite[], names: 
   const chosen = names.flatMap((name) => suitesNamed(suites, name));
   const steps = chosen.flatMap((suite) => suiteSteps(suite, isCore ? "samsa" : undefined));
   installFor(steps);
-  report(title, await runSteps(steps, isCore ? { concurrency: 2 } : { concurrency: 1, isVerbose: true }));
+  const results = await runSteps(steps, isCore ? { concurrency: 2 } : { concurrency: 1, isVerbose: true });
+  recordTimes(results);
+  report(title, results);
 }

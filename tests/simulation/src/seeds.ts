@@ -1,5 +1,5 @@
 /**
- * The seeds that `npm test` runs in Node and `npm run interop` in a browser. A seed that has found a bug stays,
+ * The seeds that the simulation runs in Node and in a browser. A seed that has found a bug stays,
  * although every change of the code changes its course; the bug itself has its own test beside the code.
  */
 export const seeds: readonly number[] = [

@@ -1,4 +1,4 @@
-/** File system errors are explained to the operator. (Ports: start-node.test.ts and command-line.test.ts.) */
+/** File system errors are explained to the operator. (Ports: start-node.slow.test.ts and command-line.slow.test.ts.) */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, FileSystemError, silentLogger } from "@samsa/env";

@@ -1,6 +1,6 @@
 /**
  * Runs the cases through Kafka's own transforms and converters, and compares the results with the vectors that
- * `packages/connect/src/configuration/kafka-vectors.test.ts` checks Samsa against. `SAMSA_RECORD=1` writes them.
+ * `packages/connect/src/configuration/kafka-vectors.slow.test.ts` checks Samsa against. `SAMSA_RECORD=1` writes them.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

@@ -226,7 +226,7 @@ const requests: readonly Row[] = [
 
 /**
  * Permissions that Kafka needs only in versions, or for features, that are not served here, and those that need an
- * authenticated client (`handlers/tokens/tokens.test.ts`) or a session (`share-groups/share-fetch.test.ts`).
+ * authenticated client (`handlers/tokens/tokens.test.ts`) or a session (`share-groups/share-fetch.slow.test.ts`).
  */
 const notChecked: ReadonlySet<string> = new Set([
   "INIT_PRODUCER_ID TWO_PHASE_COMMIT TRANSACTIONAL_ID",

@@ -1,7 +1,7 @@
 /**
  * A whole node and its clients in a simulated world, with every kind of fault. The first seeds run twice, with the same
  * result.
- *   npm test                                       the seeds of every run
+ *   npm test -- simulation                         the seeds of every run
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the node's log lines
  *   SAMSA_SEEDS=1000 node --test <this file>       as many seeds, from 1 on
  */
@@ -25,7 +25,7 @@ for (const seed of chosen) {
       for (const [kind, count] of Object.entries(first.counts)) met.set(kind, (met.get(kind) ?? 0) + count);
     } catch (error) {
       console.log(
-        `replay: SAMSA_SEED=${seed} node tools/run.mjs --bin node --test tests/simulation/src/simulation.test.ts`,
+        `replay: SAMSA_SEED=${seed} node tools/run.mjs --bin node --test tests/simulation/src/simulation.slow.test.ts`,
       );
       throw error;
     }

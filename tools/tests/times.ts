@@ -1,0 +1,26 @@
+/** The approximate times of slow files and suites. They order the steps, and limit the size of CI's share. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Step, StepResult } from "../steps.ts";
+
+const path = join(import.meta.dirname, "seconds.json");
+const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number>;
+const assumedSeconds = { slowFile: 12, suite: 150 };
+
+const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
+
+export function secondsOf(step: Step): number {
+  return recorded[step.name] ?? (isSuite(step) ? assumedSeconds.suite : assumedSeconds.slowFile);
+}
+
+export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {
+  return steps.toSorted((a, b) => secondsOf(b) - secondsOf(a));
+}
+
+/** Does nothing without `SAMSA_RECORD_TIMES`. */
+export function recordTimes(results: readonly StepResult[]): void {
+  if (process.env.SAMSA_RECORD_TIMES === undefined) return;
+  for (const { step, status, seconds } of results)
+    if (status === "ok" && (isSuite(step) || step.name.endsWith(".test.ts"))) recorded[step.name] = Math.ceil(seconds);
+  writeFileSync(path, `${JSON.stringify(recorded, Object.keys(recorded).sort(), 2)}\n`);
+}
