@@ -22,6 +22,7 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
+import { FaultInjector } from "../faults/fault-injector.ts";
 import type { ListenerRole } from "../handlers/client-connection.ts";
 import { handlersByListenerRole } from "../handlers/handler-tables.ts";
 import { buildTestBatch, type TestNode, withTestNode } from "../node/test-node.ts";
@@ -480,4 +481,28 @@ test("Produce appends to authorized topics although other topics of the request 
       ],
     );
   });
+});
+
+test("an injected error replaces the authorization error of each API, and is refused for APIs without one", async () => {
+  const faults = new FaultInjector();
+  const body = async (node: TestNode): Promise<void> => {
+    await node.createTopic("t");
+    const rows = requests.filter(({ role }) => role === undefined);
+    const isDenied = ({ refused }: Row) => refused.some((name) => name.endsWith("AUTHORIZATION_FAILED"));
+    for (const row of rows) {
+      const inject = () => faults.inject({ api: row.api, error: "REQUEST_TIMED_OUT" });
+      if (!rows.some((each) => each.api === row.api && isDenied(each))) {
+        assert.throws(inject, /error is not supported/, row.api);
+        continue;
+      }
+      using fault = inject();
+      const errors = [...new Set(errorsIn(await send(node, row)))];
+      assert.deepEqual(
+        [row.api, errors, fault.count],
+        [row.api, ...(isDenied(row) ? [["REQUEST_TIMED_OUT"], 1] : [[], 0])],
+      );
+    }
+    assert.deepEqual([...(node.node.inspect()?.image.topics.byName.keys() ?? [])], ["t"]);
+  };
+  await withTestNode(body, { faults });
 });

@@ -48,6 +48,8 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   #slots: InFlightRequest[] = [];
   /** The principal of the client's certificate, set when the first frame arrives. */
   #certified: Principal | undefined;
+  /** Of the last request. */
+  #clientId: string | null = null;
   #isBeginning = false;
   #over = false;
   #stopping = false;
@@ -114,7 +116,17 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   }
 
   allows(operation: AclOperation, resource: AuthorizedResource, purpose?: PermissionCheckPurpose): boolean {
+    if (this.#slots.at(-1)?.faults?.denies(resource, purpose)) return false;
     return this.#services.authorizer.allows(this, operation, resource, purpose);
+  }
+
+  topicNameOf(id: string): string | undefined {
+    return this.#services.partitions.visible.topics.byId.get(id)?.name;
+  }
+
+  /** Undefined stands for every client. */
+  destroyIfOfClient(clientId: string | undefined): void {
+    if (clientId === undefined || clientId === this.#clientId) this.#frames.destroy();
   }
 
   get busy(): boolean {
@@ -242,6 +254,8 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     let bytes = 0;
     for (const slot of this.#slots) {
       if (!slot.finished && slot.header.apiKey !== apiKey.PRODUCE) return false;
+      // No request overtakes one with an injected fault, which so stays the last one.
+      if (slot.faults !== undefined) return false;
       bytes += slot.requestBytes;
     }
     return bytes < concurrentProduceBytesMax;
@@ -277,7 +291,11 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     const slot = new InFlightRequest(this, handler, header, frame);
     slot.begins(this.#waiting.takenArrivedMs);
     this.#slots.push(slot);
-    this.#run(handler, slot);
+    this.#clientId = header.clientId;
+    slot.faults = this.#context.faults?.match(handler.name, header.clientId);
+    if (slot.faults?.disconnect === "before") slot.finish(undefined, undefined);
+    else if (slot.faults?.released === undefined) this.#run(handler, slot);
+    else void slot.faults.released.then(() => this.#run(handler, slot));
   }
 
   get #services(): NodeServices {

@@ -6,6 +6,7 @@
 import type { BufferOrFileRange, SharedBuffer } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
+import type { RequestFaults } from "../faults/fault-injector.ts";
 import type { PipelinedRequest, RequestHandler, ResponseSentCallback } from "../handlers/handler.ts";
 import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
 import type { ConnectionRequestLoop } from "./connection-requests.ts";
@@ -22,6 +23,7 @@ export class InFlightRequest implements PipelinedRequest {
   onAbandoned: (() => void) | undefined;
   readonly handler: RequestHandler;
   readonly requestBytes: number;
+  faults: RequestFaults | undefined;
   quota: QuotaTrackedRequest | undefined;
   /** Undefined if the diagnostics channel had no subscribers. */
   readonly #begunMs: number | undefined;
@@ -47,6 +49,10 @@ export class InFlightRequest implements PipelinedRequest {
 
   begins(arrivedMs: number): void {
     if (this.#counters.begins()) this.#timer = new RequestTimer(arrivedMs, this.connection.nowMs());
+  }
+
+  withInjectedErrors<R>(response: R): R {
+    return this.faults?.withInjectedErrors(response, (id) => this.connection.topicNameOf(id)) ?? response;
   }
 
   recordResponse(response: unknown): void {
@@ -91,8 +97,10 @@ export class InFlightRequest implements PipelinedRequest {
     const sent = this.#timer === undefined ? this.#sent : this.#timedSending(this.#timer);
     this.#counters.responded(header.apiVersion);
     if (requestDiagnosticsChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
-    if (response !== undefined) frames.send(response, sent);
+    const isLost = this.faults?.disconnect !== undefined;
+    if (response !== undefined && !isLost) frames.send(response, sent);
     else sent?.();
+    if (isLost) this.connection.stop();
   }
 
   #timedSending(timer: RequestTimer): ResponseSentCallback {

@@ -1,6 +1,7 @@
 /** The state that the connections of one listener share. */
 import type { Clock, Logger } from "@samsa/env";
 import type { Principal } from "../authorization/authorizer.ts";
+import type { FaultInjector } from "../faults/fault-injector.ts";
 import type { ListenerRole } from "../handlers/client-connection.ts";
 import type { RequestHandler } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
@@ -26,6 +27,8 @@ export interface ListenerContext extends SharedRequestLimits {
   readonly logins?: UnauthenticatedClientLimits | undefined;
   /** Undefined if no quotas apply to clients. */
   readonly quotas?: ClientQuotas | undefined;
+  /** Only the broker listeners of `startNode` have faults. */
+  readonly faults?: FaultInjector | undefined;
   /** `current` is set before the listener opens. */
   readonly services: { readonly current: NodeServices | undefined };
   /** While false, requests wait. */

@@ -31,6 +31,9 @@ export class RequestListener {
   constructor(config: ListenerConfig, context: Omit<ListenerContext, "open" | "loginCounts">) {
     this.config = config;
     this.#context = { ...context, loginCounts: this.loginCounts, open: false };
+    context.faults?.onOutage.push((clientId) => {
+      for (const connection of this.#connections) connection.destroyIfOfClient(clientId);
+    });
   }
 
   /** `counts` are shared by all listeners of the same role. */

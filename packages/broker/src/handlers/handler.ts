@@ -139,6 +139,7 @@ export interface PipelinedRequest {
   releaseFrame(): void;
   readonly abandoned: boolean;
   onAbandoned: (() => void) | undefined;
+  withInjectedErrors?<R>(response: R): R;
   /** Counts the errors in a response. Undefined, as the next three, if the request is not measured. */
   recordResponse?(response: unknown): void;
   /** The client was throttled for this time. */
@@ -229,7 +230,7 @@ export class RequestResponseExchange<Q, R> {
 
   /** `sent` is called exactly once: when the response was sent, or when it never will be. */
   respond(response: Encodable<R> | Encodable<R, FileRange>, sent?: ResponseSentCallback): void {
-    this.respondInVersion(this.version, response, sent);
+    this.respondInVersion(this.version, this.#slot.withInjectedErrors?.(response) ?? response, sent);
   }
 
   /** Responds with a body that is shared with other requests of this version; `body` is called synchronously. */

@@ -26,6 +26,7 @@ import { StandardAuthorizer } from "../authorization/standard-authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { validateNodeConfig } from "../configuration/node-config-check.ts";
 import { NodeStartError } from "../configuration/node-start-error.ts";
+import type { FaultInjector } from "../faults/fault-injector.ts";
 import { bufferPoolIdleBytesMax, shutdownDrainTimeoutMs } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
@@ -101,6 +102,7 @@ export interface NodeOptions {
   readonly pool?: BufferPool;
   /** Defaults to the configured authorizer. */
   readonly authorizer?: Authorizer;
+  readonly faults?: FaultInjector;
 }
 
 /** Rejects with `NodeStartError` if the configuration cannot be served or the metadata directory is not formatted. */
@@ -118,7 +120,7 @@ export async function createNode(world: World, config: NodeConfig, options: Node
   }
   const pool = options.pool ?? createBufferPool({ bytesMax: bufferPoolIdleBytesMax });
   const authorizer = options.authorizer ?? configuredAuthorizer(world, config);
-  return new RunningNode(world, { config, pool, authorizer, clusterId: properties.clusterId });
+  return new RunningNode(world, { config, pool, authorizer, faults: options.faults, clusterId: properties.clusterId });
 }
 
 function configuredAuthorizer(world: World, { properties }: NodeConfig): Authorizer {
@@ -133,6 +135,7 @@ interface NodeIdentity {
   readonly config: NodeConfig;
   readonly pool: BufferPool;
   readonly authorizer: Authorizer;
+  readonly faults: FaultInjector | undefined;
   readonly clusterId: string;
 }
 

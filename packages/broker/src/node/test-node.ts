@@ -12,6 +12,7 @@ import { buildRecordBatch } from "@samsa/protocol/records";
 import { connectFrameClient, type FrameClient } from "@samsa/transport";
 import type { Authorizer } from "../authorization/authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
+import type { FaultInjector } from "../faults/fault-injector.ts";
 import {
   formatSimulatedNode,
   simulatedClientPort,
@@ -81,11 +82,12 @@ export async function withTestNode(
     readonly config?: Partial<NodeConfig>;
     /** Defaults to the configured authorizer. */
     readonly authorizer?: Authorizer;
+    readonly faults?: FaultInjector;
     /** The body makes the node stop itself. */
     readonly expectFault?: boolean;
   } = {},
 ): Promise<void> {
-  const { authorizer } = options;
+  const { authorizer, faults } = options;
   const lines: string[] = [];
   const simulation = createSimulation({
     seed: 1,
@@ -99,7 +101,7 @@ export async function withTestNode(
       const node = await createNode(
         world,
         { ...testNodeConfig, ...options.config },
-        { pool, ...(authorizer && { authorizer }) },
+        { pool, ...(authorizer && { authorizer }), ...(faults && { faults }) },
       );
       await node.start();
       return node;

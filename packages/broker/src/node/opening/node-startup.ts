@@ -6,6 +6,7 @@
 import type { BufferPool, World } from "@samsa/env";
 import type { Authorizer } from "../../authorization/authorizer.ts";
 import type { NodeConfig } from "../../configuration/node-config.ts";
+import type { FaultInjector } from "../../faults/fault-injector.ts";
 import type { InterNodeSecurity } from "../../other-nodes/inter-node-security.ts";
 import type { NodeCertificates } from "../../tls/node-tls.ts";
 
@@ -13,6 +14,7 @@ export interface OpenNodeOptions {
   readonly config: NodeConfig;
   readonly pool: BufferPool;
   readonly authorizer: Authorizer;
+  readonly faults?: FaultInjector | undefined;
   readonly clusterId: string;
   /** Rejects if the node is stopped during its start; never resolves. */
   readonly aborted: Promise<never>;

@@ -57,6 +57,7 @@ export async function openListeners(
       logins: usesSasl(listenerConfig.securityProtocol) ? logins : undefined,
       services: services[role],
       quotas: role === "broker" ? quotas.clients : undefined,
+      faults: role === "broker" ? options.faults : undefined,
       budget,
       partialRequests,
     });
