@@ -12,6 +12,8 @@ export interface Timer {
 export interface Clock {
   /** Wall-clock time in whole milliseconds since the Unix epoch. */
   nowMs(): number;
+  /** The time of other processes, if `nowMs` follows a test's fake `Date`. */
+  realNowMs?(): number;
   /** Milliseconds since an arbitrary fixed point; fractional, never decreasing. */
   monotonicMs(): number;
   /** Calls `callback` once, after at least `delayMs`. A `background` timer does not keep the process alive. */

@@ -67,8 +67,7 @@ const published = {
   description: "The API of kafkajs 2.2.4 on Samsa's Kafka client: change one line of package.json",
   keywords: ["kafka", "kafkajs", "client"],
   license: samsa.license,
-  // The first version with zstd.
-  engines: { node: ">=22.15" },
+  engines: samsa.engines,
   main: "index.js",
   types: "types/index.d.ts",
   optionalDependencies: Object.fromEntries(native),
@@ -96,9 +95,7 @@ stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {
     entryPoints: [join(sources, "packed.ts")],
     outfile: join(staged, inner, "core.js"),
     format: "cjs",
-    target: "node22",
     // Jest supports neither ES modules nor `import()` by default.
     supported: { "dynamic-import": false },
-    inject: [...(bundling.inject ?? []), join(import.meta.dirname, "is-error.mjs")],
   });
 });

@@ -4,11 +4,12 @@
  * this is plain JavaScript, which runs on whatever Node runs npm; on musl the Node that the clone installs does not
  * run.
  *
- *   node packages/samsa/tools/build.mjs [--analyze]
+ *   node packages/samsa/tools/build.mjs [--analyze] [--outdir DIRECTORY]
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
+import { parseArgs } from "node:util";
 import { analyzeMetafile, build } from "esbuild";
 import { buildPages } from "../../console/tools/build-pages.mjs";
 import { bundling, root } from "./bundling.mjs";
@@ -17,7 +18,8 @@ import { asCommonJs } from "./common-js.mjs";
 import { library, publishedTypesOf } from "./declarations.mjs";
 import { licencesOf } from "./licences.mjs";
 
-const outdir = join(root, "dist");
+const options = { analyze: { type: "boolean" }, outdir: { type: "string", default: join(root, "dist") } };
+const { analyze, outdir } = parseArgs({ options }).values;
 
 /**
  * Bundled CommonJS modules load Node's built-in modules with `require`, which does not exist in ES modules.
@@ -83,4 +85,4 @@ const [metafile, , pageSources] = await Promise.all([
   buildRefusalForPages(),
 ]);
 writeFileSync(join(outdir, "LICENCES"), licencesOf([...Object.keys(metafile.inputs), ...pageSources]));
-if (process.argv.includes("--analyze")) console.log(await analyzeMetafile(metafile));
+if (analyze) console.log(await analyzeMetafile(metafile));

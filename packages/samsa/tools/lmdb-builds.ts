@@ -8,8 +8,9 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { root } from "./bundling.mjs";
+import { runNpm } from "./pack-staged.ts";
 
 export const lmdbLinuxPackages = ["@lmdb/lmdb-linux-arm64", "@lmdb/lmdb-linux-x64"];
 
@@ -19,7 +20,7 @@ export function writeLmdbBuilds(directory: string): void {
   try {
     mkdirSync(directory);
     for (const [name, file] of download(location)) {
-      execFileSync("tar", ["-xzf", file, "-C", location]);
+      execFileSync("tar", ["-xzf", basename(file)], { cwd: location });
       for (const cLibrary of ["glibc", "musl"]) {
         const build = readFileSync(join(location, "package", `node.napi.${cLibrary}.node`));
         writeFileSync(join(directory, `${name.slice("@lmdb/".length)}.${cLibrary}.node`), withoutSymbols(build));
@@ -35,12 +36,7 @@ function download(location: string): [name: string, file: string][] {
   const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8"));
   const locked = lmdbLinuxPackages.map((name) => ({ name, ...packages[`node_modules/${name}`] }));
   const versions = locked.map(({ name, version }) => `${name}@${version}`);
-  const options = { encoding: "utf8", shell: process.platform === "win32" } as const;
-  const output = execFileSync(
-    "npm",
-    ["pack", "--silent", "--prefer-offline", ...versions, `--pack-destination=${location}`],
-    options,
-  );
+  const output = runNpm(["pack", "--silent", "--prefer-offline", ...versions, `--pack-destination=${location}`], root);
   const files = output.trim().split(/\s+/);
   return locked.map(({ name, integrity }, index) => {
     const file = join(location, files[index] ?? "");

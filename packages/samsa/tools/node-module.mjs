@@ -1,7 +1,16 @@
 /**
  * Provides `node:module` without an import that bundlers see: webpack warns about each `createRequire` with a computed
- * path. An outdated Node lacks `getBuiltinModule`, and must get far enough to print that it is too old.
+ * path. Node 20 and Bun have neither `findPackageJSON` nor `registerHooks`.
  */
-const module = process.getBuiltinModule?.("node:module") ?? {};
-export const { createRequire, findPackageJSON, registerHooks } = module;
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+
+const module = process.getBuiltinModule("node:module");
+export const { createRequire, findPackageJSON = findInNodeModules, registerHooks } = module;
 export default module;
+
+/** @param {string} name @param {URL} base */
+function findInNodeModules(name, base) {
+  const folders = createRequire(base).resolve.paths(name) ?? [];
+  return folders.map((folder) => join(folder, name, "package.json")).find((path) => existsSync(path));
+}

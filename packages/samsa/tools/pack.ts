@@ -2,24 +2,32 @@
  * Builds the packages and packs them as npm publishes them, into the current directory or into DIRECTORY: `samsa`, with
  * everything in it, `@samsa/client`, for those who need no broker, and `@samsa/kafkajs`.
  *
- *   npm run pack [-- DIRECTORY]
+ *   npm run pack [-- [--executable] DIRECTORY]
+ *
+ * `--executable` also builds the program `samsa`, which needs no Node.
  *
  * Entries of package.json that only development needs are removed: for a `prepare` script without effect, npm would
  * warn everybody who installs the file.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { buildSync } from "esbuild";
 import { bundling, root } from "./bundling.mjs";
-import { forwardToSources } from "./forward-to-sources.mjs";
+import { buildExecutable } from "./executable.ts";
 import { lmdbLinuxPackages, writeLmdbBuilds } from "./lmdb-builds.ts";
 import { stageAndPackNpmPackage } from "./pack-staged.ts";
 
+const { values, positionals } = parseArgs({ options: { executable: { type: "boolean" } }, allowPositionals: true });
 const calledFrom = process.env.INIT_CWD ?? process.cwd();
-const destination = resolve(calledFrom, process.argv[2] ?? ".");
+const destination = resolve(calledFrom, positionals[0] ?? ".");
 
-execFileSync(process.execPath, [join(import.meta.dirname, "build.mjs")], { stdio: "inherit" });
+// The clone's own dist/ stays as it is, because programs may be using it.
+const dist = mkdtempSync(join(tmpdir(), "samsa-build-"));
+process.once("exit", () => rmSync(dist, { recursive: true, force: true }));
+execFileSync(process.execPath, [join(import.meta.dirname, "build.mjs"), "--outdir", dist], { stdio: "inherit" });
 const { scripts, workspaces, devDependencies, overrides, ...samsa } = JSON.parse(
   readFileSync(join(root, "package.json"), "utf8"),
 );
@@ -27,7 +35,8 @@ const { scripts, workspaces, devDependencies, overrides, ...samsa } = JSON.parse
 const { optionalDependencies: native } = samsa;
 const withBuilds = { ...samsa, optionalDependencies: without(native, (name) => lmdbLinuxPackages.includes(name)) };
 stageAndPackNpmPackage(withBuilds, destination, (staged) => {
-  for (const name of ["bin", "dist", "README.md"]) cpSync(join(root, name), join(staged, name), { recursive: true });
+  for (const name of ["bin", "README.md"]) cpSync(join(root, name), join(staged, name), { recursive: true });
+  cpSync(dist, join(staged, "dist"), { recursive: true });
   writeLmdbBuilds(join(staged, "dist/lmdb"));
 });
 
@@ -50,7 +59,7 @@ const client = {
 
 stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {
   for (const name of ["client.d.ts", "client.d.cts", "page"])
-    cpSync(join(root, "dist", name), join(staged, name), { recursive: true });
+    cpSync(join(dist, name), join(staged, name), { recursive: true });
   for (const [page, name] of [
     ["client.md", "README.md"],
     ["moving.md", "moving.md"],
@@ -67,9 +76,7 @@ stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "
 
 execFileSync(process.execPath, [join(root, "packages/kafkajs/tools/pack.ts"), destination], { stdio: "inherit" });
 
-// Programs in the clone import the sources again.
-rmSync(join(root, "dist"), { recursive: true });
-forwardToSources(join(root, "dist"));
+if (values.executable) console.log(buildExecutable(join(destination, `samsa-${version}.tgz`)));
 
 function without(dependencies: Readonly<Record<string, string>>, isLeftOut: (name: string) => boolean) {
   return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !isLeftOut(name)));

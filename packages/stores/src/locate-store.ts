@@ -2,6 +2,7 @@
 // biome-ignore lint/style/noRestrictedImports: the URL of a folder must stay valid for readers in other directories
 import { resolve } from "node:path";
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { fileUrlOfFolder, folderOfFileUrl } from "@samsa/env/platform";
 import { FolderStore } from "./folder-store.ts";
 import { type EnvironmentVariables, resolveS3Location, type S3Settings } from "./s3-location.ts";
 import { S3Store } from "./s3-store.ts";
@@ -30,14 +31,14 @@ export function parseStoreLocation(
   text: string,
   { environment, s3 = () => ({}) }: StoreLocationOptions,
 ): StoreLocation {
-  const [, written = "file", rest = text] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(text) ?? [];
-  const scheme = written.toLowerCase();
-  if (scheme === "file" && (rest === text || rest.startsWith("/"))) {
-    const folder = resolve(rest);
-    return { url: `file://${folder}`, folder, prefix: "", open: ({ files }) => new FolderStore(files, folder) };
+  const plain = folderOfFileUrl(text);
+  const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(plain) ?? [];
+  if (scheme === undefined) {
+    const folder = resolve(plain);
+    return { url: fileUrlOfFolder(folder), folder, prefix: "", open: ({ files }) => new FolderStore(files, folder) };
   }
   const [bucket = "", ...path] = rest.split("/");
-  if (scheme !== "s3" || bucket === "")
+  if (scheme.toLowerCase() !== "s3" || bucket === "")
     throw new ObjectStoreError("refused", `${text}: only folders and s3://BUCKET/PREFIX are supported`);
   const folders = path.filter((folder) => folder !== "");
   const location = resolveS3Location(bucket, s3(), environment);

@@ -6,7 +6,12 @@ import { isControllerListener } from "./node-config-check.ts";
 
 export function buildControllerConfig(
   config: NodeConfig,
-  cluster: { clusterId: string; bootstrapRecords: readonly MetadataRecord[]; isDiskless: boolean },
+  cluster: {
+    clusterId: string;
+    bootstrapRecords: readonly MetadataRecord[];
+    isDiskless: boolean;
+    fileNamesIgnoreCase: boolean;
+  },
 ): ControllerConfig {
   const { topics, metadataLog, brokerLifecycle } = config;
   return {
@@ -21,6 +26,7 @@ export function buildControllerConfig(
     bootstrapRecords: cluster.bootstrapRecords,
     staticProperties: config.properties,
     isDiskless: cluster.isDiskless,
+    fileNamesIgnoreCase: cluster.fileNamesIgnoreCase,
   };
 }
 

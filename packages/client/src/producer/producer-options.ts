@@ -1,5 +1,6 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
 import type { Logger } from "@samsa/env";
+import { zstdCompressionRefusal } from "@samsa/protocol/records";
 import {
   anyOfRule,
   booleanRule,
@@ -156,6 +157,8 @@ export function resolveProducerSettings(options: ProducerOptions<never, never>, 
 }
 
 function checkTogether({ acks, compression, compressionLevel, idempotent, transactionalId }: AnyOptions): void {
+  if (compression === "zstd" && zstdCompressionRefusal !== undefined)
+    throw new KafkaError("BAD_OPTION", `kafka.producer: ${zstdCompressionRefusal}`);
   if (compression === "gzip" && !gzipLevel.admits(compressionLevel ?? -1))
     throw new KafkaError("BAD_OPTION", `kafka.producer: compressionLevel of gzip must be ${gzipLevel.expected}`);
   const isOnce = (acks ?? -1) === -1 && idempotent !== false;

@@ -1,3 +1,3 @@
-export { commandLinePrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
+export { commandLinePrefix, resolveFromCallerDirectory } from "./invocation.ts";
 export { findMostSimilarName } from "./nearest-key.ts";
 export { isUserFacingError, StartError, unwrapSuppressedError } from "./start-error.ts";

@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commandLinePrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
+import { shellQuote } from "@samsa/env/platform";
+import { commandLinePrefix, resolveFromCallerDirectory } from "./invocation.ts";
 
 const byHand = { env: {}, argv: ["/opt/node", "/opt/a b/main.ts", "start"] };
 const byNpm = { ...byHand, env: { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: "/home/me" } };

@@ -3,6 +3,7 @@
  * refer to the caller's directory: npm runs scripts in the root of the package, wherever it was called.
  */
 import { basename, resolve } from "node:path";
+import { shellQuote } from "@samsa/env/platform";
 
 export interface CommandInvocation {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -32,8 +33,4 @@ export function commandLinePrefix(invocation: CommandInvocation = process): stri
 export function resolveFromCallerDirectory(path: string, invocation: CommandInvocation = process): string {
   const { INIT_CWD: directory } = invocation.env;
   return isNpmScript(invocation) && directory !== undefined ? resolve(directory, path) : path;
-}
-
-export function shellQuote(text: string): string {
-  return /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

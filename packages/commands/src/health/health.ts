@@ -1,5 +1,6 @@
 /** `samsa health`: prints the findings of a cluster, each with its cause and a command. */
 import { type Kafka, KafkaError } from "@samsa/client";
+import { shellQuote } from "@samsa/env/platform";
 import {
   checkHealth,
   findingCodes,
@@ -9,7 +10,7 @@ import {
   unreachableClusterFinding,
 } from "@samsa/health";
 import { type Command, InvalidArgumentError } from "commander";
-import { commandLinePrefix, shellQuote } from "../calling/invocation.ts";
+import { commandLinePrefix } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";

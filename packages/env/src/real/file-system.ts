@@ -2,6 +2,8 @@
 import fs from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
+import { isWindows } from "../platform/processes.ts";
+import { retryWhileInUse, retryWhileInUseNow } from "../platform/sharing-violations.ts";
 import { RealFile } from "./file.ts";
 import { fileSystemError, readSystemErrorCode } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
@@ -16,12 +18,14 @@ const flags: Record<Mode, number> = {
   append: O_RDWR | O_CREAT | O_APPEND,
 };
 
-export const realFileSystem: FileSystem = {
+const createFileSystem = (syncs: boolean): FileSystem => ({
+  renamesOnlyClosedDirectories: isWindows,
+
   open(path: string, mode: Mode): Promise<File> {
     return new Promise((resolve, reject) =>
       fs.open(path, flags[mode], (error, descriptor) =>
         error === null
-          ? resolve(new RealFile(path, descriptor, mode === "append"))
+          ? resolve(new RealFile(path, descriptor, mode === "append", syncs))
           : reject(fileSystemError("open", path, error)),
       ),
     );
@@ -29,7 +33,7 @@ export const realFileSystem: FileSystem = {
 
   openNow(path: string, mode: Mode): File {
     try {
-      return new RealFile(path, fs.openSync(path, flags[mode]), mode === "append");
+      return new RealFile(path, fs.openSync(path, flags[mode]), mode === "append", syncs);
     } catch (cause) {
       throw fileSystemError("open", path, cause);
     }
@@ -73,21 +77,22 @@ export const realFileSystem: FileSystem = {
 
   makeDirectory: (path) => attempt("makeDirectory", path, () => makeDirectories(path)),
 
-  rename: (from, to) => attempt("rename", from, () => fs.promises.rename(from, to)),
+  rename: (from, to) => attempt("rename", from, () => retryWhileInUse(() => fs.promises.rename(from, to))),
 
-  renameNow: (from, to) => attemptNow("rename", from, () => fs.renameSync(from, to)),
+  renameNow: (from, to) => attemptNow("rename", from, () => retryWhileInUseNow(() => fs.renameSync(from, to))),
 
   renameToNew: (from, to) =>
     attempt("rename", from, async () => {
       await fs.promises.link(from, to);
-      await fs.promises.unlink(from);
+      await retryWhileInUse(() => fs.promises.unlink(from));
     }),
 
-  remove: (path) => attempt("remove", path, () => fs.promises.unlink(path)),
+  remove: (path) => attempt("remove", path, () => retryWhileInUse(() => fs.promises.unlink(path))),
 
-  removeNow: (path) => attemptNow("remove", path, () => fs.unlinkSync(path)),
+  removeNow: (path) => attemptNow("remove", path, () => retryWhileInUseNow(() => fs.unlinkSync(path))),
 
-  removeTree: (path) => attempt("removeTree", path, () => fs.promises.rm(path, { recursive: true, force: true })),
+  removeTree: (path) =>
+    attempt("removeTree", path, () => retryWhileInUse(() => fs.promises.rm(path, { recursive: true, force: true }))),
 
   readWhole: (path) => attempt("read", path, () => fs.promises.readFile(path)),
 
@@ -95,20 +100,20 @@ export const realFileSystem: FileSystem = {
 
   async replace(path: string, content: Buffer | string, options: ReplaceFileOptions = {}): Promise<void> {
     const temporary = `${path}.tmp`;
-    if (options.quickly === true) {
+    if (options.quickly === true && syncs) {
       await attempt("replace", path, () => writeQuickly(temporary, content));
     } else {
-      await attempt("replace", path, () => fs.promises.writeFile(temporary, content, { flush: true }));
+      await attempt("replace", path, () => fs.promises.writeFile(temporary, content, { flush: syncs }));
     }
     // Never synchronous: replacing the old file frees its blocks, which took up to 41 ms on a volume mounted with
     // `discard`.
-    await attempt("replace", path, () => fs.promises.rename(temporary, path));
+    await attempt("replace", path, () => retryWhileInUse(() => fs.promises.rename(temporary, path)));
     if (options.nameLater !== true) await this.syncDirectory(dirname(path));
   },
 
   async syncDirectory(path: string): Promise<void> {
     // Windows cannot open directories, and makes file names durable by itself.
-    if (process.platform === "win32") return;
+    if (isWindows || !syncs) return;
     // The directory has just been changed, so it is cached, and opening it does not wait for the disk.
     await attempt("syncDirectory", path, async () => {
       const descriptor = fs.openSync(path, O_RDONLY);
@@ -136,7 +141,12 @@ export const realFileSystem: FileSystem = {
     }),
 
   lock: (path): Promise<FileLock | undefined> => attempt("lock", path, () => lockFile(path)),
-};
+});
+
+export const realFileSystem: FileSystem = createFileSystem(true);
+
+/** For data that does not outlive the process. A sync flushes the whole drive on macOS. */
+export const unsyncedFileSystem: FileSystem = createFileSystem(false);
 
 function statusOf(status: fs.BigIntStats): FileStatus {
   return {

@@ -13,6 +13,7 @@ import { fileSystemError } from "./file-system-error.ts";
 import { SentBytesFileAttribute } from "./sent-bytes-attribute.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { fileReadLimiter } from "./thread-pool.ts";
+import { setImmediate } from "./timers.ts";
 
 type Kind = "read" | "write" | "sync";
 
@@ -36,6 +37,7 @@ export class RealFile implements File {
   readonly #descriptor: number;
   /** Only Linux ignores the position of a write with O_APPEND. */
   readonly #isAppending: boolean;
+  readonly #syncs: boolean;
   /** In order. The length is limited by the number of operations that the callers have in flight. */
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
@@ -44,7 +46,8 @@ export class RealFile implements File {
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
-  constructor(path: string, descriptor: number, isAppending: boolean) {
+  constructor(path: string, descriptor: number, isAppending: boolean, syncs: boolean) {
+    this.#syncs = syncs;
     this.path = path;
     this.#isAppending = isAppending;
     this.#descriptor = descriptor;
@@ -184,8 +187,9 @@ export class RealFile implements File {
   }
 
   sync(done: (error: FileSystemError | undefined) => void): void {
+    const sync = this.#syncs ? fs.fdatasync : skipSync;
     this.#enqueue("sync", 0, Number.POSITIVE_INFINITY, (finished) =>
-      fs.fdatasync(this.#descriptor, (error) => {
+      sync(this.#descriptor, (error) => {
         finished();
         done(error === null ? undefined : fileSystemError("sync", this.path, error));
       }),
@@ -292,6 +296,10 @@ export class RealFile implements File {
     // Build the message only on failure: the path is elsewhere in memory.
     if (this.#closed !== undefined) assert.fail(`${this.path} is closed`);
   }
+}
+
+function skipSync(_descriptor: number, done: fs.NoParamCallback): void {
+  setImmediate(done, null);
 }
 
 function writeOnceNow(descriptor: number, parts: readonly Buffer[], position: number | undefined): number {

@@ -10,21 +10,59 @@
  */
 import fs from "node:fs";
 import { dirname } from "node:path";
+import { messageOf } from "../common/errors.ts";
 import type { FileLock } from "../file-system.ts";
+import { withoutExperimentalWarning } from "../platform/experimental.ts";
+import { hasSocketLocks, lockWithSocket } from "../platform/socket-lock.ts";
+import { readSystemErrorCode } from "./file-system-error.ts";
 
-const sqliteBusy = 5;
+const O_EXLOCK = 0x20;
 
 /** Returns undefined if another process holds the lock. */
 export async function lockFile(path: string): Promise<FileLock | undefined> {
-  // Imported here, so that processes without locks do not load it.
-  const { DatabaseSync } = await import("node:sqlite");
+  // Loaded here, so that processes without locks do not load it.
+  const sqlite = withoutExperimentalWarning(() => process.getBuiltinModule("node:sqlite"));
+  const file = await (sqlite === undefined ? openWithoutSqlite(path) : lockWithSqlite(sqlite, path));
+  if (file === undefined || !hasSocketLocks) return file;
+  // Newer runtimes take the lock of Node 20 as well, where they are permitted to, so that all exclude each other.
+  const socket = await lockWithSocket(path).catch(async (error: unknown) => {
+    if (sqlite !== undefined) return file;
+    await file.release();
+    throw error;
+  });
+  const release = async (): Promise<void> => {
+    await socket?.release();
+    await file.release();
+  };
+  if (socket !== undefined) return { release };
+  await release();
+  return undefined;
+}
+
+/** macOS and the BSDs can lock a file as they open it. */
+async function openWithoutSqlite(path: string): Promise<FileLock | undefined> {
+  const { O_CREAT, O_NONBLOCK, O_RDWR } = fs.constants;
+  try {
+    const file = await fs.promises.open(path, O_RDWR | O_CREAT | (hasSocketLocks ? 0 : O_EXLOCK | O_NONBLOCK));
+    return { release: () => file.close() };
+  } catch (error) {
+    if (readSystemErrorCode(error) === "EAGAIN") return undefined;
+    throw error;
+  }
+}
+
+async function lockWithSqlite(
+  { DatabaseSync }: typeof import("node:sqlite"),
+  path: string,
+): Promise<FileLock | undefined> {
   let database: InstanceType<typeof DatabaseSync> | undefined;
   try {
     database = new DatabaseSync(path);
     database.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
   } catch (error) {
     database?.close();
-    if (Error.isError(error) && "errcode" in error && error.errcode === sqliteBusy) return undefined;
+    // The text of SQLITE_BUSY. Deno does not report the number.
+    if (messageOf(error).includes("database is locked")) return undefined;
     await findReason(path);
     throw error;
   }

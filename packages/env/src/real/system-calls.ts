@@ -2,6 +2,7 @@
  * The system calls for zero copy, through `node:ffi` (docs/internals/network.md#zero-copy). No caller needs `errno`:
  * after a failure it makes the ordinary call, which reports the cause.
  */
+import { withoutExperimentalWarning } from "../platform/experimental.ts";
 
 export interface ZeroCopySystemCalls {
   /** Returns how many bytes the socket has accepted; 0 if it is full, and after any error. */
@@ -31,21 +32,21 @@ let loaded: { readonly calls: ZeroCopySystemCalls | undefined } | undefined;
 
 /** Returns undefined on other systems than 64-bit Linux, and if Node has no `node:ffi` or does not permit it. */
 export function loadZeroCopySystemCalls(): ZeroCopySystemCalls | undefined {
-  loaded ??= { calls: process.platform === "linux" && architectures.includes(process.arch) ? load() : undefined };
+  loaded ??= {
+    calls:
+      process.platform === "linux" && architectures.includes(process.arch)
+        ? withoutExperimentalWarning(load)
+        : undefined,
+  };
   return loaded.calls;
 }
 
 function load(): ZeroCopySystemCalls | undefined {
-  const { emitWarning } = process;
-  // Node warns that the module is experimental, which the user has not chosen and cannot change.
-  process.emitWarning = () => {};
   try {
     const ffi = process.getBuiltinModule("node:ffi");
     return ffi === undefined ? undefined : bind(ffi);
   } catch {
     return undefined;
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }
 

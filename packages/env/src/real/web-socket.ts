@@ -9,6 +9,8 @@ import type { Connection, ConnectionOwner } from "../network.ts";
 
 /** Servers limit the size of a message, and a large one delays everything behind it. */
 const messageBytesMax = 64 * 1024;
+/** `WebSocket.OPEN` */
+const openState = 1;
 /** A WebSocket has no event for sent data, so it is checked this often while a caller waits for that. */
 const sentLookMs = 20;
 const regularCode = 1000;
@@ -44,6 +46,7 @@ export class WebSocketConnection implements Connection {
     this.#clock = clock;
     this.#owner = owner;
     try {
+      if (typeof WebSocket === "undefined") throw new Error("a WebSocket URL requires Node 22 or newer");
       this.#socket = new WebSocket(url);
       this.#listen(this.#socket);
     } catch (error) {
@@ -106,7 +109,7 @@ export class WebSocketConnection implements Connection {
 
   write(parts: readonly Buffer[], done?: Done): void {
     const bytes = parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
-    if (this.#socket?.readyState === WebSocket.OPEN)
+    if (this.#socket?.readyState === openState)
       for (let at = 0; at < bytes.length; at += messageBytesMax)
         this.#socket.send(bytes.subarray(at, at + messageBytesMax) as Uint8Array<ArrayBuffer>);
     this.#sentBytes += bytes.length;
@@ -116,7 +119,7 @@ export class WebSocketConnection implements Connection {
 
   #lookForSent(): void {
     // After the end nothing is sent any more, and `closed` reports that.
-    if (this.#owner === undefined || this.#socket?.readyState !== WebSocket.OPEN) return;
+    if (this.#owner === undefined || this.#socket?.readyState !== openState) return;
     if (this.queuedBytes > 0) {
       this.#clock.setTimer(sentLookMs, () => this.#lookForSent(), { background: true });
       return;

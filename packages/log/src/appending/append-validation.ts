@@ -21,6 +21,7 @@ import {
   recordBatchOverheadBytes,
   timestampType,
   validateRecords,
+  zstdCompressionRefusal,
 } from "@samsa/protocol/records";
 import {
   batchCompression,
@@ -53,6 +54,8 @@ export interface AppendValidationContext {
   /** The offset that the batch's first record will get. */
   readonly baseOffset: number;
   readonly nowMs: number;
+  /** See `Clock.realNowMs`. Timestamps up to this time are not in the future. */
+  readonly realNowMs?: number | undefined;
   /** `spend` is called for everything that is decompressed. */
   readonly turns: { spend(inflatedBytes: number, ms: number): void };
 }
@@ -94,6 +97,11 @@ export function validateAppend(
   if (typeof framed !== "object") return invalidBatchResult(framed);
   const problem = headerProblem(framed, context, summary !== undefined);
   if (problem !== 0) return invalidBatchResult(problem);
+  if (zstdCompressionRefusal !== undefined && targetCompression(framed, context.config) === compression.ZSTD)
+    return {
+      ...invalidBatchResult(errorCode.UNSUPPORTED_COMPRESSION_TYPE),
+      errorMessage: `The broker's ${zstdCompressionRefusal}.`,
+    };
   if (summary !== undefined) {
     const { hasAllKeys, recordsBytes, minTimestamp, maxTimestamp } = summary;
     const found = { ok: hasAllKeys || !requiresRecordKeys(context), recordsBytes, minTimestamp, maxTimestamp };
@@ -209,7 +217,7 @@ export function mayHaveInvalidRecords(b: Buffer, walk: RecordFindings, context: 
   const isCreateTime = config.messageTimestampType === "CreateTime";
   if (!isCreateTime) return !walk.ok || recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
   const earliest = nowMs - config.messageTimestampBeforeMaxMs;
-  const latest = nowMs + config.messageTimestampAfterMaxMs;
+  const latest = Math.max(nowMs, context.realNowMs ?? nowMs) + config.messageTimestampAfterMaxMs;
   return !walk.ok || isBefore(walk.minTimestamp, earliest) || walk.maxTimestamp > latest;
 }
 
@@ -230,7 +238,7 @@ export class RecordErrorCollector {
     const { config, nowMs } = context;
     this.#context = context;
     this.#earliest = nowMs - config.messageTimestampBeforeMaxMs;
-    this.#latest = nowMs + config.messageTimestampAfterMaxMs;
+    this.#latest = Math.max(nowMs, context.realNowMs ?? nowMs) + config.messageTimestampAfterMaxMs;
     this.#isCreateTime = config.messageTimestampType === "CreateTime";
     this.#recordBytesMax = isCompressedBatch(b) ? config.maxDecompressedMessageBytes : Number.POSITIVE_INFINITY;
     this.#claimsAppendTime = recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;

@@ -132,6 +132,7 @@ export class PartitionLogAppender {
       leaderEpoch,
       baseOffset: this.#queue.endOffset,
       nowMs: context.world.clock.nowMs(),
+      realNowMs: context.world.clock.realNowMs?.(),
       turns: context.inflationBudget,
     };
   }

@@ -57,3 +57,17 @@ test("an idle cached file is closed, and reopened on its next use", () => {
   assert.strictEqual(file.path, "/b");
   assert.throws(() => files.openNow("/b", "read"), { code: "ENOENT" });
 });
+
+test("where only closed directories can be renamed, the rename waits for pinned files and closes them", async () => {
+  const { files, settle } = newCache();
+  const cache = new OpenFileCache(Object.assign(files, { renamesOnlyClosedDirectories: true }), { openFilesMax: 2 });
+  await settle(files.makeDirectory("/old"));
+  const file = cache.file("/old", "a");
+  file.pin().writeNow([Buffer.from("abc")], 0);
+  const renamed = cache.renameDirectory("/old", "/new", () => file.moved("/new/a"));
+  assert.strictEqual(await settle(files.status("/new")), undefined);
+  file.unpin();
+  await settle(renamed);
+  assert.strictEqual(cache.openCount, 0);
+  assert.strictEqual(file.now().sizeNow(), 3);
+});

@@ -57,6 +57,7 @@ export class OpenFileCache {
    * file (`CachedFileHandle.moved`). Rejects with `FileSystemError`.
    */
   async renameDirectory(from: string, to: string, moved: () => void): Promise<void> {
+    if (this.#files.renamesOnlyClosedDirectories === true) return this.#closeAndRenameDirectory(from, to, moved);
     const renaming = { from, to };
     this.#renaming.add(renaming);
     try {
@@ -65,6 +66,16 @@ export class OpenFileCache {
     } finally {
       this.#renaming.delete(renaming);
     }
+  }
+
+  /** The rename is synchronous, so that no file is reopened meanwhile. */
+  async #closeAndRenameDirectory(from: string, to: string, moved: () => void): Promise<void> {
+    const inside = () => [...this.#open].filter(({ directory }) => directory === from);
+    const firstPinned = () => inside().find(({ pinned }) => pinned);
+    for (let file = firstPinned(); file !== undefined; file = firstPinned()) await file.unpinned();
+    for (const file of inside()) file.closeIfIdle();
+    this.#files.renameNow(from, to);
+    moved();
   }
 
   /** For `CachedFileHandle`. */
@@ -190,13 +201,16 @@ export class CachedFileHandle {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    while (this.#pins > 0) await new Promise<void>((resolve) => this.#whenUnpinned(resolve));
+    while (this.#pins > 0) await this.unpinned();
     this.closeIfIdle();
   }
 
-  #whenUnpinned(callback: () => void): void {
-    this.#unpinned ??= [];
-    this.#unpinned.push(callback);
+  /** Resolves when the last pin of a pinned file is released. */
+  unpinned(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#unpinned ??= [];
+      this.#unpinned.push(resolve);
+    });
   }
 
   /** Like `close`, for a file that is not pinned. */

@@ -25,4 +25,6 @@ export interface ControllerConfig {
   readonly staticProperties: ReadonlyMap<string, string>;
   /** No other node may register, and new topics without compaction are tiered. */
   readonly isDiskless?: boolean;
+  /** Topics whose names differ only in case would share their directories. */
+  readonly fileNamesIgnoreCase?: boolean;
 }

@@ -55,13 +55,18 @@ export const createTopics: ControllerOperation<CreateTopicsRequest, CreateTopics
     }
     const records: MetadataRecord[] = [];
     const taken = namesByCollisionKey(state, request);
+    const byLowerCase = namesByLowerCase(state);
     const again = findDuplicates(request.topics.map(nameOf));
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
     const creation = { described: configDescriber(state), mutations, context };
     const topics = uniqueTopics(request).map((topic) => {
       const created =
-        requestError(again, topic) ?? nameError(state, topic, taken) ?? createTopic(state, topic, creation);
+        requestError(again, topic) ??
+        nameError(state, topic, taken) ??
+        caseError(topic, byLowerCase) ??
+        createTopic(state, topic, creation);
       if ("code" in created) return failure(topic.name, created);
+      byLowerCase?.set(topic.name.toLowerCase(), topic.name);
       records.push(...created.records);
       return created.result;
     });
@@ -141,6 +146,22 @@ function nameError(
   }
   const message = invalidTopicNameReason(topic.name);
   return message === undefined ? undefined : { code, message };
+}
+
+/** Undefined if the file system distinguishes case. */
+function namesByLowerCase({ config, image }: ControllerState): Map<string, string> | undefined {
+  if (config.fileNamesIgnoreCase !== true) return undefined;
+  return new Map([clusterMetadataTopic, ...image.topics.byName.keys()].map((name) => [name.toLowerCase(), name]));
+}
+
+function caseError(
+  { name }: CreateTopicsRequestCreatableTopic,
+  byLowerCase: ReadonlyMap<string, string> | undefined,
+): ApiError | undefined {
+  const other = byLowerCase?.get(name.toLowerCase());
+  if (other === undefined) return undefined;
+  const message = `Topic '${name}' collides with existing topic: ${other}. The file system of the log directory ignores case.`;
+  return { code: errorCode.INVALID_TOPIC_EXCEPTION, message };
 }
 
 interface CreatedTopic {

@@ -24,6 +24,10 @@ const chunkBytesMin = 64;
 
 /** From Node 22.15 on. */
 const hasZstd = "ZSTD_e_end" in zlib.constants;
+/** Why this runtime cannot compress with zstd; undefined if it can. */
+export const zstdCompressionRefusal: string | undefined = hasZstd
+  ? undefined
+  : "zstd compression requires Node 22.15 or newer";
 
 const gzipContext = new ReusedZlibContext({
   createStream: () => zlib.createGunzip(),

@@ -5,6 +5,7 @@
 import { resolve } from "node:path";
 import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import { type BufferPool, createBufferPool, createRealWorld, FileSystemError, silentLogger } from "@samsa/env";
+import { portablePath } from "@samsa/env/platform";
 import {
   LogVerificationReport,
   logSuffix,
@@ -69,7 +70,10 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
   try {
     const found = new LogVerificationReport();
     for (const path of paths) {
-      const report = await verifyLogFilesAtPath({ world, pool: newPool() }, resolve(resolveFromCallerDirectory(path)));
+      const report = await verifyLogFilesAtPath(
+        { world, pool: newPool() },
+        portablePath(resolve(resolveFromCallerDirectory(path))),
+      );
       if (report === undefined) found.wrongFile(path, "found nothing to check");
       else found.add(report.found);
       if (report?.isStopped === false)
@@ -144,8 +148,8 @@ async function dumpFile(given: string, tools: DumpContext, findings: Findings, w
   // The path is printed as Java normalizes it.
   const shown = given.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
   tools.print(`Dumping ${shown}`);
-  const name = fileNameOf(shown);
-  const path = resolveFromCallerDirectory(shown);
+  const name = fileNameOf(portablePath(shown));
+  const path = portablePath(resolveFromCallerDirectory(shown));
   const absolute = resolve(path);
   const print = (line: string): void => tools.print(line.startsWith(path) ? shown + line.slice(path.length) : line);
   const own = { ...tools, print };

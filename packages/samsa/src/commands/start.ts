@@ -8,6 +8,7 @@ import type { KafkaNode } from "@samsa/broker";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
+import { withIpv6Loopback } from "@samsa/env/platform";
 import { auditLoggerName, type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { metricsSettingsOf, parseRequestedServers, SidecarServers } from "@samsa/servers";
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
@@ -108,7 +109,7 @@ async function runNode(
   options: StartOptions,
   { logger, startedMs, requested }: Run,
 ): Promise<number> {
-  const { config, warnings, prepare } = await loadStartSettings({
+  const { config, warnings, prepare, hasDefaultListeners } = await loadStartSettings({
     file,
     overrides: options.override ?? [],
     environment: options.fromEnvironment ? process.env : undefined,
@@ -120,7 +121,8 @@ async function runNode(
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
   const auditLevel = options.auditLevel ?? auditLogLevelOf(config.layers.fixed) ?? options.logLevel;
-  const world = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
+  const real = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
+  const world = hasDefaultListeners ? { ...real, network: withIpv6Loopback(real.network) } : real;
   const servers = new SidecarServers({
     ...{ world, config, requested },
     folder: dirname(resolve(configuredLogDirectories(config)[0] ?? "")),

@@ -9,6 +9,7 @@ import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
+import { retryWhileInUse } from "@samsa/env/platform";
 import { loginModuleClassNames } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { oneNodeSettingsForPort, replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
@@ -119,7 +120,7 @@ function hostsIn(pem: string): string[] {
 /** Replaces the file atomically: readers see the old text or the new one. */
 async function replaceFile(path: string, text: string): Promise<void> {
   await writeFile(`${path}.tmp`, text, { mode: secretMode, flush: true });
-  await rename(`${path}.tmp`, path);
+  await retryWhileInUse(() => rename(`${path}.tmp`, path));
 }
 
 async function writeNew(path: string, text: string): Promise<void> {

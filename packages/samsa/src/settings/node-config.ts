@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import type { AdvertisedListener, Endpoint, NodeConfig, NodeRole } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { saslOptionsFromLogin } from "@samsa/commands/logins";
+import { folderOfFileUrl } from "@samsa/env/platform";
 import {
   type BrokerConfig,
   type BrokerListeners,
@@ -67,10 +68,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
 }
 
 function tablesFolderOf(properties: ReadonlyMap<string, string>): string | undefined {
-  const location = properties
-    .get(tablesLocationKey)
-    ?.trim()
-    .replace(/^file:\/\/(?=\/)/i, "");
+  const location = folderOfFileUrl(properties.get(tablesLocationKey)?.trim() ?? "");
   return location && !location.includes("://") ? resolve(location) : undefined;
 }
 

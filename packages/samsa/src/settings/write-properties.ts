@@ -1,5 +1,6 @@
 /** Writes settings to a .properties file that only its owner can read, because it may contain passwords. */
 import { rename, writeFile } from "node:fs/promises";
+import { retryWhileInUse } from "@samsa/env/platform";
 import { stringify } from "dot-properties";
 
 /** `heading`: a comment for the first line. The file is replaced atomically. */
@@ -14,7 +15,7 @@ export async function writeProperties(
     ...Array.from(settings, ([key, value]): [string, string] => [key, value]),
   ]);
   await writeFile(temporary, text, { mode: 0o600, encoding: "latin1", flush: true });
-  await rename(temporary, path);
+  await retryWhileInUse(() => rename(temporary, path));
 }
 
 /** Strings become comments, pairs become settings. */

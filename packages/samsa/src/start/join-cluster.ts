@@ -5,11 +5,12 @@
  */
 import { dirname, resolve } from "node:path";
 import type { Admin } from "@samsa/client";
-import { commandLinePrefix, isUserFacingError, StartError, shellQuote } from "@samsa/commands/calling";
+import { commandLinePrefix, isUserFacingError, StartError } from "@samsa/commands/calling";
 import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
 import { describeServers } from "@samsa/commands/servers";
 import type { Logger, World } from "@samsa/env";
+import { shellQuote } from "@samsa/env/platform";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { findFreePort } from "@samsa/servers/free-ports";

@@ -1,7 +1,7 @@
 /** An embedded node is ready when the promise resolves, and gone with its directory when it is disposed. */
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import fs, { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
@@ -181,4 +181,44 @@ test("an embedded node works under fake timers, and its records get their timest
   const timestamps: number[] = [];
   for await (const { timestamp } of consumer) timestamps.push(timestamp);
   assert.deepEqual(timestamps, [now]);
+});
+
+test("a node under a fake Date in the past accepts records with the real time, but none far ahead of it", async (context) => {
+  const timestamp = Date.now();
+  context.mock.timers.enable({ apis: ["Date"], now: Date.UTC(2001, 0, 1) });
+  await using node = await startNode({ topics: { orders: 1 } });
+  await using kafka = new Kafka(node.clientOptions);
+  assert.equal((await kafka.producer().send("orders", { value: "a", timestamp })).offset, 0);
+  const ahead = kafka.producer().send("orders", { value: "a", timestamp: timestamp + 86_400_000 });
+  await assert.rejects(ahead, { code: "INVALID_TIMESTAMP" });
+});
+
+test("a node syncs a given directory, but not a temporary one", async (context) => {
+  const spies = [context.mock.method(fs, "fsync"), context.mock.method(fs, "fdatasync")];
+  const called = () => spies.map(({ mock }) => mock.callCount() > 0);
+  await using node = await startNode({ topics: { orders: 1 } });
+  assert.deepEqual(called(), [false, false]);
+  await using _kept = await startNode({ directory: `${node.directory}-kept`, topics: { orders: 1 } });
+  assert.deepEqual(called(), [true, true]);
+});
+
+test("a default node accepts clients on each loopback address of the machine", async () => {
+  await using node = await startNode({ topics: { orders: 1 } });
+  const hasIpv6 = Object.values(networkInterfaces())
+    .flat()
+    .some((each) => each?.address === "::1");
+  for (const host of hasIpv6 ? ["127.0.0.1", "[::1]"] : ["127.0.0.1"]) {
+    await using kafka = new Kafka({ brokers: `${host}:${node.port}`, timeoutMs: 5000 });
+    assert.equal((await kafka.admin().topics.list()).length, 1);
+  }
+});
+
+test("stopping a node releases its hanging requests, also with TLS and a login", async () => {
+  await using node = await startNode({ topics: { orders: 1 }, tls: true, users: { shop: "secret" } });
+  await using kafka = new Kafka(node.clientOptions);
+  const fault = node.inject({ api: "PRODUCE", hang: true });
+  const sent = kafka.producer().send("orders", { value: "a" });
+  await fault.triggered;
+  await node.stop();
+  assert.equal((await sent).offset, 0);
 });

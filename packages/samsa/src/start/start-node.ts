@@ -4,12 +4,21 @@
  */
 
 import { resolve } from "node:path";
-import { createNode } from "@samsa/broker";
+import { createNode, FaultInjector } from "@samsa/broker";
+import type { FaultRule, InjectedFault } from "@samsa/broker/fault-rule";
 import { KafkaError } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
-import { createRealWorld, type Logger, realNowMs, type World, wallClockUnderFakeTimers } from "@samsa/env";
+import {
+  createRealWorld,
+  type Logger,
+  realNowMs,
+  unsyncedFileSystem,
+  type World,
+  wallClockUnderFakeTimers,
+} from "@samsa/env";
+import { withIpv6Loopback } from "@samsa/env/platform";
 import {
   metricsSettingKeys,
   metricsSettingsOf,
@@ -35,7 +44,7 @@ import type { NodeClientOptions } from "./node-client-options.ts";
 import { explainStartFailures } from "./start-failure.ts";
 
 export interface StartNodeOptions {
-  /** The port for clients on 127.0.0.1; a free one by default. For other listeners, set the property `listeners`. */
+  /** The port for clients on 127.0.0.1 and ::1; a free one by default. For other listeners, set the property `listeners`. */
   readonly port?: number;
   /** Topics to create before the promise resolves, with their number of partitions: `{ orders: 3 }`. */
   readonly topics?: Readonly<Record<string, number>>;
@@ -99,7 +108,12 @@ export interface RunningNode extends AsyncDisposable {
   readonly consoleAddress: string | undefined;
   /** The address that Prometheus scrapes; undefined if there is neither a metrics port nor a console. */
   readonly metricsAddress: string | undefined;
-  /** Stops the node cleanly and removes a temporary directory. Idempotent. */
+  /**
+   * Makes requests fail until the fault is cleared: `node.inject({ api: "PRODUCE", disconnect: "after", times: 1 })`.
+   * Throws `TypeError` for an invalid rule.
+   */
+  inject(rule: FaultRule): InjectedFault;
+  /** Clears all faults, stops the node cleanly and removes a temporary directory. Idempotent. */
   stop(): Promise<void>;
 }
 
@@ -152,13 +166,13 @@ function settingsOf(
   ]);
 }
 
-/** Servers are other processes, and a node that followed a test's fake `Date` would reject their timestamps. */
+/** Servers are other processes, and a node that followed a test's fake `Date` would expire their records and tokens. */
 function worldFor(settings: ReadonlyMap<string, string>, logger: Logger): World {
   const world = createRealWorld({ logger });
   const hasWriter = serverDefinitions.some(
     (server) => server.actsAsNode && settings.get(serverAddressKeys(server).port) !== "-1",
   );
-  return { ...world, clock: { ...world.clock, nowMs: hasWriter ? realNowMs : wallClockUnderFakeTimers() } };
+  return { ...world, clock: { ...world.clock, realNowMs, nowMs: hasWriter ? realNowMs : wallClockUnderFakeTimers() } };
 }
 
 const warningsOnly = (): Logger =>
@@ -191,7 +205,13 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       validateServerProperties(settings, { unknownKeys: "refused" }),
     );
     for (const warning of [...warnings, ...unauthenticatedPortWarnings(config)]) logger.warn(warning);
-    const world = worldFor(requested, logger);
+    const real = worldFor(requested, logger);
+    const world = {
+      ...real,
+      ...(temporary !== undefined && { files: unsyncedFileSystem }),
+      ...(options.properties?.listeners === undefined && { network: withIpv6Loopback(real.network) }),
+    };
+    const faults = new FaultInjector();
     const servers = new SidecarServers({
       ...{ world, config, log: undefined },
       requested: requestedServers(options),
@@ -204,7 +224,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     };
     const node = await explainStartFailures(world, config, async () => {
       await prepareLogDirectories(world, config, { formatEmpty: true, configFile: undefined });
-      const created = await createNode(world, nodeConfig);
+      const created = await createNode(world, nodeConfig, { faults });
       await created.start();
       return created;
     });
@@ -231,6 +251,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     );
     const controller = node.listeners.find(({ name }) => nodeConfig.controllerListenerNames.includes(name));
     const stop = async () => {
+      faults.clear();
       watch?.close();
       await servers.stop();
       await node.stop();
@@ -250,6 +271,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       consoleAddress: urls.console,
       // The node serves the metrics without HTTPS.
       metricsAddress: watch?.address ?? (urls.console && `${urls.console.replace("https:", "http:")}/metrics`),
+      inject: (rule) => faults.inject(rule),
       stop,
       [Symbol.asyncDispose]: stop,
     };

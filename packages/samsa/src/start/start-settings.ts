@@ -37,7 +37,7 @@ export interface StartSettingsSources {
 /** Rejects with `StartError`. */
 export async function loadStartSettings(
   request: StartSettingsSources,
-): Promise<ServerProperties & { readonly prepare: PrepareDirectoriesOptions }> {
+): Promise<ServerProperties & { readonly prepare: PrepareDirectoriesOptions; readonly hasDefaultListeners: boolean }> {
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
   const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file)));
@@ -57,6 +57,7 @@ export async function loadStartSettings(
     ...(await resolveServerProperties(written, (all) =>
       validateServerProperties(withJaasFileSettings(all, request.javaOptions)),
     )),
+    hasDefaultListeners: settings === ofOneNode && !overridden.has("listeners"),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {
       formatEmpty: file === undefined || environment !== undefined || isDiskless(written),

@@ -5,8 +5,9 @@
  * directories are formatted.
  */
 import { resolve } from "node:path";
-import { commandLinePrefix, StartError, shellQuote } from "@samsa/commands/calling";
+import { commandLinePrefix, StartError } from "@samsa/commands/calling";
 import { disklessCacheMarkerFile, type World } from "@samsa/env";
+import { shellQuote } from "@samsa/env/platform";
 import {
   bootstrapCheckpointFileName,
   makeLogDirectory,

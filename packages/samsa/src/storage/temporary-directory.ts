@@ -8,6 +8,7 @@ import { spawn } from "node:child_process";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { retryWhileInUse } from "@samsa/env/platform";
 
 export interface TemporaryDirectory {
   readonly path: string;
@@ -25,7 +26,7 @@ export async function makeTemporaryDirectory(): Promise<TemporaryDirectory> {
     path,
     siblingPath: join(parent, "servers"),
     async remove() {
-      await rm(parent, { recursive: true, force: true });
+      await retryWhileInUse(() => rm(parent, { recursive: true, force: true }));
       endWatch();
     },
   };

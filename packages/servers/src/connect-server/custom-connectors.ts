@@ -44,7 +44,7 @@ export async function loadCustomPlugins(
   files: readonly string[],
   warn: (message: string) => void,
 ): Promise<CustomPlugins> {
-  if (sources.length > 0) registerHooks({ resolve });
+  if (sources.length > 0) registerHooks?.({ resolve });
   const found: FoundPlugin[] = [];
   for (const source of sources) {
     const npm = packageOf(source);
@@ -171,8 +171,13 @@ async function loadFiles(files: readonly string[]): Promise<FoundPlugin[]> {
 
 /** The default export has the package's short name, and other exports have their own. */
 async function loadPackage({ name, folder, manifest }: NpmPackage): Promise<FoundPlugin[]> {
-  const from = new URLSearchParams({ from: pathToFileURL(join(folder, "package.json")).href });
-  const { "module.exports": commonJs, ...module } = await importOrRefuse(`${packageScheme}${name}?${from}`, name);
+  const from = pathToFileURL(join(folder, "package.json")).href;
+  // Node 20 and Bun have no hooks.
+  const specifier =
+    registerHooks === undefined
+      ? pathToFileURL(createRequire(from).resolve(name)).href
+      : `${packageScheme}${name}?${new URLSearchParams({ from })}`;
+  const { "module.exports": commonJs, ...module } = await importOrRefuse(specifier, name);
   const exported = commonJs === undefined || isDefinition(commonJs) ? module : (commonJs ?? {});
   // TextDecoder drops a byte order mark, which npm accepts.
   const { version = "1" } = JSON.parse(new TextDecoder().decode(readFileSync(manifest)));

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { type Logger, messageOf, type World } from "@samsa/env";
+import { isWindows } from "@samsa/env/platform";
 import type { ServerDefinition } from "../definition/define-server.ts";
 import type { MessageFromServer, ServerFailureMessage, ServerSetupMessage } from "../definition/messages.ts";
 import type { NodeCertificatePublisher } from "../http-security/certificate-of-node.ts";
@@ -75,14 +76,21 @@ export class ServerProcess {
     // An application's flags, such as those of its test runner, are not meant for the servers.
     const flags = log === undefined ? [] : process.execArgv;
     const args = [...flags, sidecarProgramPath(), JSON.stringify({ name: definition.name, log })];
-    const output = log === undefined ? "pipe" : "inherit";
+    // A detached process has no console on Windows.
+    const output = log === undefined || isWindows ? "pipe" : "inherit";
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", output, output, "ipc"],
       detached: true,
       serialization: "advanced",
     });
-    if (child.stdout !== null) createInterface(child.stdout).on("line", (line) => world.logger.info(line));
-    if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => world.logger.warn(line));
+    for (const [name, level] of [
+      ["stdout", "info"],
+      ["stderr", "warn"],
+    ] as const) {
+      const forward = (line: string) =>
+        log === undefined ? world.logger[level](line) : process[name].write(`${line}\n`);
+      if (child[name] !== null) createInterface(child[name]).on("line", forward);
+    }
     this.#child = child;
     this.#failure = undefined;
     child.on("message", (message: MessageFromServer | typeof nodeReadyIpcMessage) => this.#receive(child, message));

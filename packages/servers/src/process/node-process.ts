@@ -2,6 +2,7 @@
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
+import { isWindows, requestCleanExit } from "@samsa/env/platform";
 import type { LogFormat } from "./log-lines.ts";
 import { nodeReadyIpcMessage } from "./stop-on-signals.ts";
 import type { ExitStatus, NodeProcess } from "./supervisor.ts";
@@ -28,10 +29,11 @@ export function wrapChildProcess(child: ChildProcess): NodeProcess {
   return {
     ready: new Promise((resolve) => child.on("message", (message) => message === nodeReadyIpcMessage && resolve())),
     ended: new Promise<ExitStatus>((resolve) => {
-      child.on("close", (code, signal) => resolve({ code, signal }));
+      // Node emits no "close" after the parent has closed the IPC channel.
+      child.on(isWindows ? "exit" : "close", (code, signal) => resolve({ code, signal }));
       child.on("error", () => resolve({ code: 1, signal: null }));
     }),
-    stop: () => void child.kill("SIGTERM"),
+    stop: () => requestCleanExit(child),
     kill: () => void child.kill("SIGKILL"),
   };
 }

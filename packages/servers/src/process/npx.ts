@@ -2,6 +2,8 @@
  * npx runs a command through a shell. A signal ends only that shell, so the command would keep running and hold its
  * ports. Therefore a process started by npx checks whether its parent still exists.
  */
+import { hasParentExited } from "@samsa/env/platform";
+
 const lookEveryMs = 250;
 
 /**
@@ -12,7 +14,7 @@ export function onNpxExit(call: () => void): void {
   if (process.env.npm_lifecycle_event !== "npx") return;
   const parent = process.ppid;
   const looks = setInterval(() => {
-    if (process.ppid === parent) return;
+    if (!hasParentExited(parent)) return;
     clearInterval(looks);
     call();
   }, lookEveryMs);

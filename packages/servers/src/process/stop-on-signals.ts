@@ -1,5 +1,6 @@
 /** Stops `samsa start` cleanly: after a signal, when the terminal closes, or when the parent process exits. */
 import type { Logger } from "@samsa/env";
+import { isWindows } from "@samsa/env/platform";
 import { onNpxExit } from "./npx.ts";
 import { restoreDefaultSignalHandling } from "./pid1-signals.ts";
 
@@ -41,11 +42,13 @@ export function stopOnSignals(
     stopCleanly(`${signal}: shutting down cleanly; a second signal exits at once`);
   };
   const onParentGone = () => {
-    if (firstMs === undefined) stopCleanly("The parent process has exited: shutting down cleanly");
+    const event = isWindows ? "is stopping or has exited" : "has exited";
+    if (firstMs === undefined) stopCleanly(`The parent process ${event}: shutting down cleanly`);
   };
   // A killed parent forwards no signal, but its IPC channel closes.
   process.on("disconnect", onParentGone);
-  if (process.connected === false) onParentGone();
+  // In Bun `connected` is also false without a channel.
+  if (process.send !== undefined && process.connected === false) onParentGone();
   restoreDefaultSignalHandling();
   process.on("SIGTERM", onSignal);
   process.on("SIGINT", onSignal);

@@ -7,7 +7,7 @@ const packed = installedPackageDirectory();
 if (packed !== undefined) {
   // The same cache as that of the command line.
   process.env.NODE_COMPILE_CACHE_PORTABLE ??= "1";
-  module.enableCompileCache(join(packed, "compiled"));
+  module.enableCompileCache?.(join(packed, "compiled"));
 }
 const { runAsSidecar } = await import("./run-as-sidecar.ts");
 await runAsSidecar(JSON.parse(process.argv[2] ?? "{}"));

@@ -18,7 +18,11 @@ export function openCatalogTableWarehouse(
 ): Warehouse {
   const [, url = "", scheme = "", bucket = "", path = ""] = /^((\w+):\/\/([^/]*)(.*))\/[^/]+$/.exec(location) ?? [];
   if (scheme === "file" && isLocal)
-    return new Warehouse({ store: parseStoreLocation(path || "/", { environment }).open(world), url, prefix: "" });
+    return new Warehouse({
+      store: parseStoreLocation(`file://${path || "/"}`, { environment }).open(world),
+      url,
+      prefix: "",
+    });
   if (!/^s3[an]?$/.test(scheme) || bucket === "")
     throw new LakeError(
       "refused",

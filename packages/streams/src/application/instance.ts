@@ -13,7 +13,7 @@ import {
   isRetriableGroupError,
   type OffsetWithTopicId,
 } from "@samsa/client/internals";
-import type { Clock, Logger } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, sleep } from "@samsa/env";
 import { type AssignedTask, formatTaskId } from "../group/assigned-task.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { TaskState } from "../stores/task-state.ts";
@@ -25,6 +25,8 @@ import { WakeupSignal } from "./wakeup.ts";
 
 /** How long records are processed before other work on the event loop may run, such as heartbeats and commits. */
 const sliceMs = 10;
+/** The pauses before a task that could not start is opened again. */
+const reopenMs = { min: 50, max: 5000 };
 /** How many records of one task are processed before the next task has its turn. */
 const recordsInTurn = 50;
 /** The sleep while nothing is scheduled. `wake` ends it. */
@@ -393,7 +395,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     }
   }
 
-  #open(assigned: AssignedTask, kept?: TaskState): void {
+  #open(assigned: AssignedTask, kept?: TaskState, retries = 0): void {
     const { openActive, openStandby, changed, failed, logger } = this.#options;
     const cancel = new AbortController();
     const slot: TaskSlot = { assigned, cancel, task: undefined, standby: undefined, opening: Promise.resolve() };
@@ -412,8 +414,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
           return;
         }
         logger.warn(`Task ${formatTaskId(assigned)} cannot start yet: ${error.message}`);
+        await sleep(this.#clock, backoffMs(reopenMs, retries), { signal: cancel.signal });
+        if (cancel.signal.aborted) return;
         void this.#between(async () => {
-          if (this.#slots.get(formatTaskId(assigned)) === slot) this.#open(assigned);
+          if (this.#slots.get(formatTaskId(assigned)) === slot) this.#open(assigned, undefined, retries + 1);
         });
       }
     };

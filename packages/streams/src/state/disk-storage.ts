@@ -5,7 +5,7 @@
  * any.
  */
 import { KafkaError } from "@samsa/client";
-import type { Clock, FileLock, FileSystem, Logger, Random } from "@samsa/env";
+import { type Clock, type FileLock, type FileSystem, type Logger, messageOf, type Random } from "@samsa/env";
 import type { RootDatabase } from "lmdb";
 import type { StateStorage } from "../stores/task-state.ts";
 import {
@@ -157,7 +157,9 @@ class DiskStorage implements StateStorage {
         return await this.#opened(path, kept);
       } catch (error) {
         if (isOfMachine(error))
-          throw new KafkaError("KAFKA_STORAGE_ERROR", `${path} cannot be opened`, { cause: error });
+          throw new KafkaError("KAFKA_STORAGE_ERROR", `${path} cannot be opened: ${messageOf(error)}`, {
+            cause: error,
+          });
         await this.#setAside(path, error);
       }
     } else await this.#setAside(path, reason);

@@ -4,13 +4,13 @@ export interface RawJsonNumber {
   readonly rawJSON: string;
 }
 
-/** Not in TypeScript's declarations yet. */
-const json = JSON as unknown as { rawJSON(text: string): RawJsonNumber; isRawJSON(value: unknown): boolean };
+/** Not in TypeScript's declarations yet. The build finds the calls by the name `JSON`, to replace them for Node 20. */
+type WithRawValues = JSON & { rawJSON(text: string): RawJsonNumber; isRawJSON(value: unknown): boolean };
 
 /** Throws SyntaxError if the text is not valid JSON. */
-export const toRawJsonNumber = (text: string): RawJsonNumber => json.rawJSON(text);
+export const toRawJsonNumber = (text: string): RawJsonNumber => (JSON as WithRawValues).rawJSON(text);
 
-export const isRawJsonNumber = (value: unknown): value is RawJsonNumber => json.isRawJSON(value);
+export const isRawJsonNumber = (value: unknown): value is RawJsonNumber => (JSON as WithRawValues).isRawJSON(value);
 
 export type PlainObject = Readonly<Record<string, unknown>>;
 

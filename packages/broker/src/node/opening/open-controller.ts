@@ -49,6 +49,8 @@ export async function openController(
       clusterId,
       bootstrapRecords: bootstrap ?? defaultBootstrapRecords(),
       isDiskless: world.journal !== undefined,
+      // The directory has the file meta.properties.
+      fileNamesIgnoreCase: world.files.statusNow(`${config.metadataLogDirectory}/META.PROPERTIES`) !== undefined,
     }),
   });
   const published = new MetadataImageWaiter(world.clock);

@@ -12,7 +12,7 @@ import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configur
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
+import { buildRecordBatch, compression, type RecordToWrite, zstdCompressionRefusal } from "@samsa/protocol/records";
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
@@ -129,7 +129,8 @@ export class DeadLetterQueueWriter {
       return;
     }
     // The original may have been compressed.
-    if (await this.#send(delivery, { records: letters, compression: compression.ZSTD })) return;
+    const codec = zstdCompressionRefusal === undefined ? compression.ZSTD : compression.GZIP;
+    if (await this.#send(delivery, { records: letters, compression: codec })) return;
     const { given } = delivery;
     const problem = `max.message.bytes of topic ${given.topic} is too small`;
     const withoutCopy = letters.map((letter) => ({ ...letter, key: null, value: null }));

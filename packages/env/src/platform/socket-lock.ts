@@ -1,0 +1,28 @@
+/**
+ * A lock for Node 20, which has no SQLite and so no file locks: a listening socket that is named after the file. It is
+ * an abstract socket on Linux and a named pipe on Windows, so it ends with its process and leaves nothing behind.
+ * Apache Kafka and other network namespaces do not see it.
+ */
+import fs from "node:fs";
+import net from "node:net";
+import type { FileLock } from "../file-system.ts";
+import { readSystemErrorCode } from "../real/file-system-error.ts";
+import { isWindows } from "./processes.ts";
+
+export const hasSocketLocks: boolean = isWindows || process.platform === "linux";
+
+/** Returns undefined if the lock is held. The caller keeps the file open, so that its inode number is not reused. */
+export async function lockWithSocket(path: string): Promise<FileLock | undefined> {
+  const { dev, ino } = fs.statSync(path, { bigint: true });
+  const name = `samsa-lock-${dev}-${ino}`;
+  const server = net.createServer((socket) => socket.destroy());
+  return new Promise((resolve, reject) => {
+    server.on("error", (error) => (readSystemErrorCode(error) === "EADDRINUSE" ? resolve(undefined) : reject(error)));
+    // Some releases of Node pad a shorter name to these 108 bytes, and others do not.
+    const address = isWindows ? `\\\\.\\pipe\\${name}` : `\0${name}`.padEnd(108, "-");
+    server.listen({ path: address, exclusive: true }, () => {
+      server.unref();
+      resolve({ release: () => new Promise((closed) => server.close(() => closed())) });
+    });
+  });
+}
