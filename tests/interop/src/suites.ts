@@ -1,5 +1,5 @@
 /** The suites of `npm run interop`: their files, what they need, and the brokers that they run on. */
-import { mysqlVersions, type Prerequisite } from "./install.ts";
+import { allRuntimes, mysqlVersions, type Prerequisite } from "./install.ts";
 
 export interface Suite {
   readonly name: string;
@@ -24,10 +24,10 @@ const onMysql = (name: string, file: string, needs: readonly Prerequisite[] = []
     environment: { SAMSA_MYSQL: version },
   }));
 export const suites: readonly Suite[] = [
-  { name: "installed-package", needs: [], brokers: ["samsa"], core: true },
+  { name: "installed-package", needs: ["node-20", "node-22"], brokers: ["samsa"], core: true },
   {
     name: "installed-from-git",
-    needs: [],
+    needs: ["node-20", "node-22"],
     brokers: ["samsa"],
     file: "installed-package",
     environment: { SAMSA_INSTALL_FROM_GIT: "true" },
@@ -45,6 +45,9 @@ export const suites: readonly Suite[] = [
     environment: { SAMSA_PAGE: "README" },
     core: true,
   },
+  { name: "platforms", needs: allRuntimes, brokers: ["samsa"] },
+  { name: "built-image", needs: ["buildah"], brokers: ["samsa"] },
+  { name: "fault-recipes", needs: ["python"], brokers: ["samsa"] },
   { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },
   { name: "kafkajs-scenarios", needs: ["kafka"], brokers: both },
   {

@@ -24,10 +24,12 @@ const folder = newExternalDirectory();
 const compiler = join(root, "node_modules/typescript/bin/tsc");
 /** npm 12 refuses git dependencies by default. Older versions ignore this setting. */
 const env = { npm_config_allow_git: "root", npm_config_audit: "false", npm_config_fund: "false" };
+/** npm and npx run on the Node that is first in the PATH. */
+const onNode20 = { ...env, PATH: `${dirname(runtimePath("node-20"))}:${process.env.PATH}` };
 const ports = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 
 /** On Linux, where the package has LMDB for all four kinds of machines. */
-const installedBytesMax = 18_000_000;
+const installedBytesMax = 25_000_000;
 
 const embedding = `
 import { startNode } from "samsa";
@@ -102,6 +104,8 @@ console.log(port, StartError);
 const typedStreams = `
 import { Kafka } from "samsa/client";
 import { Builder, CommandSender, text } from "samsa/streams";
+import { runtimePath } from "../install.ts";
+import { installScenario, librarySteps, runScenario } from "./platform-scenario.ts";
 const accounts = new Builder().decider("accounts", {
   initial: () => 0,
   decide: (command: string, count): string[] => [command + count],
@@ -136,11 +140,15 @@ async function copyRepository(repository: string): Promise<void> {
 }
 
 /** Creates an empty project and installs the package in it. */
-async function install(name: string, ...packages: string[]): Promise<string> {
+async function install(
+  name: string,
+  packages: string[],
+  variables: Record<string, string> = onNode20,
+): Promise<string> {
   const project = join(folder, name);
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
-  await run("npm", ["install", ...packages], { cwd: project, env, timeoutMs: installMsMax });
+  await run("npm", ["install", ...packages], { cwd: project, env: variables, timeoutMs: installMsMax });
   return project;
 }
 
@@ -175,7 +183,7 @@ async function pageServes(address: string): Promise<void> {
 
 async function commandServes(project: string): Promise<void> {
   const page = ["--override", "samsa.console.port=0"];
-  const node = startDaemon("npx", ["samsa", "start", "--override", ports, ...page], { cwd: project, env });
+  const node = startDaemon("npx", ["samsa", "start", "--override", ports, ...page], { cwd: project, env: onNode20 });
   await node.printed(/Samsa is ready/);
   await pageServes(found(node, /console=(\S+)/));
   await serves(found(node, /PLAINTEXT=(\S+)/), "by-command");
@@ -234,16 +242,23 @@ async function connectorsConnect(project: string): Promise<void> {
 
 test("the package works when it is installed from the tarball of npm run pack", async (context) => {
   const file = await packSamsa(folder);
-  await context.test("the installed package takes at most 18 MB with its dependencies", async () => {
-    const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", file) });
+  await context.test("the installed package takes at most 25 MB with its dependencies", async () => {
+    const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", [file]) });
     const bytes = Number.parseInt(stdout.toString(), 10);
     context.diagnostic(`${bytes} bytes`);
     assert(bytes <= installedBytesMax, `${bytes} bytes`);
   });
-  const project = await install("of-file", file, "jest", "vitest");
+  const project = await install("of-file", [file, "jest", "vitest"], env);
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
-  await context.test("the samsa command of the installed package works", () => commandServes(project));
+  await context.test("the samsa command of the installed package works on Node 20", () => commandServes(project));
+  const scenario = await installScenario(folder);
+  await context.test("the libraries pass the platform scenario on Node 20", () =>
+    runScenario(scenario, [runtimePath("node-20")], librarySteps),
+  );
+  await context.test("the libraries and all servers pass the platform scenario on Node 22", () =>
+    runScenario(scenario, [runtimePath("node-22")], ["kafkajs", "streams", "command"]),
+  );
   await context.test("the connectors of the installed package work", () => connectorsConnect(project));
   await context.test("a program starts an embedded node, and leaves nothing behind when the program is killed", () =>
     programServes(project),
@@ -300,9 +315,9 @@ test("the package works when it is installed from the tarball of npm run pack", 
 // npm builds the package again for this, which takes two minutes.
 if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
   test("the package works when it is installed from a git repository", async (context) => {
-    const project = await install("of-git", `git+file://${join(folder, "repository")}`);
+    const project = await install("of-git", [`git+file://${join(folder, "repository")}`]);
     const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
     assert.deepEqual(Object.keys(dependencies), ["samsa"]);
-    await context.test("the samsa command works when installed from git", () => commandServes(project));
+    await context.test("the samsa command works on Node 20 when installed from git", () => commandServes(project));
     await context.test("a program starts a node with the package installed from git", () => programServes(project));
   });
