@@ -19,8 +19,8 @@ export class CertificateExpiryWarnings {
     const namesByCertificate = Map.groupBy(listeners.keys(), (name) => String(listeners.get(name)?.cert));
     const lines = new Set<string>();
     for (const [cert, names] of namesByCertificate) {
-      const { validTo: when, validToDate } = new X509Certificate(cert);
-      const leftMs = validToDate.getTime() - this.#clock.nowMs();
+      const { validTo: when } = new X509Certificate(cert);
+      const leftMs = certificateExpiryMs(cert) - this.#clock.nowMs();
       if (leftMs > noticeMs) continue;
       const what = `The certificate of ${names.join(" and ")}`;
       const line =
@@ -34,4 +34,9 @@ export class CertificateExpiryWarnings {
     }
     this.#logged = lines;
   }
+}
+
+export function certificateExpiryMs(certificate: string): number {
+  // biome-ignore lint/style/noRestrictedGlobals: this reads no clock, and Node 20 has no `validToDate`
+  return Date.parse(new X509Certificate(certificate).validTo);
 }

@@ -6,7 +6,6 @@
  *
  * Invariant: certificates in effect were read completely, and the platform has accepted them.
  */
-import { X509Certificate } from "node:crypto";
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -16,7 +15,7 @@ import type { EffectiveConfiguration } from "../configuration/effective-configur
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { NodeStartError } from "../configuration/node-start-error.ts";
 import { type AllowedCertificateChanges, certificateChangeError } from "./certificate-change.ts";
-import { CertificateExpiryWarnings } from "./certificate-expiry.ts";
+import { CertificateExpiryWarnings, certificateExpiryMs } from "./certificate-expiry.ts";
 import { createCertificatePrincipalMapper } from "./principals/certificate-principal.ts";
 import { isCertificateTrusted } from "./truststore-check.ts";
 
@@ -89,7 +88,7 @@ export class NodeCertificates {
   get expiries(): { readonly listener: string; readonly expiresMs: number }[] {
     return Array.from(this.#certificates.listeners, ([listener, { cert }]) => ({
       listener,
-      expiresMs: new X509Certificate(String(cert)).validToDate.getTime(),
+      expiresMs: certificateExpiryMs(String(cert)),
     }));
   }
 

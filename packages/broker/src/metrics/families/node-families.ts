@@ -1,9 +1,9 @@
 /** Metrics of a node's connections, waiting requests and process. */
-import { X509Certificate } from "node:crypto";
 import type { World } from "@samsa/env";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import type { ClientQuotas, ClientQuotaUsage } from "../../quotas/client-quotas.ts";
+import { certificateExpiryMs } from "../../tls/certificate-expiry.ts";
 import {
   defineCounter,
   defineGauge,
@@ -208,8 +208,7 @@ export class NodeMetricFamilies {
   #certificateDays({ config }: RequestListener): number | undefined {
     const certificate = this.#services.tls.ofListener(config.name)?.cert;
     if (certificate === undefined) return undefined;
-    const { validToDate } = new X509Certificate(String(certificate));
-    return (validToDate.getTime() - this.#world.clock.nowMs()) / dayMs;
+    return (certificateExpiryMs(String(certificate)) - this.#world.clock.nowMs()) / dayMs;
   }
 
   #software(): LabelledMetricSubject<number>[] {
