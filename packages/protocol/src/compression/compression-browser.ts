@@ -68,7 +68,7 @@ export function lz4CompressTask(bytes: Buffer): CompressionTask<Buffer> {
 export function releaseDecompressed(_inflated: Buffer): void {}
 
 /** Several gzip members are concatenated. */
-export function gunzip(bytes: Buffer, bytesMax: number): Buffer {
+export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
   const contents: Buffer[] = [];
   let left = bytesMax;
   let at = 0;

@@ -51,9 +51,11 @@ export function gzipTask(bytes: Buffer, level: number): CompressionTask<Buffer> 
   return { now: () => gzip(bytes, level), start: (done) => zlib.gzip(bytes, { level }, callbackOf(done)) };
 }
 
-export function gunzip(bytes: Buffer, bytesMax: number): Buffer {
+export function gunzip(bytes: Buffer, bytesMax: number, expectedBytes?: number): Buffer {
   const content = gzipContext.decode(bytes, bytesMax);
-  return content === undefined ? gunzipTask(bytes, bytesMax, undefined).now() : withinLimit("gzip", content, bytesMax);
+  return content === undefined
+    ? gunzipTask(bytes, bytesMax, expectedBytes).now()
+    : withinLimit("gzip", content, bytesMax);
 }
 
 export function gunzipTask(
@@ -85,10 +87,10 @@ export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<
   };
 }
 
-export function zstdDecompress(bytes: Buffer, bytesMax: number): Buffer {
+export function zstdDecompress(bytes: Buffer, bytesMax: number, expectedBytes?: number): Buffer {
   // Not every version of Node reports an unfinished frame, which the next batch would then continue.
   const content = isSingleZstdFrame(bytes) ? zstdContext.decode(bytes, bytesMax) : undefined;
-  if (content === undefined) return zstdDecompressTask(bytes, bytesMax, undefined).now();
+  if (content === undefined) return zstdDecompressTask(bytes, bytesMax, expectedBytes).now();
   return withinLimit("zstd", content, bytesMax);
 }
 

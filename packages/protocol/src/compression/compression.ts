@@ -77,13 +77,13 @@ function decode(codec: Compression, bytes: Buffer, options: DecompressOptions): 
         throw new ProtocolError("", `the records have ${bytes.length} bytes, but at most ${bytesMax} are allowed`);
       return bytes;
     case compression.GZIP:
-      return gunzip(bytes, bytesMax);
+      return gunzip(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
     case compression.SNAPPY:
       return decodeSnappy(bytes, bytesMax);
     case compression.LZ4:
       return decodeLz4Frame(bytes, bytesMax, options.ignoreLz4HeaderChecksum === true);
     case compression.ZSTD:
-      return zstdDecompress(bytes, bytesMax);
+      return zstdDecompress(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
   }
 }
 

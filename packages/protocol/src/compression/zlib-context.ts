@@ -53,7 +53,8 @@ export class ReusedZlibContext {
     const decodesSample = (): boolean => this.#decode(sample, 3)?.toString() === "aaa";
     try {
       if (!decodesSample() || !decodesSample()) return false;
-      this.#decode(sample.fill(0xff), 3);
+      // This makes the type of the first block invalid, in both formats.
+      this.#decode(sample.fill(0xff, 6), 3);
       return this.#hasFailed;
     } catch {
       return false;

@@ -15,7 +15,7 @@ const windowAt = 5;
 const windowPowerMin = 10;
 
 /** Several frames are concatenated. */
-export function zstdDecompress(bytes: Buffer, bytesMax: number): Buffer {
+export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
   const contents: Buffer[] = [];
   let left = bytesMax;
   for (let at = 0; at < bytes.length; ) {
