@@ -3,10 +3,12 @@ import { report, runSteps, type Step } from "./steps.ts";
 import { testArguments, testSteps } from "./tests/test-steps.ts";
 
 const houseRules = "tools/house-rules.test.ts";
+/** Steps run side by side, and several threads would each infer the same types. */
+const tsc = ["node_modules/typescript/bin/tsc", "--singleThreaded"];
 
 const checks: readonly Step[] = [
-  { name: "types (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "."] },
-  { name: "types of the pages (tsc)", node: ["node_modules/typescript/bin/tsc", "-p", "packages/console"] },
+  { name: "types (tsc)", node: [...tsc, "-p", "."] },
+  { name: "types of the pages (tsc)", node: [...tsc, "-p", "packages/console"] },
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
   { name: "undeclared imports, dead exports (knip)", node: ["node_modules/knip/bin/knip.js", "--no-progress"] },
   { name: "the released API is kept", node: ["tools/api-report/main.ts", "--check"] },
