@@ -11,16 +11,19 @@ const path = process.env.SAMSA_BENCH_LOOP_DELAY;
 
 const text = Buffer.alloc(128);
 
-/** Called for every sample, so it allocates nothing. Returns milliseconds; 0 if the system does not report them. */
+/**
+ * Called for every sample, so it allocates nothing. Returns milliseconds; 0 if the system does not report them.
+ * @param {number | undefined} file
+ */
 function waitedForCore(file) {
   if (file === undefined) return 0;
   const length = readSync(file, text, 0, text.length, 0);
-  return Number(text.latin1Slice(0, length).split(" ")[1]) / 1e6;
+  return Number(text.toString("latin1", 0, length).split(" ")[1]) / 1e6;
 }
 
 function openScheduling() {
   try {
-    return openSync(`/proc/self/task/${process.pid}/schedstat`);
+    return openSync(`/proc/self/task/${process.pid}/schedstat`, "r");
   } catch {
     return undefined;
   }
@@ -29,6 +32,7 @@ function openScheduling() {
 function begin() {
   const delay = monitorEventLoopDelay({ resolution: resolutionMs });
   delay.enable();
+  /** @type {number[]} */
   const held = [];
   let beforeMs = performance.now();
   const file = openScheduling();
@@ -45,6 +49,7 @@ function begin() {
     clearInterval(timer);
     delay.disable();
     held.sort((a, b) => a - b);
+    /** @param {number} ns */
     const overMs = (ns) => Math.max(0, ns / 1e6 - resolutionMs);
     return {
       p99: overMs(delay.percentile(99)),
@@ -58,6 +63,7 @@ function begin() {
 }
 
 if (path !== undefined) {
+  /** @type {ReturnType<typeof begin> | undefined} */
   let end;
   process.on("SIGUSR2", () => {
     if (end === undefined) {

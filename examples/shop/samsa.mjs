@@ -7,7 +7,13 @@ import { run, start, withoutPasswords } from "./programs.mjs";
 const program = fileURLToPath(new URL("bin/samsa.js", import.meta.resolve("samsa/package.json")));
 const firstRecordTimeoutMs = 120_000;
 
-/** `options` are added to `samsa start --all`. */
+/**
+ * `options` are added to `samsa start --all`.
+ * @param {AsyncDisposableStack} cleanups
+ * @param {string} folder
+ * @param {string[]} options
+ * @param {AbortSignal} signal
+ */
 export async function startSamsa(cleanups, folder, options, signal) {
   const args = ["start", "--all", ...options];
   show(args);
@@ -23,11 +29,13 @@ export async function startSamsa(cleanups, folder, options, signal) {
   const brokers = addresses.PLAINTEXT;
   return {
     addresses,
+    /** @param {string[]} words */
     async samsa(...words) {
       const command = brokers.endsWith(":9092") ? words : [...words, "--bootstrap-server", brokers];
       show(command);
       process.stdout.write(await run(process.execPath, [program, ...command], { cwd: folder, env }));
     },
+    /** @param {string} topic */
     async firstRecordOf(topic) {
       await using kafka = new Kafka({ brokers, logger: silentLogger, timeoutMs: firstRecordTimeoutMs });
       const consumer = kafka.consumer({ topics: topic, from: "earliest" });
@@ -39,6 +47,7 @@ export async function startSamsa(cleanups, folder, options, signal) {
   };
 }
 
+/** @param {string[]} words */
 function show(words) {
   const quoted = words.map((word) => (/[\s*]/.test(word) ? `"${word}"` : word));
   console.log(`\n$ npx samsa ${withoutPasswords(quoted.join(" "))}`);

@@ -21,11 +21,13 @@ try {
   await runShop(cleanups, stopping.signal);
 } catch (error) {
   if (!stopping.signal.aborted) {
-    console.error(`\n${error.suppressed?.message ?? error.message}`);
+    const { message } = error instanceof SuppressedError ? error.suppressed : error;
+    console.error(`\n${message}`);
     process.exitCode = 1;
   }
 }
 
+/** @param {AsyncDisposableStack} cleanups @param {AbortSignal} signal */
 async function runShop(cleanups, signal) {
   const folder = mkdtempSync(join(tmpdir(), "samsa-shop-"));
   cleanups.defer(() => rmSync(folder, { recursive: true, force: true }));
@@ -38,7 +40,7 @@ async function runShop(cleanups, signal) {
     city text NOT NULL,
     price numeric(10,2) NOT NULL,
     placed timestamptz NOT NULL DEFAULT now())`);
-  cleanups.defer(() => postgres.query("DROP TABLE public.orders"));
+  cleanups.defer(async () => void (await postgres.query("DROP TABLE public.orders")));
   await postgres.query(
     "INSERT INTO public.orders (city, price) VALUES ('Oslo', 9.00), ('Oslo', 100.00), ('Prague', 12.30)",
   );
@@ -78,6 +80,7 @@ The shop is open. An order is added, changed or deleted every second. Ctrl-C sto
   }
 }
 
+/** @param {number} change */
 function statementFor(change) {
   const city = cities[Math.floor(Math.random() * cities.length)];
   if (change % 5 === 0) return "DELETE FROM public.orders WHERE id = (SELECT max(id) FROM public.orders)";

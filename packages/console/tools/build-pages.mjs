@@ -33,7 +33,7 @@ export async function buildPages(outDir) {
       modulePreload: { polyfill: false },
     },
   });
-  const { output } = Array.isArray(built) ? built[0] : built;
+  const output = [built].flat().flatMap((each) => ("output" in each ? each.output : []));
   // Half a megabyte of the package otherwise. The server decompresses them.
   for (const { fileName } of output.filter((part) => /^assets\/.*\.(js|css)$/.test(part.fileName))) {
     const path = join(outDir, fileName);

@@ -18,8 +18,6 @@ export async function bundleForBrowser(entry, options = {}) {
     entryPoints: [entry],
     absWorkingDir: root,
     bundle: true,
-    write: false,
-    metafile: true,
     format: "iife",
     platform: "browser",
     target: "es2024",
@@ -36,6 +34,8 @@ export async function bundleForBrowser(entry, options = {}) {
     inject: [source("env/src/page/node/buffer")],
     logLevel: "silent",
     ...options,
+    write: false,
+    metafile: true,
   });
   return { script: outputFiles[0]?.text ?? "", inputs: Object.keys(metafile.inputs) };
 }

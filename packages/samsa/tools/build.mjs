@@ -55,8 +55,8 @@ async function buildModules() {
     splitting: true,
     chunkNames: "chunks/[name]-[hash]",
   });
-  const modules = outputFiles.map(({ path, text }) => [relative(outdir, path).replaceAll(sep, "/"), text]);
-  for (const [path, code] of await asCommonJs(new Map(modules))) {
+  const modules = new Map(outputFiles.map(({ path, text }) => [relative(outdir, path).replaceAll(sep, "/"), text]));
+  for (const [path, code] of await asCommonJs(modules)) {
     mkdirSync(dirname(join(outdir, path)), { recursive: true });
     writeFileSync(join(outdir, path), code);
   }
@@ -69,7 +69,7 @@ function buildRefusalForPages() {
 }
 
 async function buildTypes() {
-  for (const name of Object.keys(library)) {
+  for (const name of /** @type {(keyof typeof library)[]} */ (Object.keys(library))) {
     writeFileSync(join(outdir, `${name}.d.cts`), await publishedTypesOf(name));
     writeFileSync(join(outdir, `${name}.d.ts`), `export * from "./${name}.cjs";\n`);
   }

@@ -16,7 +16,7 @@ const neverNeeded = [
   "aws-ssl-profiles",
 ];
 
-/** @type {import("esbuild").BuildOptions} */
+/** @type {import("esbuild").BuildOptions & { target: string, lineLimit: number }} */
 export const bundling = {
   absWorkingDir: root,
   bundle: true,

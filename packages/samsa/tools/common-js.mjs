@@ -11,6 +11,9 @@ import { transform } from "esbuild";
 import { minifySync, parseSync, Visitor } from "rolldown/utils";
 import { bundling } from "./bundling.mjs";
 
+/** @typedef {ReturnType<typeof factsOf>} Facts */
+/** @typedef {Facts["module"]["staticImports"][number]["entries"][number]} ImportEntry */
+
 /**
  * Replaces `import.meta`. If another bundler has put the package into an ES module, there is no `__filename`, and
  * `meta.js` sets it.
@@ -36,11 +39,11 @@ const lineBeginnings = [
 export async function asCommonJs(modules) {
   const facts = new Map(Array.from(modules, ([path, code]) => [path, factsOf(path, code)]));
   const files = new Map(Object.entries(metaFiles));
-  for (const [path, code] of modules) {
-    const { awaits, exported } = facts.get(path);
+  for (const [path, own] of facts) {
+    const { awaits, exported } = own;
     const isEntry = !path.includes("/");
     if (awaits && exported.length > 0) throw new Error(`${path} has both exports and a top-level await`);
-    const { code: converted } = await transform(withRequires(path, code, facts), {
+    const { code: converted } = await transform(withRequires(path, own, facts), {
       format: "cjs",
       // For Node, esbuild lists the exports so that `import` finds them.
       platform: isEntry ? "node" : "neutral",
@@ -71,6 +74,7 @@ function factsOf(path, code) {
   const assigned = new Set();
   let depth = 0;
   let awaits = false;
+  /** @param {any} target any part of a destructuring pattern */
   const assign = (target) => {
     if (target?.type === "Identifier") assigned.add(target.name);
     else if (target?.type === "AssignmentPattern") assign(target.left);
@@ -88,12 +92,13 @@ function factsOf(path, code) {
     },
   }).visit(program);
   const exports = module.staticExports.flatMap(({ entries }) => entries);
+  /** @param {(typeof exports)[number]} entry */
   const nameOf = ({ exportName }) => exportName.name ?? "default";
   const changing = new Set(exports.filter(({ localName }) => assigned.has(localName.name)).map(nameOf));
   const last = program.body.at(-1);
   const exportList =
     last?.type === "ExportNamedDeclaration" && last.specifiers.length === exports.length ? last : undefined;
-  return { module, awaits, exported: exports.map(nameOf), exportList, changing };
+  return { code, module, awaits, exported: exports.map(nameOf), exportList, changing };
 }
 
 /** @param {string} path @param {string} code */
@@ -102,7 +107,7 @@ function shortened(path, code) {
   // One other character doubles the memory for a file's text, which only pays for tables of character sets.
   const asciiOnly = code.split("\\u").length < escapesMax;
   const result = minifySync(path, code, { compress: false, mangle, codegen: { asciiOnly, legalComments: "eof" } });
-  if (result.errors.length > 0) throw new Error(`${path}: ${result.errors[0].message}`);
+  if (result.errors.length > 0) throw new Error(`${path}: ${result.errors[0]?.message}`);
   return result.code;
 }
 
@@ -111,10 +116,12 @@ function shortened(path, code) {
  * @param {string} path @param {string} code
  */
 function withLineBreaks(path, code) {
+  /** @type {string[]} */
   const lines = [];
   let lineStart = 0;
+  /** @param {{ start: number }} node */
   const breakBefore = ({ start }) => {
-    if (start - lineStart < bundling.lineLimit || !",;{}".includes(code[start - 1])) return;
+    if (start - lineStart < bundling.lineLimit || !",;{}".includes(code.charAt(start - 1))) return;
     lines.push(code.slice(lineStart, start));
     lineStart = start;
   };
@@ -126,9 +133,13 @@ function withLineBreaks(path, code) {
 /**
  * Replaces imports, `import.meta` and the exports of chunks. The exports of entry points, and the imports of changing
  * variables, are left to esbuild.
+ * @param {string} path
+ * @param {Facts} own
+ * @param {ReadonlyMap<string, Facts>} facts
  */
-function withRequires(path, code, facts) {
-  const { staticImports, dynamicImports, importMetas } = facts.get(path).module;
+function withRequires(path, own, facts) {
+  const { code } = own;
+  const { staticImports, dynamicImports, importMetas } = own.module;
   const edits = [];
   const changingImports = [];
   // An import is evaluated before all code of its file, wherever it is.
@@ -137,7 +148,8 @@ function withRequires(path, code, facts) {
     const name = moduleRequest.value;
     const imported = facts.get(posix.join(posix.dirname(path), name));
     if (imported?.awaits) throw new Error(`${path} imports ${name}, which has a top-level await`);
-    const isChanging = ({ importName }) => imported?.changing.has(importName.name) === true;
+    /** @param {ImportEntry} entry */
+    const isChanging = ({ importName }) => imported?.changing.has(importName.name ?? "") === true;
     for (const { importName, localName } of entries.filter(isChanging))
       changingImports.push(`import{${importName.name} as ${localName.value}}from"${commonJsPath(name)}";`);
     const constants = entries.filter((entry) => !isChanging(entry));
@@ -154,7 +166,7 @@ function withRequires(path, code, facts) {
   const meta = loading(path.includes("/") ? "../meta.js" : "./meta.js");
   for (const { start, end } of importMetas) edits.push({ start, end, text: meta });
   // esbuild renames variables that hide those of CommonJS only if it converts the exports itself.
-  if (path.includes("/") && !/\b(module|exports|require)\b/.test(code)) edits.push(...exportEdits(facts.get(path)));
+  if (path.includes("/") && !/\b(module|exports|require)\b/.test(code)) edits.push(...exportEdits(own));
   let body = code.replace(/^#!.*/, (line) => " ".repeat(line.length));
   for (const { start, end, text } of edits.sort((one, other) => other.start - one.start))
     body = body.slice(0, start) + text + body.slice(end);
@@ -163,21 +175,32 @@ function withRequires(path, code, facts) {
   if (/\b__require\s*=/.test(body))
     body = body.replaceAll(/typeof\s+require\s*<\s*"u"\s*(\?|\)\s*return)\s*require\b/g, "false$1 undefined");
   body = hoisted.join("") + body;
-  if (!facts.get(path).awaits) return `${changingImports.join("")}${body}`;
+  if (!own.awaits) return `${changingImports.join("")}${body}`;
   return `${changingImports.join("")}module.exports=(async()=>{${body.replace(/export\s*\{\};?\s*$/, "")}})();`;
 }
 
-/** esbuild would add half a kilobyte of helper functions to each chunk. Its list of exports is a chunk's last statement. */
+/**
+ * esbuild would add half a kilobyte of helper functions to each chunk. Its list of exports is a chunk's last statement.
+ * @param {Facts} facts
+ */
 function exportEdits({ exportList, changing }) {
   if (exportList === undefined) return [];
-  const properties = exportList.specifiers.map(({ exported, local }) =>
-    changing.has(exported.name) ? `get ${exported.name}(){return ${local.name}}` : `${exported.name}:${local.name}`,
-  );
+  const properties = exportList.specifiers.map(({ exported, local }) => {
+    const [name = "", variable] = [exported, local].map((each) =>
+      "name" in each ? each.name : JSON.stringify(each.value),
+    );
+    return changing.has(name) ? `get ${name}(){return ${variable}}` : `${name}:${variable}`;
+  });
   return [{ start: exportList.start, end: exportList.end, text: `;module.exports={${properties.join(",")}};` }];
 }
 
-/** Returns the statements for one `import` statement. */
+/**
+ * Returns the statements for one `import` statement.
+ * @param {string} name
+ * @param {readonly ImportEntry[]} entries
+ */
 function declarations(name, entries) {
+  /** @param {ImportEntry} entry */
   const isWhole = ({ importName }) =>
     importName.kind === "NamespaceObject" || ((importName.name ?? "default") === "default" && isBuiltin(name));
   const parts = entries

@@ -10,7 +10,9 @@ import { library } from "./library.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
+/** @param {string} dist */
 export function forwardToSources(dist) {
+  /** @param {string} path */
   const nameOf = (path) => JSON.stringify(relative(dist, path).replaceAll(sep, "/"));
   mkdirSync(dist, { recursive: true });
   for (const [name, source] of Object.entries(library)) {

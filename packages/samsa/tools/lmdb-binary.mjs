@@ -10,8 +10,9 @@ const name = `lmdb-${platform}-${arch}`;
 
 /** The C library that this build of Node uses. */
 function cLibrary() {
-  report.excludeNetwork = true;
-  return report.getReport().header.glibcVersionRuntime === undefined ? "musl" : "glibc";
+  Object.assign(report, { excludeNetwork: true });
+  const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (report.getReport());
+  return header.glibcVersionRuntime === undefined ? "musl" : "glibc";
 }
 
 export default function loadBinary() {

@@ -34,7 +34,7 @@ async function transact(bootstrap: string, id: number, outcomes: Outcomes, rando
   for (let next = 0; !isOver(); ) {
     const connection = await openRawConnection(bootstrap).catch(() => undefined);
     const isGone = { current: connection === undefined };
-    connection?.closed.then(() => {
+    void connection?.closed.then(() => {
       isGone.current = true;
     });
     try {

@@ -306,9 +306,9 @@ test("Produce with acks=0 gets no response, and an error closes the connection",
       client.frames.send((id) =>
         encodeRequestFrame(produceRequest, 9, id, "test", produceTo(topic, buildTestBatch("quiet"), 0)),
       );
-    send("orders");
+    void send("orders");
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0, { maxWaitMs: 1000 })), ["quiet"]);
-    send("nowhere");
+    void send("nowhere");
     await client.frames.over;
     assert.match(lines.at(-1) ?? "", /acks 0 \(nowhere-0: UNKNOWN_TOPIC_OR_PARTITION\)/);
   }));

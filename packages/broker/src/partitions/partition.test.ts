@@ -38,7 +38,7 @@ for (const leader of [nodeId, 2, -1]) {
     const record = { timestamp: 1000, key: null, value: Buffer.alloc(1 << 20) };
     const long = buildRecordBatch({ records: [record], compression: compression.GZIP });
     const appends = [append(buildTestBatch("before")), append(long), append(buildTestBatch("behind"))];
-    partition.update({ ...image, leader, leaderEpoch: 4 });
+    void partition.update({ ...image, leader, leaderEpoch: 4 });
     const refused = [errorCode.NOT_LEADER_OR_FOLLOWER, -1];
     assert.deepStrictEqual(
       (await settle(Promise.all(appends))).map(({ error, baseOffset }) => [error, baseOffset]),
@@ -74,7 +74,7 @@ test("a write that waits for the high watermark is notified once: when committed
   wait("first", 1);
   partition.forgetWait(wait("forgotten", 1));
   assert.deepStrictEqual(reported, []);
-  partition.update({ ...image, isr: [1] });
+  void partition.update({ ...image, isr: [1] });
   assert.deepStrictEqual(reported, [["first", errorCode.NONE]]);
   wait("late", 1);
   assert.strictEqual(reported.length, 1);
@@ -84,7 +84,7 @@ test("a write that waits for the high watermark is notified once: when committed
     ["second", errorCode.NONE],
   ]);
   wait("never", 3);
-  partition.update({ ...image, leader: 2, leaderEpoch: 4 });
+  void partition.update({ ...image, leader: 2, leaderEpoch: 4 });
   assert.deepStrictEqual(reported.slice(3), [["never", errorCode.NOT_LEADER_OR_FOLLOWER]]);
   await settle(store.close());
 });
@@ -97,7 +97,7 @@ test("a write in progress when the leadership ends is not reported as committed"
   const appended = new Promise<AppendResult>((resolve) =>
     partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
   );
-  partition.update({ ...image, isr: [1, 2], leader: 2, leaderEpoch: 4 });
+  void partition.update({ ...image, isr: [1, 2], leader: 2, leaderEpoch: 4 });
   const { error, lastOffset } = await settle(appended);
   assert.deepStrictEqual([error, lastOffset, log.highWatermark], [errorCode.NONE, 0, 0]);
   const reported = new Promise((resolve) => partition.whenCommitted(lastOffset + 1, resolve));

@@ -66,7 +66,7 @@ test("with the compatibility 0.4, both kinds of custom sinks get numbers and big
 
 test("with the compatibility 0.4, Cast prints no exponent and adds no missing field", () => {
   const plugin = findPlugin(pluginsAsInRelease04([], "", []).transforms, "Cast");
-  const cast = plugin?.create({ spec: ["a:string", "b:string", "c:int32"] } as never, "value");
+  const cast = plugin?.create({ spec: ["a:string", "b:string", "c:int32"] } as never, "value", () => 0);
   assert.deepEqual(cast?.(recordOf({ a: 12500000.5, b: 0.0005 }))?.value.value, { a: "12500000.5", b: "0.0005" });
 });
 

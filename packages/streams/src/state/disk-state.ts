@@ -89,7 +89,7 @@ export class DiskTaskState implements TaskState {
     this.#changedBytesMax = isCopied ? changedBytesMax() / copiedPart : changedBytesMax();
     const changedBytes = this.#changedBytes;
     const isDue = clock.monotonicMs() >= this.#nextMergeMs || changedBytes >= this.#changedBytesMax;
-    if (isDue && changedBytes > 0 && this.#merge === undefined) this.#startMerge();
+    if (isDue && changedBytes > 0 && this.#merge === undefined) void this.#startMerge();
   }
 
   room(): Promise<void> | undefined {

@@ -19,6 +19,6 @@ process.once("SIGTERM", () => {
 for (let number = 0; !isOver; number++) {
   const value = `${name}.${number}`;
   const delivery = producer.send(topic, { value, partition: number % Number(partitions) });
-  delivery.then(({ partition, offset }) => console.log(`sent ${value} ${partition} ${offset}`));
+  void delivery.then(({ partition, offset }) => console.log(`sent ${value} ${partition} ${offset}`));
   if (number % recordsAtOnce === 0) await sleep(pauseMs);
 }

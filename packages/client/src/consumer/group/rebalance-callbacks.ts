@@ -35,7 +35,7 @@ export class RebalanceCallbacks {
   #run(callback: () => Promise<unknown>): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#release = resolve;
-    this.#letGo
+    void this.#letGo
       .run(resolve, callback)
       .catch(this.#failed)
       .then(() => resolve());
