@@ -10,6 +10,10 @@ const checks: readonly Step[] = [
   { name: "types (tsc)", node: [...tsc, "-p", "."] },
   { name: "types of the pages (tsc)", node: [...tsc, "-p", "packages/console"] },
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
+  {
+    name: "floating promises (biome)",
+    node: ["node_modules/@biomejs/biome/bin/biome", "lint", "--colors=off", "--config-path=biome.promises.jsonc", "."],
+  },
   { name: "undeclared imports, dead exports (knip)", node: ["node_modules/knip/bin/knip.js", "--no-progress"] },
   { name: "the released API is kept", node: ["tools/api-report/main.ts", "--check"] },
   { name: "house rules", node: testArguments("quick", houseRules) },
