@@ -12,7 +12,14 @@ const checks: readonly Step[] = [
   { name: "format, lint, seams (biome)", node: ["node_modules/@biomejs/biome/bin/biome", "ci", "--colors=off", "."] },
   {
     name: "floating promises (biome)",
-    node: ["node_modules/@biomejs/biome/bin/biome", "lint", "--colors=off", "--config-path=biome.promises.jsonc", "."],
+    node: [
+      "node_modules/@biomejs/biome/bin/biome",
+      "lint",
+      "--colors=off",
+      "--diagnostic-level=error",
+      "--config-path=biome.promises.jsonc",
+      ".",
+    ],
   },
   { name: "undeclared imports, dead exports (knip)", node: ["node_modules/knip/bin/knip.js", "--no-progress"] },
   { name: "the released API is kept", node: ["tools/api-report/main.ts", "--check"] },

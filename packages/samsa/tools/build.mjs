@@ -18,8 +18,9 @@ import { asCommonJs } from "./common-js.mjs";
 import { library, publishedTypesOf } from "./declarations.mjs";
 import { licencesOf } from "./licences.mjs";
 
-const options = { analyze: { type: "boolean" }, outdir: { type: "string", default: join(root, "dist") } };
-const { analyze, outdir } = parseArgs({ options }).values;
+const { analyze, outdir } = parseArgs({
+  options: { analyze: { type: "boolean" }, outdir: { type: "string", default: join(root, "dist") } },
+}).values;
 
 /**
  * Bundled CommonJS modules load Node's built-in modules with `require`, which does not exist in ES modules.

@@ -31,7 +31,8 @@ function unpackedFolder() {
     if (!fs.existsSync(folder)) unpack(folder);
     return fs.realpathSync(folder);
   } catch (error) {
-    console.error(`samsa: its files cannot be unpacked (${error.message}). Set XDG_CACHE_HOME to a writable folder.`);
+    const { message } = /** @type {Error} */ (error);
+    console.error(`samsa: its files cannot be unpacked (${message}). Set XDG_CACHE_HOME to a writable folder.`);
     process.exit(1);
   }
 }
@@ -39,6 +40,6 @@ function unpackedFolder() {
 const dist = join(unpackedFolder(), "node_modules/samsa/dist");
 const [command, server] = [join(dist, "samsa"), join(dist, "server.js")];
 // Samsa starts its child processes like Node: with a script as the first argument.
-if ([command, server].includes(process.argv[2])) process.argv.splice(1, 1);
+if ([command, server].includes(process.argv[2] ?? "")) process.argv.splice(1, 1);
 else process.argv[1] = command;
 createRequire(command)(process.argv[1] === server ? "./server.cjs" : "./samsa.cjs");

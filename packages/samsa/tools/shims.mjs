@@ -20,6 +20,7 @@ function isErrorShim(value) {
 }
 
 function withResolversShim() {
+  /** @type {Record<"promise" | "resolve" | "reject", unknown>} */
   const result = { promise: undefined, resolve: undefined, reject: undefined };
   result.promise = new Promise((resolve, reject) => {
     result.resolve = resolve;
@@ -55,7 +56,7 @@ class AsyncDisposableStackShim {
     return resource;
   }
 
-  /** @param {() => unknown} dispose */
+  /** @param {() => PromiseLike<void>} dispose */
   defer(dispose) {
     this.use({ [Symbol.asyncDispose]: dispose });
   }
@@ -77,7 +78,10 @@ class AsyncDisposableStackShim {
   }
 }
 
-/** Marks a raw value in the output of `JSON.stringify`. It is random, so that no user's text contains it. */
+/**
+ * Marks a raw value in the output of `JSON.stringify`. It is random, so that no user's text contains it.
+ * @type {string | undefined}
+ */
 let rawMarker;
 let stringifyDepth = 0;
 
@@ -116,6 +120,7 @@ export function loadZlibWithZstdErrors() {
   const fail = () => {
     throw failure();
   };
+  /** @param {unknown} _bytes @param {unknown} _options @param {(error: Error) => void} done */
   const failLater = (_bytes, _options, done) => process.nextTick(done, failure());
   return {
     ...zlib,
@@ -130,7 +135,8 @@ const { withResolvers: unboundWithResolvers = withResolversShim } = Promise;
 const withResolvers = unboundWithResolvers.bind(Promise);
 const { groupBy: mapGroupBy = mapGroupByShim } = Map;
 const { groupBy: objectGroupBy = objectGroupByShim } = Object;
-const { rawJSON = (text) => new RawJsonShim(text), isRawJSON = (value) => value instanceof RawJsonShim } = JSON;
+const { rawJSON = (text) => new RawJsonShim(text), isRawJSON = (value) => value instanceof RawJsonShim } =
+  /** @type {{ rawJSON?: (text: string) => object, isRawJSON?: (value: unknown) => boolean }} */ (JSON);
 const { stringify: nativeStringify } = JSON;
 const stringify = "rawJSON" in JSON ? nativeStringify : stringifyShim;
 const { AsyncDisposableStack: Stack = AsyncDisposableStackShim } = globalThis;

@@ -1,1 +1,0 @@
-export function buildIntroduction(outDir: string): Promise<readonly string[]>;
