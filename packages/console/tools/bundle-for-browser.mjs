@@ -5,6 +5,8 @@
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
+/** @typedef {Awaited<ReturnType<typeof bundleForBrowser>>} BrowserBundle */
+
 /** @param {string} path */
 const source = (path) => fileURLToPath(new URL(`../../${path}.ts`, import.meta.url));
 const root = fileURLToPath(new URL("../../..", import.meta.url));
