@@ -35,7 +35,7 @@ async function producerOf({ connect, node }: TestNode, version = 13) {
     });
     return responses
       .flatMap(({ partitionResponses }) => partitionResponses)
-      .map(({ errorCode, baseOffset }) => (errorCode === 0 ? baseOffset : errorByCode(errorCode).name));
+      .map(({ errorCode, baseOffset }) => (errorCode === 0 ? Number(baseOffset) : errorByCode(errorCode).name));
   };
 }
 

@@ -7,8 +7,10 @@ import type { LogConfig } from "../log-config.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog, type TestLogOptions } from "../test-log.ts";
 
+type Method = Exclude<keyof FileSystem, "renamesOnlyClosedDirectories">;
+
 function watching(files: FileSystem, calls: Partial<FileSystem>): FileSystem {
-  return new Proxy(files, { get: (target, name: keyof FileSystem) => calls[name] ?? target[name]?.bind(target) });
+  return new Proxy(files, { get: (target, name: Method) => calls[name] ?? target[name]?.bind(target) });
 }
 
 /** Tracks which files are open under which name, and which ones lost their last name while they were open. */

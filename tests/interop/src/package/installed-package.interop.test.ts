@@ -7,6 +7,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { before, test } from "node:test";
 import { npmProducers, npmReaders } from "../clients/npm-clients.ts";
+import { runtimePath } from "../install.ts";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { freePorts } from "../targets.ts";
 import {
@@ -18,6 +19,7 @@ import {
   sqlProgram,
   sqlProgramOutput,
 } from "./packed-package.ts";
+import { installScenario, librarySteps, runScenario } from "./platform-scenario.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..", "..");
 const folder = newExternalDirectory();
@@ -104,8 +106,6 @@ console.log(port, StartError);
 const typedStreams = `
 import { Kafka } from "samsa/client";
 import { Builder, CommandSender, text } from "samsa/streams";
-import { runtimePath } from "../install.ts";
-import { installScenario, librarySteps, runScenario } from "./platform-scenario.ts";
 const accounts = new Builder().decider("accounts", {
   initial: () => 0,
   decide: (command: string, count): string[] => [command + count],
