@@ -1,6 +1,6 @@
 /** Parent and child processes. Windows has no signals between them. */
 import type { ChildProcess } from "node:child_process";
-import { readSystemErrorCode } from "../real/file-system-error.ts";
+import { readSystemErrorCode } from "./system-error.ts";
 
 export const isWindows: boolean = process.platform === "win32";
 

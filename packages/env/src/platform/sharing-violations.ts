@@ -2,10 +2,11 @@
  * Windows cannot rename, replace or remove a file while another program has it open, as virus scanners and indexers do
  * for a moment. Such calls are retried there.
  */
-import { readSystemErrorCode } from "../real/file-system-error.ts";
-import { setTimeout } from "../real/timers.ts";
 import { isWindows } from "./processes.ts";
+import { readSystemErrorCode } from "./system-error.ts";
 
+// Copied now, so that the fake timers of a test do not replace it.
+const { setTimeout } = process.getBuiltinModule("node:timers");
 const retryMs = 20;
 const waitMsMax = 10_000;
 /** A synchronous call blocks the event loop while it waits. */

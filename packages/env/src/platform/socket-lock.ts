@@ -6,8 +6,8 @@
 import fs from "node:fs";
 import net from "node:net";
 import type { FileLock } from "../file-system.ts";
-import { readSystemErrorCode } from "../real/file-system-error.ts";
 import { isWindows } from "./processes.ts";
+import { readSystemErrorCode } from "./system-error.ts";
 
 export const hasSocketLocks: boolean = isWindows || process.platform === "linux";
 

@@ -1,12 +1,8 @@
 /** Converts Node's errors. */
 import { FileSystemError } from "../file-system.ts";
+import { readSystemErrorCode } from "../platform/system-error.ts";
 
 /** A call that failed without an error (for example because nothing was written) becomes an I/O error. */
 export function fileSystemError(operation: string, path: string, cause: unknown, written = 0): FileSystemError {
   return new FileSystemError({ code: readSystemErrorCode(cause) ?? "EIO", operation, path, written, cause });
-}
-
-export function readSystemErrorCode(error: unknown): string | undefined {
-  if (!Error.isError(error) || !("code" in error)) return undefined;
-  return typeof error.code === "string" ? error.code : undefined;
 }

@@ -4,8 +4,9 @@ import { dirname, resolve } from "node:path";
 import type { File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
 import { isWindows } from "../platform/processes.ts";
 import { retryWhileInUse, retryWhileInUseNow } from "../platform/sharing-violations.ts";
+import { readSystemErrorCode } from "../platform/system-error.ts";
 import { RealFile } from "./file.ts";
-import { fileSystemError, readSystemErrorCode } from "./file-system-error.ts";
+import { fileSystemError } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
 
 type Mode = "read" | "write" | "create" | "append";

@@ -14,7 +14,7 @@ import { messageOf } from "../common/errors.ts";
 import type { FileLock } from "../file-system.ts";
 import { withoutExperimentalWarning } from "../platform/experimental.ts";
 import { hasSocketLocks, lockWithSocket } from "../platform/socket-lock.ts";
-import { readSystemErrorCode } from "./file-system-error.ts";
+import { readSystemErrorCode } from "../platform/system-error.ts";
 
 const O_EXLOCK = 0x20;
 
