@@ -74,6 +74,8 @@ for (const [name, { encode, decode }] of Object.entries(codecs)) {
       const stored = encode(bytes);
       assert(decompress(codec, stored, { bytesMax: bytes.length }).equals(bytes), stored.toString("hex"));
       for (const damaged of [damage(stored), damage(stored), damage(stored)]) {
+        // For Kafka's reader and ours, an empty stored block ends an lz4 frame. The library reads on.
+        if (codec === compression.LZ4 && damaged.includes("00000080", 0, "hex")) continue;
         loadWorkspace(damaged, bytesMax).bytes.fill(below(256), 0, bytesMax);
         try {
           assert(decompress(codec, damaged, { bytesMax }).equals(decode(damaged)));

@@ -43,7 +43,8 @@ export function zstdContentBytesMax(bytes: Buffer): number | undefined {
   for (let at = 0; at < bytes.length && total < Number.POSITIVE_INFINITY; ) {
     const frame = readZstdFrame(bytes, at, headersMax - headers);
     if (frame === undefined || frame.end > bytes.length) return undefined;
-    total += Math.min(frame.claimedBytes ?? Number.POSITIVE_INFINITY, frame.blockBytesMax);
+    if ((frame.claimedBytes ?? 0) > frame.blockBytesMax) return undefined;
+    total += frame.claimedBytes ?? frame.blockBytesMax;
     headers += frame.headers;
     at = frame.end;
   }
