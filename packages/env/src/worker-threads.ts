@@ -18,6 +18,8 @@ export interface WorkerThreads<Request, Response> {
   /** The available cores are a limit, too. */
   threadsMax: number;
   readonly threadCount: number;
+  /** A new job would wait for several others. */
+  readonly hasBacklog: boolean;
   /** The time that all threads have spent on jobs. */
   readonly busyMs: number;
   /**

@@ -283,6 +283,7 @@ export const suites: readonly Suite[] = [
   { name: "group-tools", needs: ["java-clients"], brokers: both },
   { name: "cordoned-directories", needs: ["kafka"], brokers: both },
   { name: "connection-limits", needs: ["kafka"], brokers: both },
+  { name: "io-threads", needs: ["kafka", "kcat"], brokers: ["samsa"] },
   { name: "raw-frames", needs: ["newer-kafka"], brokers: ["samsa"], core: true },
   { name: "controller-walks", needs: ["kafka"], brokers: ["samsa"] },
   { name: "group-walks", needs: ["kafka"], brokers: ["samsa"] },

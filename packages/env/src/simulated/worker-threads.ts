@@ -10,6 +10,7 @@ export class SimulatedWorkerThreads<Request, Response> implements WorkerThreads<
   threadsMax = 1;
   threadCount = 0;
   busyMs = 0;
+  #jobCount = 0;
   readonly #program: WorkerProgram<Request, Response>;
   readonly #timeline: SimulationTimeline;
   readonly #process: HostProcess;
@@ -18,6 +19,10 @@ export class SimulatedWorkerThreads<Request, Response> implements WorkerThreads<
     this.#program = program;
     this.#timeline = timeline;
     this.#process = process;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#jobCount >= 2;
   }
 
   shouldOffload(): boolean {
@@ -29,7 +34,9 @@ export class SimulatedWorkerThreads<Request, Response> implements WorkerThreads<
     const { prng } = this.#timeline;
     const durationUs = prng.within(jobUs);
     this.threadCount = 1;
+    this.#jobCount++;
     this.#timeline.schedule(this.#process, "worker thread", durationUs, () => {
+      this.#jobCount--;
       this.busyMs += durationUs / 1000;
       const hasDied = this.threadCount === 0 || prng.chance(deathProbability);
       done(hasDied ? undefined : this.#program.handle(Buffer.concat(inputs), request));

@@ -55,6 +55,7 @@ const threads: ThreadPool = {
     threadsMax: 1,
     threadCount: 1,
     busyMs: 0,
+    hasBacklog: false,
     shouldOffload: () => false,
     run: (inputs, request, done) => done(program.handle(Buffer.concat(inputs), request)),
     close() {},

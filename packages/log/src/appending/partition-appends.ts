@@ -61,7 +61,10 @@ export class PartitionLogAppender {
   #isForThread(records: Buffer): boolean {
     const { config, context } = this.#state;
     if (records.length < recordBatchHeaderBytes || records.length > config.maxMessageBytes) return false;
-    return targetCompression(records, config) === undefined && context.batchThreads.shouldValidate(records);
+    return (
+      targetCompression(records, config) === undefined &&
+      context.batchThreads.shouldValidate(records, this.#waiting?.isEmpty ?? true)
+    );
   }
 
   #waitingAppends(): DeferredAppendQueue {

@@ -72,9 +72,8 @@ for (const end of ["close", "abandon"] as const) {
 
 test("appends beyond the wait queue's limit are rejected in order, and a new producer cannot skip a rejected batch", async () => {
   const t = await TestLog.open({ config: { ...config, segmentBytes: 1 << 28 } });
-  const noise = Buffer.alloc(1_000_000);
-  for (let at = 0; at < noise.length; at++) noise[at] = (at * at * 31 + (at >> 7)) & 0x7f;
-  const plain = buildTestBatch({ values: [noise.toString("latin1")] });
+  // It waits like any other batch, but is never written.
+  const oversized = buildTestBatch({ values: ["x".repeat(config.maxMessageBytes)] });
   const order: number[] = [];
   const append = (records: Buffer, name: number): Promise<number> =>
     new Promise((resolve) =>
@@ -86,11 +85,11 @@ test("appends beyond the wait queue's limit are rejected in order, and a new pro
   const producer = (baseSequence: number) =>
     buildTestBatch({ values: ["p"], producerId: 7, producerEpoch: 0, baseSequence });
   const appends = [append(bomb("a"), 0), append(bomb("b"), 1), append(bomb("c"), 2)];
-  for (let index = 3; index < 72; index++) appends.push(append(Buffer.from(plain), index));
+  for (let index = 3; index < 72; index++) appends.push(append(oversized, index));
   appends.push(append(producer(4), 72));
   const errors = await t.settle(Promise.all(appends));
   assert.strictEqual(errors.at(-1), errorCode.KAFKA_STORAGE_ERROR);
-  assert.deepStrictEqual(errors.slice(0, 60), new Array(60).fill(0));
+  assert.deepStrictEqual(errors.slice(0, 60), [0, 0, 0, ...new Array(57).fill(errorCode.MESSAGE_TOO_LARGE)]);
   assert.deepStrictEqual(
     order,
     [...order].sort((left, right) => left - right),

@@ -17,8 +17,11 @@ import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
 import type { BatchSummary } from "../threads/batch-program.ts";
 import { type InvalidBatch, invalidBatchResult, type ValidBatch } from "./append-validation.ts";
 
-/** The most bytes of a partition's batches that may wait. Beyond it, only the refusals are queued. */
-const waitingBytesMax = 64 * 1024 * 1024;
+/**
+ * The most bytes of a partition's batches that may wait. Beyond it, only the refusals are queued. It is above the node's
+ * default limit for requests, so that an overload slows the producers down instead of failing their batches.
+ */
+const waitingBytesMax = 512 * 1024 * 1024;
 
 type Outcome = ValidBatch | InvalidBatch;
 
@@ -75,6 +78,10 @@ export class DeferredAppendQueue {
   constructor(tools: Tools, actions: WaitingAppendsActions) {
     this.#tools = tools;
     this.#actions = actions;
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
   }
 
   take(request: AppendRequest, done: Done): void {

@@ -26,12 +26,19 @@ const anyBatch = fc
     return batch;
   });
 
+let jobsRun = 0;
+
 /** The simulated threads finish in any order, and some die. */
 async function appendAll(batches: readonly Buffer[], config: LogConfig, seed: number, shouldOffload: () => boolean) {
   const t = await TestLog.open({ config, seed });
   const { threads } = t.world;
-  const openWorkers: ThreadPool["openWorkers"] = (...given) =>
-    Object.assign(threads.openWorkers(...given), { shouldOffload });
+  const openWorkers: ThreadPool["openWorkers"] = (program, logger) => {
+    const handle: typeof program.handle = (input, request) => {
+      jobsRun++;
+      return program.handle(input, request);
+    };
+    return Object.assign(threads.openWorkers({ ...program, handle }, logger), { shouldOffload });
+  };
   t.world = { ...t.world, threads: { run: threads.run.bind(threads), openWorkers } };
   await t.restart();
   const appends = [];
@@ -70,8 +77,18 @@ test("valid and invalid batches get the same errors and offsets with worker thre
     },
   );
   await fc.assert(property, { numRuns: 40, seed: 1 });
+  assert(jobsRun > 40, `${jobsRun} jobs`);
   const { NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP } = errorCode;
   assert.deepStrictEqual(errors, new Set([NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP]));
+});
+
+test("a small batch of an idle partition stays on the event loop while the threads have a backlog", async () => {
+  const threads = new BatchThreads((await TestLog.open()).world);
+  threads.workers.shouldOffload = () => true;
+  const small = buildTestBatch({ values: ["a"], compression: compression.LZ4 });
+  assert(threads.shouldValidate(small, true));
+  for (let count = 0; count < 5000; count++) threads.validate(small, () => {});
+  assert.deepStrictEqual([threads.shouldValidate(small, true), threads.shouldValidate(small, false)], [false, true]);
 });
 
 test("a real thread confirms batches of every codec, and decompresses a large one within its limit", async (context) => {

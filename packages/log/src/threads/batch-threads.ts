@@ -19,6 +19,8 @@ import {
 
 /** A job is sent at this compressed size, or at the end of the turn. It then takes between 0.2 and 1 ms. */
 const jobBytes = 128 * 1024;
+/** The default `batch.size` of Java's producer. */
+const smallBatchBytesMax = 16 * 1024;
 
 /** `summary` is undefined if the event loop must validate the batch. */
 type Validated = (summary: BatchSummary | undefined) => void;
@@ -53,13 +55,17 @@ export class BatchThreads {
     this.workers = threads.openWorkers(batchProgram, logger);
   }
 
-  /** An uncompressed batch stays on the event loop, because copying it takes as long as validating it. */
-  shouldValidate(records: Buffer): boolean {
+  /**
+   * An uncompressed batch stays on the event loop, because copying it takes as long as validating it. So does a small
+   * batch of an idle partition, if it would wait behind the backlog of other partitions.
+   */
+  shouldValidate(records: Buffer, isPartitionIdle: boolean): boolean {
     return (
       records.length >= recordBatchHeaderBytes &&
       recordBatch.compressionCode(records, 0) !== compression.NONE &&
       recordBatch.sizeInBytes(records, 0) === records.length &&
-      this.workers.shouldOffload(records.length)
+      this.workers.shouldOffload(records.length) &&
+      !(isPartitionIdle && records.length <= smallBatchBytesMax && this.workers.hasBacklog)
     );
   }
 

@@ -38,7 +38,8 @@ function open(context: TestContext, program = testProgram) {
     nowMs += 60_000;
     for (const timer of timers.splice(0)) timer();
   };
-  return { workers, run, warnings, passMinute };
+  const pass = (ms: number): number => (nowMs += ms);
+  return { pass, workers, run, warnings, passMinute };
 }
 
 test("threads start with the first jobs, stay within their limit, and end when they are idle", async (context) => {
@@ -84,6 +85,21 @@ test("jobs are returned if the entry file is missing, and after the threads were
   const unfinished = run("echo", "a");
   workers.close();
   assert.deepEqual([await unfinished, await run("echo", "b"), workers.threadCount], [undefined, undefined, 0]);
+});
+
+test("a busy process with several cores offloads work as soon as a thread has started", async (context) => {
+  const { workers, run, pass } = open(context);
+  const hasCores = availableParallelism() > 1;
+  workers.shouldOffload(1e7);
+  for (const start = process.cpuUsage(); process.cpuUsage(start).user < 70_000; );
+  pass(100);
+  assert.deepEqual([workers.shouldOffload(1), workers.threadCount], [false, hasCores ? 1 : 0]);
+  await run("echo", "a");
+  assert.equal(workers.shouldOffload(1), hasCores);
+  const jobs = Array.from({ length: 20 }, () => run("echo", "a"));
+  assert(workers.hasBacklog);
+  await Promise.all(jobs);
+  assert(!workers.hasBacklog);
 });
 
 test("a process is busy only while it has both a high CPU usage and much work for threads", () => {

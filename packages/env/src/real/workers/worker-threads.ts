@@ -12,7 +12,7 @@ import { LoadMeter } from "./load-meter.ts";
 import { jobsPerThreadMax, type WorkerJob, WorkerThread } from "./worker-thread.ts";
 
 const idleMsMax = 60_000;
-/** The delay after a thread has died. It doubles each time, because a missing entry file stays missing. */
+/** The delay after a thread has died. It doubles until a job succeeds, because a missing entry file stays missing. */
 const firstRetryMs = 1000;
 
 export class RealWorkerThreads<Request, Response> implements WorkerThreads<Request, Response> {
@@ -37,6 +37,10 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
 
   get threadCount(): number {
     return this.#threads.length;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#waiting.length > 0;
   }
 
   shouldOffload(bytes: number): boolean {
@@ -83,6 +87,7 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
       const thread: WorkerThread<Request, Response> = new WorkerThread(entryUrl(this.#program), {
         available: (busyMs) => {
           this.busyMs += busyMs;
+          if (busyMs > 0) this.#retryMs = firstRetryMs;
           this.#dispatch();
         },
         exited: (reason) => {
