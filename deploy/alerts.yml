@@ -97,3 +97,24 @@ groups:
         annotations:
           summary: "The group {{ $labels.consumergroup }} has lag in partitions where it commits nothing."
           action: "samsa groups describe {{ $labels.consumergroup }}"
+      - alert: SamsaWorkloadFailed
+        expr: max by (job, kind, name, code) (samsa_problems{severity="critical"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The {{ $labels.kind }} {{ $labels.name }} has stopped: {{ $labels.code }}."
+          action: "samsa health"
+      - alert: SamsaWorkloadProblem
+        expr: max by (job, kind, name, code) (samsa_problems{severity="warning"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.kind }} {{ $labels.name }} has the problem {{ $labels.code }}."
+          action: "samsa health"
+      - alert: SamsaBackupOld
+        expr: time() - max by (job) (samsa_backup_last_timestamp_seconds) > 2 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The last backup is more than two days old."
+          action: "Check the job that runs samsa backup."

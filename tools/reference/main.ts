@@ -10,6 +10,7 @@ import { join } from "node:path";
 enableCompileCache();
 const { settingsPage } = await import("./settings-page.ts");
 const { connectorsPage, convertersPage, transformsPage } = await import("./connect-pages.ts");
+const { problemsPage } = await import("./problems-page.ts");
 const { withPackageDiagram } = await import("./package-diagram.ts");
 
 const root = join(import.meta.dirname, "../..");
@@ -25,6 +26,7 @@ const pages = {
   "docs/reference/connectors.md": await connectorsPage(),
   "docs/reference/converters.md": convertersPage(),
   "docs/reference/transforms.md": transformsPage(),
+  "docs/reference/problems.md": problemsPage(),
   "docs/internals/architecture.md": withPackageDiagram(read("docs/internals/architecture.md")),
 };
 

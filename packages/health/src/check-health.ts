@@ -3,12 +3,13 @@ import { KafkaError } from "@samsa/client";
 import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkDisks } from "./checks/disks.ts";
-import { createFinding, type FindingSeverity, type HealthFinding } from "./checks/finding.ts";
+import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
-import { checkConnectorsQueriesAndTables, checkHangingTransactions } from "./checks/workloads.ts";
+import { checkConnectorsQueriesAndTables, checkHangingTransactions, checkProblems } from "./checks/workloads.ts";
+import { compareSeverities } from "./problems/problem.ts";
 import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
 
 const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
@@ -21,16 +22,16 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkHangingTransactions,
   checkLastBackup,
 ];
-const severities: readonly FindingSeverity[] = ["critical", "warning", "notice"];
 
 /** Returns the findings, the most severe first; none for a healthy cluster. */
 export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}): HealthFinding[] {
   const findings = [
     ...checks.flatMap((check) => check(state)),
     ...checkConnectorsQueriesAndTables(workloads),
+    ...checkProblems(workloads),
     ...failedChecks(state, workloads),
   ];
-  return findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  return findings.toSorted(compareSeverities);
 }
 
 /** `error`: why `readClusterState` has rejected. */

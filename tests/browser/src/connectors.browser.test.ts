@@ -66,6 +66,24 @@ test("the console shows a failed connector's error, and can restart and delete t
   await page.close();
 });
 
+test("the overview shows a connector's problem, and its button acknowledges it", async () => {
+  const file = join(inbox, "cut.csv");
+  writeFileSync(file, 'id,city\n1,"Ma');
+  await using producer = kafka.producer();
+  await producer.send("cities", { value: '{"id":2,"city":"Lund"}' });
+  await add("cities", { "connector.class": "file-sink", file, topics: "cities" });
+  const page = await openPage("/");
+  const finding = page.getByText(/The connector cities: A file does not have the expected form/);
+  await finding.click();
+  await checkAccessibility(page);
+  await page.getByRole("button", { name: "Acknowledge", exact: true }).click();
+  await page.getByRole("button", { name: "Acknowledge the problem" }).click();
+  await finding.waitFor({ state: "detached" });
+  assert.deepEqual(await (await fetch(`${url}/samsa/problems`)).json(), []);
+  await fetch(`${url}/connectors/cities`, { method: "DELETE" });
+  await page.close();
+});
+
 test("the console's form for a new connector lists the connector's settings and shows validation errors", async () => {
   const outside = join(directory, "outside.csv");
   for (const file of [outside, join(inbox, "shop.csv")]) writeFileSync(file, "id,city\n1,Oslo\n2,Lima\n");

@@ -16,7 +16,9 @@ import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { printResult } from "../terminal/output.ts";
+import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { defineAcknowledge } from "./acknowledge.ts";
 import { checkNodesCanStop, type NodeStopCheckOptions } from "./health-without.ts";
 import { readServerWorkloads } from "./server-workloads.ts";
 
@@ -35,6 +37,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--ignore <codes>", "leave out findings with these codes, such as single-replicas", parseFindingCodes);
   addClusterOptions(command);
   addOutputOptions(command);
+  defineAcknowledge(command, terminal);
   command.action(async (options: HealthOptions) => {
     const { without, wait, ignore, timeout = 0 } = options;
     if (wait !== undefined && without === undefined) throw new StartError("--wait requires --without.");
@@ -85,7 +88,7 @@ function runnable(finding: HealthFinding, connection: string): HealthFinding {
 }
 
 function textOf({ severity, code, cause, advice, command }: HealthFinding): string {
-  return `${severity.toUpperCase()} ${code}\n  ${cause}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}\n`;
+  return `${severity.toUpperCase()} ${code}\n  ${cause.split("\n").map(escapeControlCharacters).join("\n  ")}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}\n`;
 }
 
 function parseNodeIds(text: string, previous: readonly number[] = []): number[] {

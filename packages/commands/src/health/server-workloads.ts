@@ -1,6 +1,7 @@
 /** Requests the state of connectors, queries and tables from the servers that the brokers report. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ClusterState, ServerWorkloads } from "@samsa/health";
+import type { OwnedProblem } from "@samsa/health/problems";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
 import { ConnectRestClient, type ListedConnector } from "../connect/connect-service.ts";
@@ -14,6 +15,7 @@ import {
 } from "../servers/find-server.ts";
 import { TablesRestClient } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { createProblemsClient } from "./problems-client.ts";
 
 interface Caller {
   readonly terminal: Terminal;
@@ -28,18 +30,18 @@ interface ListedQuery {
 
 /** Each server knows only its own failed queries and commits, so all of them are requested. */
 export async function readServerWorkloads(kafka: Kafka, state: ClusterState, caller: Caller): Promise<ServerWorkloads> {
+  const problems: OwnedProblem[] = [];
   const failedRequests: NonNullable<ServerWorkloads["failedRequests"]>[number][] = [];
   async function fromEach<Item>(
     kind: SidecarServerKind,
     read: (server: ServerUrlAndLogin) => Promise<readonly Item[]>,
   ) {
-    const running = state.brokers.filter(({ servers = [] }) =>
-      servers.some(({ name, state, url }) => name === kind.name && state === "ready" && url !== null),
-    );
-    const results = running.map(async ({ id: brokerId }) => {
+    const results = nodesWithServer(state, kind).map(async (brokerId) => {
       try {
         await using server = await findServerInCluster(kafka, { ...caller, kind, brokerId });
-        return await read(server);
+        const [items, own] = await Promise.all([read(server), createProblemsClient(server.url, server.access).list()]);
+        problems.push(...own);
+        return items;
       } catch (error) {
         if (!(error instanceof StartError) && !KafkaError.is(error)) throw error;
         const isByDesign = error instanceof ServerNotFoundError && error.reason === "unusable";
@@ -59,8 +61,17 @@ export async function readServerWorkloads(kafka: Kafka, state: ClusterState, cal
     failedConnectors: lastOfEach(connectors, ({ name }) => name),
     failedQueries: lastOfEach(queries, ({ id }) => id),
     tables: lastOfEach(withProblemsLast, ({ name }) => name),
+    problems,
     failedRequests,
   };
+}
+
+export function nodesWithServer({ brokers }: Pick<ClusterState, "brokers">, kind: SidecarServerKind): number[] {
+  return brokers
+    .filter(({ servers = [] }) =>
+      servers.some(({ name, state, url }) => name === kind.name && state === "ready" && url !== null),
+    )
+    .map(({ id }) => id);
 }
 
 function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] {

@@ -5,6 +5,7 @@ import type { SqlServerAccess } from "./sql-service.ts";
 export type ServerAccess = SqlServerAccess;
 
 export interface ServerRequest {
+  readonly headers?: Readonly<Record<string, string>>;
   readonly method: string;
   /** JSON; empty for none. */
   readonly body?: string;
@@ -23,9 +24,10 @@ export function serverUrl(address: string): URL | null {
 export async function sendServerRequest(
   url: URL,
   { login, ca, checksHost = true }: ServerAccess,
-  { method, body = "", responseMsMax }: ServerRequest,
+  { method, body = "", responseMsMax, headers: own }: ServerRequest,
 ): Promise<{ readonly status: number; readonly body: string }> {
   const headers = {
+    ...own,
     accept: "application/json",
     "content-type": "application/json",
     ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),

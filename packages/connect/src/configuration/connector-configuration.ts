@@ -64,7 +64,6 @@ export interface ConnectorConfiguration {
   readonly hasCustomTransform: boolean;
   /** Returns the transforms that decide the key of a record, with their settings. */
   readonly keySteps: TransformChain["keySteps"];
-  readonly keyConversion: TransformChain["keyConversion"];
   /** The settings of topics that a source creates. */
   readonly newTopicConfigs: StringMap;
   readonly errors: readonly SettingError[];
@@ -158,7 +157,6 @@ export async function readConnectorConfiguration(
     transform: chain.apply,
     hasCustomTransform: chain.hasCustomTransform,
     keySteps: chain.keySteps,
-    keyConversion: chain.keyConversion,
     newTopicConfigs: newTopics.configs,
     errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
     ignored: others.ignored,

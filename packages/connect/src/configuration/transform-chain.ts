@@ -12,7 +12,7 @@ import {
   type TransformPlugin,
 } from "../transforms/index.ts";
 import { withoutFreeFormSchema, withoutInterimType } from "../transforms/structs.ts";
-import { findKeyChangingTransforms, findKeyConversion, type TransformStep } from "./key-transforms.ts";
+import { findKeyChangingTransforms, type TransformStep } from "./key-transforms.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
 import { findPlugin } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
@@ -20,7 +20,6 @@ import { type RawSettings, readSettings } from "./read-settings.ts";
 export interface TransformChain {
   readonly apply: Transform;
   readonly keySteps: (record: ConnectRecord) => unknown[];
-  readonly keyConversion: (record: ConnectRecord, key: Data) => string | undefined;
   readonly hasCustomTransform: boolean;
   readonly errors: readonly SettingError[];
   /** The settings that belong to the transforms, with their full names. */
@@ -132,18 +131,15 @@ export function createTransformChain(
       skips(record) ? record : mapKeyAndValue(transform(record, report), withoutFreeFormSchema);
     steps.push({
       apply,
-      skips,
       name: plugin.names[0],
       settings: read.values,
       side: plugin.hasSides ? side : undefined,
-      isCustom,
     });
   }
   const results = hasCustomTransform ? new WeakMap<ConnectRecord, ConnectRecord[]>() : undefined;
   const keySteps = (record: ConnectRecord): unknown[] => findKeyChangingTransforms(steps, record, results?.get(record));
-  const keyConversion = (record: ConnectRecord, key: Data) => findKeyConversion(steps, record, key);
   const apply = chained(steps, results);
-  return { apply, keySteps, keyConversion, hasCustomTransform, errors, definitions };
+  return { apply, keySteps, hasCustomTransform, errors, definitions };
 }
 
 function mapKeyAndValue(record: ConnectRecord | undefined, change: (data: Data) => Data): ConnectRecord | undefined {

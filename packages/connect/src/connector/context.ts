@@ -78,7 +78,7 @@ export interface SinkContext<Definitions extends SettingDefinitions> extends Con
   commitOffsets(offsets: readonly PartitionOffset[]): Promise<void>;
   /** For sinks that retry by themselves. The task is RESTARTING until `write` has succeeded, or the reason is undefined. */
   retrying(reason: string | undefined): void;
-  /** Says what the target lacks although the task runs, and what to do. The status shows it until a user restarts it. */
+  /** Says what the target lacks although the task runs, and what to do. It stays until a user acknowledges it or restarts the task. */
   reportProblem(problem: string): void;
 }
 

@@ -1,4 +1,5 @@
 /** A part of the context of sources that is not public. */
+import type { ProblemReporter } from "../problems/problem-reporter.ts";
 export interface InternalSourceContext {
   /** The topics in which the worker stores its connectors, their offsets and their states. */
   readonly storageTopics?: readonly string[];
@@ -11,6 +12,7 @@ export interface InternalSourceContext {
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
   readonly compressesRecords?: boolean;
-  /** Shows the reason in the status until a user restarts the connector, also after a failure or a rebalance. */
-  readonly reportLoss?: (reason: string) => void;
+  /** Whether the bytes of a key depend on its schema. */
+  readonly hasKeySchemas?: boolean;
+  readonly problems?: ProblemReporter;
 }

@@ -17,7 +17,7 @@ export interface TargetMarks {
   readonly written: Set<string>;
   /** Adds to the batches of the writer, which names a connector and a partition, and returns the resulting mark. */
   advance(target: string, writer: string, batches: 0 | 1): Promise<TargetMark>;
-  /** Returns the cause and the remedy for the status. */
+  /** Returns what has happened, in a sentence. */
   describeLoss(target: string): string;
 }
 

@@ -63,15 +63,6 @@ export function withLogicalColumnType(schema: Schema): Schema {
   return isNestedType(logical) ? schema : { ...schema, logical };
 }
 
-/** Types whose values look ordinary, but which the first release omitted from keys or gave another form. */
-export const unusualKeyTypes: WeakSet<Type> = new WeakSet();
-
-export function withUnusualKeyType<Given extends Schema>(schema: Given): Given {
-  const logical = { ...valueTypeOfConnectSchema(schema) };
-  unusualKeyTypes.add(logical);
-  return { ...schema, logical };
-}
-
 export interface SinkRecordTypes {
   readonly key: Type | undefined;
   /** For Debezium's envelope, the type of `before` and `after`. */

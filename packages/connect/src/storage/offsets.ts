@@ -28,7 +28,8 @@ export class SourceOffsetStore {
   #connectors = new Map<string, Map<string, readonly Kept[]>>();
   /** Gets the records during a second replay. */
   #next: SourceOffsetStore | undefined;
-  readonly #listeners = new Map<string, () => void>();
+  /** Each with its connector. */
+  readonly #noteListeners = new Map<(partition: SourcePartition) => void, string>();
   /** Each with its connector. */
   readonly #rollbackListeners = new Map<() => void, string>();
 
@@ -58,12 +59,14 @@ export class SourceOffsetStore {
     });
     kept.sort((a, b) => b.timestampMs - a.timestampMs);
     offsets.set(id, kept);
-    this.#listeners.get(`${id} ${connector}`)?.();
+    if (asJsonObject(partition).samsa === undefined) return;
+    for (const [listener, own] of this.#noteListeners) if (own === connector) listener(asJsonObject(partition));
   }
 
-  /** The listener is called after each record of the partition. It replaces an earlier one. */
-  setListener(connector: string, partition: SourcePartition, listener: () => void): void {
-    this.#listeners.set(`${canonicalJson(partition)} ${connector}`, listener);
+  /** The listener is called after each change of the connector's notes. Returns the function that removes it. */
+  onNote(connector: string, listener: (partition: SourcePartition) => void): () => void {
+    this.#noteListeners.set(listener, connector);
+    return () => this.#noteListeners.delete(listener);
   }
 
   /** Running sources still read their offsets, so only the result of a second replay counts. */

@@ -1,4 +1,6 @@
 /** The states of connectors and tasks, and the topics that they use, as `connect-status` has them. */
+
+import { isProblemCode, type Problem } from "@samsa/health/problems";
 import type { RecordToStore } from "./configurations.ts";
 import { asJsonObject, parseJsonObject } from "./json-objects.ts";
 
@@ -19,6 +21,10 @@ export interface ConnectorOrTaskStatus {
   readonly trace: string | undefined;
   readonly workerId: string;
   readonly version: string | undefined;
+  /** Since when it has been retrying, or waiting for its start. */
+  readonly sinceMs?: number | undefined;
+  /** Those of a running task that end with their cause. */
+  readonly problems?: readonly Problem[] | undefined;
 }
 
 interface OfConnector {
@@ -94,12 +100,14 @@ export class StatusStore {
 }
 
 function statusIn(value: unknown): ConnectorOrTaskStatus {
-  const { state, trace, worker_id: workerId, version } = asJsonObject(value);
+  const { state, trace, worker_id: workerId, version, since_ms: sinceMs, problems } = asJsonObject(value);
   return {
     state: connectorStates.find((each) => each === state) ?? "UNASSIGNED",
     trace: typeof trace === "string" ? trace : undefined,
     workerId: String(workerId ?? ""),
     version: typeof version === "string" ? version : undefined,
+    ...(typeof sinceMs === "number" && { sinceMs }),
+    ...(Array.isArray(problems) && { problems: problems.filter((each) => isProblemCode(each?.code)) }),
   };
 }
 
@@ -111,8 +119,8 @@ export function statusRecord(
 ): RecordToStore {
   const key = task === undefined ? `status-connector-${connector}` : `status-task-${connector}-${task}`;
   if (status === undefined) return { key, value: undefined };
-  const { state, trace = null, workerId, version = null } = status;
-  return { key, value: { state, trace, worker_id: workerId, generation: 1, version } };
+  const { state, trace = null, workerId, version = null, sinceMs, problems } = status;
+  return { key, value: { state, trace, worker_id: workerId, generation: 1, version, since_ms: sinceMs, problems } };
 }
 
 export function activeTopicRecord(

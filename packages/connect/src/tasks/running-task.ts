@@ -1,6 +1,7 @@
 /** Keeps a task running: after a failure it starts again by itself, later and later, for as long as the failure lasts. */
 import { KafkaError } from "@samsa/client";
 import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
+import { stalledMsMin } from "@samsa/health/problems";
 import { messageWithCauses } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
@@ -21,7 +22,8 @@ const fenced: ReadonlySet<string> = new Set(["PRODUCER_FENCED", "INVALID_PRODUCE
 export interface RunningTaskOptions {
   readonly clock: Clock;
   readonly run: (signal: AbortSignal, progress: TaskProgressListener) => Promise<void>;
-  readonly report: (state: ConnectorState, trace: string | undefined) => void;
+  /** `sinceMs`: when the failures of a restarting task began. */
+  readonly report: (state: ConnectorState, trace?: string, sinceMs?: number) => void;
   /**
    * Called when the task is fenced. Resolves when the group has confirmed that it belongs to this worker, or when the
    * signal is aborted.
@@ -36,6 +38,9 @@ export class RunningTask {
   readonly #stopping = new AbortController();
   readonly #running: Promise<void>;
   #hasFailed = false;
+  #failingSinceMs = 0;
+  /** When it last recovered; undefined while it fails. */
+  #recoveredMs: number | undefined = Number.NEGATIVE_INFINITY;
 
   constructor(options: RunningTaskOptions) {
     this.#options = options;
@@ -84,17 +89,24 @@ export class RunningTask {
         }
         if (clock.monotonicMs() - sinceMs > pauseMsMax) retries = 0;
         const pauseMs = backoffMs({ min: pauseMsMin, max: pauseMsMax }, retries++);
-        report("RESTARTING", `${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
+        this.#reportRetry(`${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
         await sleep(clock, pauseMs, { signal });
       }
     }
+  }
+
+  /** A task that fails again soon after each start has not recovered. */
+  #reportRetry(reason: string): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (nowMs - (this.#recoveredMs ?? nowMs) >= stalledMsMin) this.#failingSinceMs = nowMs;
+    this.#recoveredMs = undefined;
+    this.#options.report("RESTARTING", reason, this.#failingSinceMs);
   }
 
   /** The reports of one run. */
   #progress(signal: AbortSignal): TaskProgressListener {
     const { clock, report } = this.#options;
     let isRunning = false;
-    let trace: string | undefined;
     let trial: Timer | undefined;
     let retryReason: string | undefined;
     const worked = (): void => {
@@ -102,7 +114,8 @@ export class RunningTask {
       isRunning = true;
       retryReason = undefined;
       this.#hasFailed = false;
-      report("RUNNING", trace);
+      this.#recoveredMs ??= clock.nowMs();
+      report("RUNNING");
     };
     return {
       worked,
@@ -118,12 +131,7 @@ export class RunningTask {
         retryReason = reason;
         isRunning = false;
         this.#hasFailed = true;
-        report("RESTARTING", reason);
-      },
-      problem: (reason) => {
-        if (reason === trace) return;
-        trace = reason;
-        if (isRunning && !signal.aborted) report("RUNNING", trace);
+        this.#reportRetry(reason);
       },
     };
   }

@@ -2,36 +2,27 @@
  * Commits where a sink begins a partition, and notes that in `connect-offsets`. So a noted partition without an offset
  * has lost it: the offsets of a group without members expire, by default as early as the records after them.
  */
-import type { Consumer, TopicPartition } from "@samsa/client";
+import type { Consumer } from "@samsa/client";
 import { formatTopicPartition } from "@samsa/client/internals";
+import { createProblem } from "@samsa/health/problems";
 import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { SinkPartition } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
-import type { SinkStateStorage } from "./row-keys/sink-keys.ts";
+import { noteKeys, type SinkStateStorage } from "../storage/notes.ts";
 import type { TaskContext } from "./task-context.ts";
-
-/** The value of the field `samsa` in the source partitions of the notes. */
-export const begunPartitionKind = "begun";
 
 const brokerTimeoutMs = 5000;
 
-/** These notes have the same kind, so a change of the offsets deletes them, too. */
 export function createWrittenPartitions(notes: SinkStateStorage): ReadAheadContext["writtenPartitions"] {
-  const keyOf = ({ topic, partition }: TopicPartition) => ({
-    samsa: begunPartitionKind,
-    topic,
-    partition,
-    written: true,
-  });
   return {
-    has: (each) => notes.offsetOf(keyOf(each))?.topicId === (each.topicId ?? ""),
-    add: (each) => notes.store(keyOf(each), { topicId: each.topicId ?? "" }),
+    has: (each) => notes.offsetOf(noteKeys.written(each))?.topicId === (each.topicId ?? ""),
+    add: (each) => notes.store(noteKeys.written(each), { topicId: each.topicId ?? "" }),
   };
 }
 
 /** Returns the function for assigned partitions. Call it before the consumer is created. */
 export async function createStartOffsetCommitter(
-  { kafka, configuration: { framework }, progress }: TaskContext,
+  { kafka, configuration: { framework }, problems }: TaskContext,
   group: string,
   notes: SinkStateStorage,
 ): Promise<
@@ -47,9 +38,8 @@ export async function createStartOffsetCommitter(
     const found = earlier.get(topic);
     return found?.id === topicId && partition < found.partitions.length ? "latest" : "earliest";
   };
-  const keyOf = ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition });
   const isNoted = (each: SinkPartition): boolean => {
-    const note = notes.offsetOf(keyOf(each));
+    const note = notes.offsetOf(noteKeys.begun(each));
     return note?.group === group && note.topicId === each.topicId;
   };
   return async (consumer, assigned) => {
@@ -58,8 +48,12 @@ export async function createStartOffsetCommitter(
     const missing = assigned.filter((each) => !committed.has(formatTopicPartition(each)));
     const expired = missing.filter(isNoted).map(formatTopicPartition);
     if (expired.length > 0)
-      progress.problem(
-        `The group ${group} no longer has an offset for ${expired.slice(0, 10).join(", ")}${expired.length > 10 ? " and others" : ""}, so the sink continues at the ${from} record. Its target may lack records or have some twice. Offsets expire if no task runs for offsets.retention.minutes.`,
+      problems.raise(
+        createProblem(
+          "offsets-lost",
+          "",
+          `The group ${group} no longer has an offset for ${expired.slice(0, 10).join(", ")}${expired.length > 10 ? " and others" : ""}, so the sink continues at the ${from} record. Its target may lack records or have some twice. Offsets expire if no task runs for offsets.retention.minutes.`,
+        ),
       );
     for (const [at, partitions] of Map.groupBy(missing, startOf)) {
       const starts = (await records.offsets(partitions, at, { isolation })).flatMap((each) =>
@@ -70,6 +64,6 @@ export async function createStartOffsetCommitter(
     }
     for (const each of assigned)
       if (committed.has(formatTopicPartition(each)) && !isNoted(each))
-        notes.store(keyOf(each), { group, topicId: each.topicId });
+        notes.store(noteKeys.begun(each), { group, topicId: each.topicId });
   };
 }

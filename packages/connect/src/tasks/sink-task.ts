@@ -3,9 +3,9 @@
  *
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
-import type { ConsumedRecord, Consumer, KafkaError, Producer, TopicPartition } from "@samsa/client";
+import type { Consumer, KafkaError, Producer, TopicPartition } from "@samsa/client";
 import { ReplacedLogDetector } from "@samsa/client/internals";
-import { sleep } from "@samsa/env";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { typesHeaderName } from "@samsa/values";
 import { filterOfDeletedTopics } from "../connector/deleted-topics.ts";
 import { fetchGroupOffsets } from "../connector/group-offsets.ts";
@@ -20,61 +20,38 @@ import type {
 import { RecordRefused } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
-import type { MarkingSink } from "../connector/target-mark.ts";
-import { listedTypesLossOf } from "../connector/types.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
+import type { ConsumedBytes, InterceptedSink, SinkBatch, SinkInterceptor, SinkTaskParts } from "./interceptors.ts";
 import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { AddedPartitionChecker } from "./row-keys/added-partitions.ts";
-import { isRowSink, SinkKeyFormatChecker, type SinkStateStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter, createWrittenPartitions } from "./sink-start-offsets.ts";
 import { SinkSubscription } from "./sink-subscription.ts";
-import { TargetLossDetector } from "./target-losses.ts";
 import { createConnectorContext, raceWithAbort, type TaskContext, taskStopTimeoutMs } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
-import {
-  droppedBeforeImageWarning,
-  droppedTruncateWarning,
-  transformsDroppedBeforeImage,
-  transformsDroppedTruncate,
-} from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
-import { UnchangedValueChecker } from "./unchanged-values.ts";
 
-type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
-
-interface Converted {
-  readonly consumed: Consumed;
-  readonly record: SinkRecord;
-}
-
-interface BatchChecks {
-  readonly losses: TargetLossDetector | undefined;
-  readonly addedPartitions: AddedPartitionChecker | undefined;
-}
+type Converted = SinkBatch["converted"][number];
 
 /** The lag that others see is that of the committed offsets. */
-const commitMs = 1000;
-/** After a longer gap between batches the consumer's session may have ended, although the worker's has not. */
-const batchGapMsMax = 30_000;
+export const sinkCommitIntervalMs = 1000;
 const deadLetterBytesMax = 2 ** 30;
 /** A batch for a sink ends with the record that reaches this size, after decompression. */
 export const sinkBatchBytesMax = 4 * 1024 * 1024;
 
 export async function runSinkTask(
   context: TaskContext,
-  connector: SinkConnector,
-  storage: Readonly<Record<"keys" | "own", SinkStateStorage>>,
+  connector: InterceptedSink,
+  storage: SinkTaskParts["storage"],
 ): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
   const group = sinkGroupId(connectorName, framework);
   const commitStartOffsets = await createStartOffsetCommitter(context, group, storage.own);
   let newlyAssigned: readonly TopicPartition[] = [];
-  const sink: MarkingSink = await openUnlessStopped(connector, context, {
+  const sink: OpenSink = await openUnlessStopped(connector, context, {
     commitOffsets: (offsets) => commitOffsets(context, group, consumer, offsets),
     readAhead: (record, offsets) => readRecordsAhead(context, record, offsets, (each) => task.preview(each)),
     confirmOwnership: () => context.confirmed().then(() => signal.throwIfAborted()),
@@ -84,11 +61,6 @@ export async function runSinkTask(
     isUpgraded: context.isUpgraded,
     writtenPartitions: createWrittenPartitions(storage.own),
   });
-  const losses = sink.targetMarks && new TargetLossDetector(context, sink.targetMarks, storage.own);
-  const addedPartitions = isRowSink(configuration)
-    ? new AddedPartitionChecker(context, group, storage.keys)
-    : undefined;
-  const task: SinkTask = new SinkTask(context, sink, storage.keys, { losses, addedPartitions });
   const subscription = new SinkSubscription(context);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `${sinkInstanceIdPrefix(connectorName)}${context.task}`;
@@ -99,7 +71,7 @@ export async function runSinkTask(
     instanceId,
     topics: await subscription.first(),
     from: framework["consumer.override.auto.offset.reset"].toLowerCase() as "earliest",
-    ...(connector.commitsOffsets === true ? { autoCommit: false } : { commitIntervalMs: commitMs }),
+    ...(connector.commitsOffsets === true ? { autoCommit: false } : { commitIntervalMs: sinkCommitIntervalMs }),
     isolation: framework["consumer.override.isolation.level"].toLowerCase() as "read_committed",
     onAssigned: async (partitions) => {
       newlyAssigned = partitions;
@@ -112,8 +84,7 @@ export async function runSinkTask(
       for (const each of stored) await consumer.seek(each);
       const sought = new Set(stored.map(({ topic, partition }) => `${topic}-${partition}`));
       const others = identified.filter(({ topic, partition }) => !sought.has(`${topic}-${partition}`));
-      await losses?.onAssigned(identified, await fetchGroupOffsets(kafka, group, partitions));
-      addedPartitions?.onAssigned(identified);
+      await interceptor?.onAssigned(identified);
       await commitStartOffsets(consumer, others);
     },
     onDeleted({ topic, partition, offset, nextOffset }) {
@@ -125,21 +96,32 @@ export async function runSinkTask(
         return context.logger.info(`${deleted} after the sink had read them, and are not in its target.`);
       const exception =
         wasRead || connector.commitsOffsets ? "transaction markers or skipped records" : "transaction markers";
-      return context.progress.problem(
-        `${deleted} before the sink has stored them. Unless they were ${exception}, its target lacks their records. Write them again from their source, and raise the topic's retention.`,
+      return context.problems.raise(
+        createProblem(
+          "records-missed",
+          topic,
+          `${deleted} before the sink has stored them. Unless they were ${exception}, its target lacks their records. Raise the topic's retention.`,
+        ),
       );
     },
     onRevoked(partitions) {
       task.onRevoked(partitions);
-      losses?.onRevoked(partitions);
+      interceptor?.onRevoked(partitions);
       return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
     },
   });
-  consumer.detectReplacedLogs(createReplacedLogDetector(context), ({ topic, partition, offset }, nextOffset) => {
+  const interceptor = connector.intercept?.(context, { sink, group, storage });
+  const task: SinkTask = new SinkTask(context, sink, interceptor);
+  const replacedLogs = new ReplacedLogDetector(kafka.cluster, (message) => context.logger.warn(message));
+  consumer.detectReplacedLogs(replacedLogs, ({ topic, partition, offset }, nextOffset) => {
     const from = framework["consumer.override.auto.offset.reset"];
     const next = nextOffset === undefined ? `as auto.offset.reset=${from} says` : `at offset ${nextOffset}`;
-    context.progress.problem(
-      `${topic}-${partition} has fewer or other records before offset ${offset} than the sink has read, as after a restore of its data directory. The sink continues ${next}. Its target may lack records, have some twice, or have some that the topic has lost.`,
+    context.problems.raise(
+      createProblem(
+        "log-replaced",
+        topic,
+        `${topic}-${partition} has fewer or other records before offset ${offset} than the sink has read, as after a restore of its data directory. The sink continues ${next}. Its target may lack records, have some twice, or have some that the topic has lost.`,
+      ),
     );
   });
   // After this time the consumer leaves its group, even if the sink does not end.
@@ -152,12 +134,11 @@ export async function runSinkTask(
   try {
     signal.throwIfAborted();
     context.progress.started();
-    void losses?.checkAtIntervals();
     const following = subscription.follow(consumer);
     await Promise.race([task.run(consumer), following, closed.promise]);
   } finally {
     signal.removeEventListener("abort", stop);
-    losses?.close();
+    interceptor?.close();
     const { memberId = "" } = consumer.group ?? {};
     await consumer
       .close()
@@ -172,15 +153,9 @@ export async function runSinkTask(
   }
 }
 
-function createReplacedLogDetector({ kafka, logger, progress }: TaskContext): ReplacedLogDetector {
-  return new ReplacedLogDetector(kafka.cluster, (message) => {
-    logger.warn(message);
-    // One text covers all partitions, so that they do not displace other reports.
-    progress.problem(
-      "It is unknown whether a topic still has the records that the sink has read last, because a batch has changed or cannot be read. If a broker's data directory was restored, the target may lack records. The worker's log names the partitions.",
-    );
-  });
-}
+/** `loss`: what a converter could not read. */
+export const lostValuesProblem = (topic: string, loss: string): Problem =>
+  createProblem("values-missing", topic, `The records of ${topic} are written without ${loss}.`);
 
 /** By the metadata that the consumer reads by. All zeros if the broker is too old to have topic ids. */
 function topicIdOf({ kafka }: TaskContext, topic: string): string {
@@ -226,7 +201,8 @@ async function openUnlessStopped(
     ...createConnectorContext(context),
     ...consuming,
     retrying: (reason) => (reason === undefined ? context.progress.worked() : context.progress.retrying(reason)),
-    reportProblem: context.progress.problem,
+    problems: context.problems,
+    reportProblem: (detail) => context.problems.raise(createProblem("other", "", detail)),
   });
   try {
     return await raceWithAbort(context.signal, opening, "The task was stopped before its sink was open.");
@@ -236,7 +212,10 @@ async function openUnlessStopped(
   }
 }
 
-async function openSink(connector: SinkConnector, own: SinkContext<SettingDefinitions>): Promise<OpenSink> {
+async function openSink(
+  connector: SinkConnector,
+  own: SinkContext<SettingDefinitions> & Pick<TaskContext, "problems">,
+): Promise<OpenSink> {
   if (connector.open !== undefined) return connector.open(own);
   return { write: (records) => connector.write(records, own) };
 }
@@ -244,79 +223,64 @@ async function openSink(connector: SinkConnector, own: SinkContext<SettingDefini
 class SinkTask {
   readonly #context: TaskContext;
   readonly #sink: FingerprintingSink;
-  readonly #checks: BatchChecks;
+  readonly #interceptor: SinkInterceptor | undefined;
   readonly #bad: BadRecordReporter;
   readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
-  readonly #keys: SinkKeyFormatChecker | undefined;
-  readonly #unchanged: UnchangedValueChecker;
-  /** The losses in a converter that are reported, each with its topic. */
-  readonly #lossy = new Set<string>();
+  readonly #reportTransform = (detail: string): void =>
+    this.#context.problems.raise(createProblem("transform-mismatch", "", detail));
   /** The first record of the current batch, until its partition is revoked. */
-  #current: Consumed | undefined;
+  #current: ConsumedBytes | undefined;
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
-  constructor(context: TaskContext, sink: OpenSink, storage: SinkStateStorage, checks: BatchChecks) {
-    this.#checks = checks;
+  constructor(context: TaskContext, sink: OpenSink, interceptor: SinkInterceptor | undefined) {
+    this.#interceptor = interceptor;
     this.#context = context;
     this.#sink = sink;
     this.#bad = new BadRecordReporter(context);
-    const { configuration, progress } = context;
-    this.#unchanged = new UnchangedValueChecker(configuration, progress.problem);
-    this.#keys = isRowSink(configuration)
-      ? new SinkKeyFormatChecker(configuration, storage, progress.problem, context.isUpgraded)
-      : undefined;
-    const { framework } = configuration;
+    const { framework } = context.configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
     this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
 
   async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
-    const { counts, configuration, progress, kafka } = this.#context;
-    const { clock } = kafka.cluster.world;
-    const { losses, addedPartitions } = this.#checks;
-    let previousBatchMs = clock.monotonicMs();
+    const { configuration, watch } = this.#context;
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
-    const ended = new AbortController();
-    void this.#keys?.checkAtIntervals(clock, ended.signal);
-    void this.#unchanged.checkCompactionAtIntervals(kafka, ended.signal);
     try {
-      for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
-        progress.working();
-        this.#current = batch[0];
-        const sinceMs = previousBatchMs;
-        previousBatchMs = clock.monotonicMs();
-        const converted: Converted[] = [];
-        for (const consumed of batch) {
-          const record = await this.#converted(consumed);
-          if (record !== undefined) converted.push({ consumed, record });
-        }
-        const [first, last] = [converted[0]?.record, batch.at(-1)];
-        if (last) {
-          await this.#unchanged.checkCompaction(kafka, last.topic);
-          await losses?.beforeBatch(last);
-          const hasKeys = converted.some(({ consumed }) => consumed.key !== null);
-          await addedPartitions?.beforeBatch(last, hasKeys);
-        }
-        // After a pause of the whole process, another worker may have written these records.
-        await this.#context.confirmed();
-        if (this.#context.signal.aborted) return;
-        this.requireCurrentBatch();
-        let isComplete = false;
-        try {
-          await this.#write(converted);
-          isComplete = true;
-          if (first) await losses?.afterBatch(first, this.#current !== undefined);
-        } finally {
-          await this.#reportLateWrite(batch, isComplete, clock.monotonicMs() - sinceMs > batchGapMsMax);
-        }
-        progress.worked();
-        counts.newestMs = batch.at(-1)?.timestamp;
-      }
+      for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax }))
+        if (!(await watch(this.#process(batch)))) return;
     } finally {
-      ended.abort();
       await this.#deadLetters?.close();
     }
+  }
+
+  /** Returns false if the task was stopped before it has written the records. */
+  async #process(records: readonly ConsumedBytes[]): Promise<boolean> {
+    const { counts, progress, problems, confirmed, signal } = this.#context;
+    progress.working();
+    this.#current = records[0];
+    const converted: Converted[] = [];
+    for (const consumed of records) {
+      const record = await this.#converted(consumed);
+      if (record !== undefined) converted.push({ consumed, record });
+    }
+    const batch = { consumed: records, converted, isAssigned: () => this.#current !== undefined };
+    await this.#interceptor?.beforeBatch(batch);
+    // After a pause of the whole process, another worker may have written these records.
+    await confirmed();
+    if (signal.aborted) return false;
+    this.requireCurrentBatch();
+    let isComplete = false;
+    try {
+      await this.#write(converted);
+      isComplete = true;
+    } finally {
+      await this.#interceptor?.afterBatch(batch, isComplete);
+    }
+    problems.flushInBackground();
+    progress.worked();
+    counts.newestMs = records.at(-1)?.timestamp;
+    return true;
   }
 
   onRevoked(partitions: readonly TopicPartition[]): void {
@@ -329,32 +293,13 @@ class SinkTask {
     if (this.#current === undefined) throw new Error("A partition was revoked before its records were written.");
   }
 
-  /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */
-  async #reportLateWrite(batch: readonly Consumed[], isComplete: boolean, isAfterGap: boolean): Promise<void> {
-    const { kafka, connectorName, configuration, confirmed, isHeld, progress } = this.#context;
-    const [first, last] = [batch[0], batch.at(-1)];
-    if (!isRowSink(configuration) || this.#sink.offsets !== undefined || !first || !last) return;
-    if (!isHeld()) await confirmed();
-    // The next owner needs this time to commit what it has written.
-    if (!isHeld()) await sleep(kafka.cluster.world.clock, 2 * commitMs);
-    else if (!isAfterGap) return;
-    const { topic, partition } = last;
-    // A part of a batch can undo the rest of it, for example with a truncate record.
-    const reached = isComplete ? last.offset + 1 : first.offset;
-    const committed = await fetchGroupOffsets(kafka, sinkGroupId(connectorName, configuration.framework), [last]);
-    if (!committed.some(({ offset }) => offset > reached)) return;
-    progress.problem(
-      `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so rows may be missing or have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`,
-    );
-  }
-
   /** Halves a refused batch until the bad record is found. An outage rejects, and everything is written again later. */
   async #write(batch: readonly Converted[]): Promise<void> {
     if (batch.length === 0) return;
     try {
       await this.#sink.write(batch.map(({ record }) => record));
       this.#context.counts.records += batch.length;
-      this.#keys?.written();
+      this.#interceptor?.written();
     } catch (error) {
       if (!RecordRefused.is(error)) throw error;
       const named = batch.length === 1 ? batch[0] : batch.find(({ record }) => record === error.record);
@@ -370,12 +315,12 @@ class SinkTask {
   }
 
   /** Converts a later record. It is refused, and its key is checked, only when its turn comes. */
-  preview(consumed: Consumed): Promise<SinkRecord | undefined> {
+  preview(consumed: ConsumedBytes): Promise<SinkRecord | undefined> {
     return this.#converted(consumed, true);
   }
 
   /** Returns undefined if the record is left out. */
-  async #converted(consumed: Consumed, isPreview = false): Promise<SinkRecord | undefined> {
+  async #converted(consumed: ConsumedBytes, isPreview = false): Promise<SinkRecord | undefined> {
     const { converters, transform, hasCustomTransform } = this.#context.configuration;
     const { topic, topicId = "", partition, offset, timestamp } = consumed;
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
@@ -393,20 +338,14 @@ class SinkTask {
       for (const { loss } of headers) this.#reportLoss(topic, loss);
       const typesHeader = header(typesHeaderName);
       const typed = this.#types.apply(typesHeader, topic, key, value, consumed.key);
-      this.#reportOtherPlaceholder(topic, typesHeader);
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
-      const transformed = transform(given, (problem) => this.#context.progress.problem(problem));
+      const transformed = transform(given, this.#reportTransform);
       const changed = transformed && hasCustomTransform ? withPlainValues(given, transformed) : transformed;
-      this.#unchanged.checkTransforms(given, changed);
-      if (transformsDroppedTruncate(given, changed)) this.#context.progress.problem(droppedTruncateWarning(topic));
-      if (changed !== undefined && transformsDroppedBeforeImage(given, changed))
-        this.#context.progress.problem(droppedBeforeImageWarning(topic));
-      if (changed === undefined) return undefined;
-      if (this.#keys && !typesHeader) this.#reportLoss(topic, listedTypesLossOf(changed.value));
+      const record = this.#interceptor ? this.#interceptor.transformed(given, changed, consumed, isPreview) : changed;
+      if (record === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
-      const timestampMs = changed.timestampMs ?? timestamp;
-      const record = this.#keys?.add(given, changed, consumed.key, isPreview) ?? changed;
+      const timestampMs = record.timestampMs ?? timestamp;
       const located = { ...record, originalTopic: topic, topicId, partition, offset, timestampMs };
       if (!this.#sink.needsFingerprints) return located;
       return Object.assign(located, { fingerprint: computeRecordFingerprint(timestamp, consumed.key, consumed.value) });
@@ -416,26 +355,11 @@ class SinkTask {
     }
   }
 
-  #reportOtherPlaceholder(topic: string, typesHeader: Uint8Array | null | undefined): void {
-    const own = this.#context.configuration.own["unavailable.value.placeholder"];
-    const written = own === undefined ? undefined : this.#types.placeholderOf(typesHeader, topic);
-    if (written !== undefined && written !== own)
-      this.#reportLoss(
-        topic,
-        `large values that an update leaves unchanged, because their source writes "${written}" for these. Give the sink the same unavailable.value.placeholder`,
-      );
-  }
-
   #reportLoss(topic: string, loss: string | undefined): void {
-    if (loss === undefined) return;
-    // An example can differ in each record.
-    const kind = `${topic} ${loss.split(", such as ")[0]}`;
-    if (this.#lossy.has(kind)) return;
-    this.#lossy.add(kind);
-    this.#context.progress.problem(`The records of ${topic} are written without ${loss}.`);
+    if (loss !== undefined) this.#context.problems.raise(lostValuesProblem(topic, loss));
   }
 
-  async #refuse(consumed: Consumed, stage: FailureStage, error: unknown): Promise<void> {
+  async #refuse(consumed: ConsumedBytes, stage: FailureStage, error: unknown): Promise<void> {
     const { topic, partition, offset, key, value, headerList: headers, timestamp: timestampMs } = consumed;
     const letter = this.#bad.refuse({ topic, partition, offset, key, value, headers, timestampMs }, stage, error);
     if (letter !== undefined) await this.#send(letter);

@@ -4,18 +4,17 @@
  * A request and its completion have a source partition each. Workers write the one and the task the other, so a request
  * that arrives during a snapshot is not overwritten by that snapshot's end.
  */
-import type { SnapshotRequest, SourcePartition } from "../connector/index.ts";
+import type { SnapshotRequest } from "../connector/index.ts";
 import type { RecordToStore } from "../storage/configurations.ts";
+import { noteKeys, snapshotRequestKind } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
-
-const requested = "snapshot requested";
 
 export function snapshotRequestRecords(
   offsets: SourceOffsetStore,
   connector: string,
   { table, truncate, id }: Pick<SnapshotRequest, "table" | "truncate"> & { readonly id: string },
 ): RecordToStore[] {
-  return offsets.recordsForAllKeys(connector, { samsa: requested, table }, { id, truncate });
+  return offsets.recordsForAllKeys(connector, noteKeys.snapshotRequest(table), { id, truncate });
 }
 
 /** Returns `takeSnapshotRequests` for one run of a task. */
@@ -27,9 +26,9 @@ export function createSnapshotRequestReader(
   const taken = new Map<string, unknown>();
   return () =>
     offsets.of(connector).flatMap(({ partition: { samsa, table }, offset: { id, truncate } }) => {
-      if (samsa !== requested || typeof table !== "string" || taken.get(table) === id) return [];
+      if (samsa !== snapshotRequestKind || typeof table !== "string" || taken.get(table) === id) return [];
       taken.set(table, id);
-      const partition: SourcePartition = { samsa: "snapshot accepted", table };
+      const partition = noteKeys.snapshotCompletion(table);
       if (offsets.get(connector, partition)?.id === id) return [];
       return [{ table, truncate: truncate === true, completion: { records: [], partition, offset: { id } } }];
     });

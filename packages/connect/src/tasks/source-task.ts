@@ -5,16 +5,17 @@
  * predecessor is fenced, so nothing is read twice or left out.
  */
 import type { Kafka, Producer } from "@samsa/client";
+import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { printDiagnosticJson, printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
+import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
+import type { SharedNote, SourceInterceptor } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
-import { keyFormatsConnectorName } from "./row-keys/key-formats.ts";
-import { createTopicRouting, type KeyFormatToStore, SourceKeyFormatChecker } from "./row-keys/source-keys.ts";
 import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
@@ -27,14 +28,7 @@ import {
   whenAborted,
 } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
-import {
-  droppedBeforeImageWarning,
-  droppedTruncateWarning,
-  transformsDroppedBeforeImage,
-  transformsDroppedTruncate,
-} from "./truncate-records.ts";
 import { TypesHeaderCache } from "./types-header.ts";
-import { UnchangedValueChecker } from "./unchanged-values.ts";
 
 export interface SourceStorage {
   readonly offsets: SourceOffsetStore;
@@ -54,10 +48,8 @@ export interface SourceTaskOptions {
    * the fence: the leader fences the replaced task either before or after that, so one of both notices.
    */
   readonly stillCurrent: () => Promise<void>;
-  readonly hasConnector: (name: string) => boolean;
+  readonly interceptor: SourceInterceptor;
   readonly sourcesOf: (topic: string) => readonly string[];
-  /** The status shows the reason until a user restarts the connector. */
-  readonly reportLoss: (reason: string) => void;
 }
 
 type Bytes = Uint8Array | null;
@@ -73,7 +65,7 @@ interface GivenRecord extends ConnectRecord {
   readonly onStored: SourceRecord["onStored"];
 }
 
-interface OffsetToStore extends KeyFormatToStore {
+interface OffsetToStore extends SharedNote {
   readonly offsetJson: string | undefined;
   /** The connector by default. */
   readonly owner?: string;
@@ -116,8 +108,8 @@ class SourceTask {
   readonly #queue: SourceQueue;
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
-  readonly #keys: SourceKeyFormatChecker;
-  readonly #unchanged: UnchangedValueChecker;
+  readonly #reportTransform = (detail: string): void =>
+    this.#context.problems.raise(createProblem("transform-mismatch", "", detail));
   #hasEnded = false;
   #isStartDeferred = false;
   #lastCommit: Promise<void> | undefined;
@@ -137,14 +129,7 @@ class SourceTask {
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
-    this.#unchanged = new UnchangedValueChecker(context.configuration, options.reportLoss);
     this.#lag = new SourceLagTracker(context.counts);
-    this.#keys = new SourceKeyFormatChecker(context.kafka, context.configuration, {
-      offsets: options.storage.offsets,
-      connectorName: context.connectorName,
-      isUpgraded: context.isUpgraded,
-      hasConnector: options.hasConnector,
-    });
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaderCache(context.configuration) : undefined;
   }
@@ -163,11 +148,12 @@ class SourceTask {
     const rollback = Promise.withResolvers<never>();
     const removeListener = offsets.onRollback(this.#context.connectorName, () => {
       const reason = `${topic} has lost its last records, so the source continues at its stored offsets.`;
-      this.#options.reportLoss(`${reason} Topics that have not lost theirs get those records twice.`);
+      this.#context.problems.raise(
+        createProblem("offsets-lost", "", `${reason} Topics that have not lost theirs get those records twice.`),
+      );
       rollback.reject(new Error(reason));
     });
     try {
-      void this.#unchanged.checkCompactionAtIntervals(this.#context.kafka, ending.signal);
       const committing = this.#commitAll(ending.signal);
       await Promise.race([committing, reading.then(() => whenAborted(ending.signal)), rollback.promise]);
     } finally {
@@ -192,8 +178,8 @@ class SourceTask {
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const { connectorName, progress, kafka } = this.#context;
-    const { connector, storage, reportLoss, sourcesOf } = this.#options;
+    const { connectorName, progress, problems, kafka, configuration } = this.#context;
+    const { connector, storage, interceptor, sourcesOf } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const hasTypesHeader = this.#types !== undefined;
     const waitForCommits = () => waitForWorkOrTimeout(kafka.cluster.world.clock, taskStopTimeoutMs, this.#whenIdle());
@@ -201,8 +187,9 @@ class SourceTask {
       ...createConnectorContext({ ...this.#context, signal }),
       ...({
         storageTopics: storage.topics,
-        reportLoss,
+        problems,
         sourcesOf,
+        hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,
         waitForCommits,
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
@@ -212,14 +199,15 @@ class SourceTask {
       offset: offsetOf({}),
       offsetOf,
       offsets: storage.offsets.of(connectorName),
-      ...createTopicRouting(storage.offsets, this.#context.configuration),
+      ...interceptor.routing,
       takeSnapshotRequests: createSnapshotRequestReader(storage.offsets, connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;
       },
       report: (lag) => {
         this.#lag.report(lag);
-        if (lag.problem !== undefined && !signal.aborted) progress.problem(lag.problem ?? undefined);
+        if (lag.problem !== undefined && !signal.aborted)
+          problems.setCurrent(problemIfAny("source-not-read", "", [lag.problem ?? undefined]));
       },
     });
     if (!this.#isStartDeferred) progress.started();
@@ -268,7 +256,7 @@ class SourceTask {
         else await this.#next();
         continue;
       }
-      this.#lastCommit = this.#commit(batches);
+      this.#lastCommit = this.#context.watch(this.#commit(batches));
       await this.#lastCommit;
       this.#queue.release(batches);
       this.#lag.setUncommitted(this.#queue.records);
@@ -288,8 +276,9 @@ class SourceTask {
       }
     }
     const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
-    const formats = await this.#keys.take(this.#options.reportLoss);
-    const keyFormats = formats.map((each) => ({
+    const notes = await this.#options.interceptor.takeNotes();
+    await this.#context.problems.flush();
+    const sharedNotes = notes.map((each) => ({
       ...each,
       owner: keyFormatsConnectorName,
       offsetJson: each.offset && printJson(each.offset),
@@ -297,7 +286,7 @@ class SourceTask {
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
-        await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...keyFormats]);
+        await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...sharedNotes]);
         break;
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -341,7 +330,6 @@ class SourceTask {
     for (const [topic, records] of Map.groupBy(toSend, (each) => each.topic)) {
       try {
         if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
-        await this.#unchanged.checkCompaction(this.#context.kafka, topic);
         for (const [record, error] of await this.#tooLargeAmong(topic, records)) refused.set(record, error);
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -397,15 +385,11 @@ class SourceTask {
     try {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
-      const transformed = transform(given, this.#options.reportLoss);
-      this.#unchanged.checkTransforms(given, transformed);
-      if (transformsDroppedTruncate(given, transformed)) this.#options.reportLoss(droppedTruncateWarning(topic));
-      if (transformed === undefined) return undefined;
-      if (transformsDroppedBeforeImage(given, transformed)) this.#options.reportLoss(droppedBeforeImageWarning(topic));
-      const changed = this.#keys.marked(given, transformed);
+      const changed = this.#options.interceptor.transformed(given, transform(given, this.#reportTransform));
+      if (changed === undefined) return undefined;
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);
-      this.#keys.add(given, changed, key);
+      this.#options.interceptor.keyConverted(given, changed, key);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.toBytes(changed.topic, changed.value);
       stage = "HEADER_CONVERTER";

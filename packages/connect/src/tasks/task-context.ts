@@ -6,6 +6,7 @@ import { withPlace } from "../compat/store-place.ts";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
+import type { TaskProblems } from "../problems/task-problems.ts";
 import type { StringMap } from "../storage/configurations.ts";
 
 /** How long a connector may take to end after the request to stop. */
@@ -20,8 +21,6 @@ export interface TaskProgressListener {
   readonly working: () => void;
   /** The task retries its work by itself. It counts as failed until it has worked. */
   readonly retrying: (reason: string) => void;
-  /** The task runs, but cannot deliver some records. Undefined clears the problem. */
-  readonly problem: (reason: string | undefined) => void;
 }
 
 export interface TaskMetrics {
@@ -44,7 +43,7 @@ export interface TaskContext {
   readonly kafka: Kafka;
   readonly configuration: ConnectorConfiguration;
   readonly connectorName: string;
-  /** The first release or Kafka Connect has created the connector. */
+  /** Samsa 0.4 or Kafka Connect has created the connector. */
   readonly isUpgraded?: boolean | undefined;
   readonly task: number;
   /** The settings of the task: those of the connector, and what the connector has added for this task. */
@@ -55,6 +54,9 @@ export interface TaskContext {
   readonly signal: AbortSignal;
   readonly access: MachineAccess;
   readonly progress: TaskProgressListener;
+  readonly problems: TaskProblems;
+  /** The task counts as stalled if the work takes too long. */
+  readonly watch: <Result>(work: Promise<Result>) => Promise<Result>;
   /** Resolves when the group confirms that the task belongs to this worker, or when the signal is aborted. */
   readonly confirmed: () => Promise<void>;
   /** Whether the task certainly has not been given to another worker. */

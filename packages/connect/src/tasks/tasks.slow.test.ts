@@ -254,7 +254,7 @@ test("a sink's status names what the header converter leaves out", async () => {
   for (const name of worker.names) await worker.delete(name);
 });
 
-test("a sink continues and reports it if a broker without fetch sessions has changed the last batch", async (context) => {
+test("a sink continues if a broker without fetch sessions has changed the last batch", async (context) => {
   const { prototype } = ReplacedLogDetector;
   const { findErrors, expect } = prototype;
   function withoutSession(this: ReplacedLogDetector, ...[response, session]: Parameters<typeof findErrors>) {
@@ -276,8 +276,5 @@ test("a sink continues and reports it if a broker without fetch sessions has cha
   assert.equal(await outcomeOf(opened, "changed", 1), undefined);
   await producer.send("changed", { value: "2" });
   await waitUntil(kafka, () => worker.counts("changed")[0]?.records === 2);
-  await waitUntil(kafka, () =>
-    /a batch has changed/.test(worker.storage.statuses.tasks("changed").get(0)?.trace ?? ""),
-  );
   await worker.delete("changed");
 });

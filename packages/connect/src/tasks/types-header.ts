@@ -117,11 +117,6 @@ export class DeclaredTypesReader {
   readonly #reader = new TypesHeaderReader();
   readonly #declared = new WeakMap<RecordTypes, DeclaredTypes>();
 
-  /** The source's placeholder for unchanged values, if it is not the default. */
-  placeholderOf(header: Uint8Array | null | undefined, topic: string): string | undefined {
-    return this.#reader.read(header, topic)?.placeholder;
-  }
-
   /** Like `converter.fromBytes`, but also for the windowed keys of SQL results. */
   readKey(
     converter: Converter,

@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createRealWorld, type FileSystem, silentLogger } from "@samsa/env";
+import { mergeProblems, type Problem } from "@samsa/health/problems";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../connector/index.ts";
 import { isGlobPattern } from "../connectors/files/file-glob.ts";
 import { RotatingFileReaders } from "../connectors/files/rotation/file-readers.ts";
 import { splitIntoTasks } from "../connectors/task-split.ts";
 
 const world = createRealWorld({ logger: silentLogger });
-const filesWithoutNotifications: FileSystem = { ...world.files, watchDirectory: () => () => undefined };
 
 interface FileTimes {
   readonly createdMs: number;
@@ -27,16 +27,17 @@ export class Folder implements AsyncDisposable {
   readonly #setting: string;
   readonly #lastLine: string;
   readonly #parts: readonly TaskSettings[];
-  readonly #problems = new Map<TaskSettings, string>();
+  readonly #current = new Map<TaskSettings, readonly Problem[]>();
+  readonly #raised: Problem[] = [];
   /** By inode. The real times depend on the machine's speed, and on the resolution of its file system. */
   readonly #times = new Map<string | undefined, FileTimes>();
   #tasks: RotatingFileReaders[] = [];
   #nowMs = 0;
   #modifiedMs = 1_800_000_000_001;
 
-  constructor(setting: string, { lastLine = "auto", tasks = 1, notifies = true } = {}) {
+  constructor(setting: string, { lastLine = "auto", tasks = 1 } = {}) {
     this.#files = {
-      ...(notifies ? world.files : filesWithoutNotifications),
+      ...world.files,
       status: async (path) => {
         const status = await world.files.status(path);
         return status && { ...status, ...this.#times.get(status.inode) };
@@ -48,7 +49,9 @@ export class Folder implements AsyncDisposable {
   }
 
   get problem(): string {
-    return [...this.#problems.values()].join("");
+    return mergeProblems([...this.#current.values(), this.#raised].flat())
+      .flatMap(({ details }) => details)
+      .join("\n");
   }
 
   pathOf(name: string): string {
@@ -98,7 +101,7 @@ export class Folder implements AsyncDisposable {
     for (const task of this.#tasks) {
       for await (const { partition, offset, records } of task.available()) {
         if (batches++ === batchesMax) return this.stop();
-        this.offsets.set(partition?.filename ?? partition?.task, JSON.parse(JSON.stringify(offset)));
+        this.offsets.set(partition?.filename, JSON.parse(JSON.stringify(offset)));
         this.values.push(...records.map(({ value, refused }) => refused ?? value.value));
       }
     }
@@ -148,9 +151,11 @@ export class Folder implements AsyncDisposable {
           if (dirname(path) === dirname(this.pathOf(this.#setting))) return path;
           throw new Error(`${name} is outside the source's folder.`);
         },
-        offsetOf: ({ filename, task }: SourcePartition) => this.offsets.get(filename ?? task),
-        name: "lines",
-        report: ({ problem }) => void this.#problems.set(task, problem ?? ""),
+        offsetOf: ({ filename }: SourcePartition) => this.offsets.get(filename),
+        problems: {
+          raise: (problem) => this.#raised.push(problem),
+          setCurrent: (problems) => this.#current.set(task, problems),
+        },
         offsets: Array.from(this.offsets, ([filename, offset]) => ({ partition: { filename }, offset })),
       },
     );

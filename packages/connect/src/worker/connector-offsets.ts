@@ -1,6 +1,7 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
 
 import type { Kafka, OffsetToCommit } from "@samsa/client";
+import { clearsProblems } from "../compat/earlier-problems.ts";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
@@ -8,13 +9,13 @@ import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import { knownTablesKind, tablesBeforeResetKind } from "../connector/table-lists.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
+import { begunPartitionKind, deleteNotes, isProblemNote } from "../storage/notes.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
 import { sinkGroupId, sinkInstanceIdPrefix } from "../tasks/sink-task.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { fetchSinkLag, type SinkLag } from "./sink-lag.ts";
-import { clearStoredProblems, forgetBegunPartitions } from "./stored-problems.ts";
 
 const resetMsMax = 20_000;
 
@@ -76,6 +77,7 @@ export class ConnectorOffsets {
       await this.#storage.storeOffsets(
         requested.flatMap(({ partition, offset }) => offsets.recordsForAllKeys(name, partition, offset ?? undefined)),
       );
+      if (requested.some(clearsProblems)) await deleteNotes(this.#setup, name, isProblemNote);
       return;
     }
     const groupId = sinkGroupId(name, await this.#resolve(config));
@@ -90,9 +92,12 @@ export class ConnectorOffsets {
       ...(moved.length === 0 ? [] : await groups.alterOffsets(groupId, moved)),
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
-    await forgetBegunPartitions(this.#setup, name, requested);
+    // Otherwise the sink would report that these partitions have lost their offsets.
+    const isNamed = ({ topic, partition }: JsonObject): boolean =>
+      requested?.some((each) => each.topic === topic && each.partition === partition) ?? true;
+    await deleteNotes(this.#setup, name, (note) => note.samsa === begunPartitionKind && isNamed(note));
     await this.#resetInTarget(connector, requested);
-    if (entries === undefined) await clearStoredProblems(this.#setup, name);
+    if (entries === undefined) await deleteNotes(this.#setup, name, isProblemNote);
   }
 
   /** A task that was killed, or stopped while it joined, stays a static member until its session expires. */

@@ -4,6 +4,7 @@
  */
 
 import type { Clock, Logger } from "@samsa/env";
+import { isClearedByRestart } from "../compat/earlier-problems.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
@@ -17,6 +18,7 @@ import {
   taskCountRecord,
 } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
+import { begunPartitionKind, deleteNotes } from "../storage/notes.ts";
 import { activeTopicRecord, type ConnectorState, statusRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { fenceTransactionalId } from "../tasks/source-task.ts";
@@ -28,7 +30,6 @@ import {
   whenAborted,
 } from "../tasks/task-context.ts";
 import { reportStatus, storedTaskConfig, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
-import { clearStoredProblems, forgetRemovedSink } from "./stored-problems.ts";
 
 const removalMsMax = 10_000;
 /** More than a task may take to stop. */
@@ -122,12 +123,12 @@ export class ConnectorRunner {
         this.#settled.resolve();
         await whenAborted(signal);
       },
-      report: (state, trace) => {
+      report: (state, trace, sinceMs) => {
         this.#written.resolve();
         const { leader } = this.#setup.group;
         if (typeof leader === "object") return;
-        if (trace !== undefined) this.#logger.error(hide(trace), { state });
-        const shown = { state: state === "RUNNING" ? defaultValue : state, trace: trace && hide(trace) };
+        if (trace !== undefined) this.#logger[state === "FAILED" ? "error" : "warn"](hide(trace), { state });
+        const shown = { state: state === "RUNNING" ? defaultValue : state, trace: trace && hide(trace), sinceMs };
         reportStatus(this.#setup, { connector: this.#name, task: undefined }, shown);
       },
       // Another leader has written.
@@ -211,8 +212,9 @@ export class ConnectorRunner {
     const late = new AbortController();
     try {
       await this.#ended(0, this.#closing.signal);
-      await clearStoredProblems(this.#setup, this.#name);
-      await forgetRemovedSink(this.#setup, this.#name);
+      if (configuration) await deleteNotes(this.#setup, this.#name, (note) => isClearedByRestart(configuration, note));
+      // A sink that is added again continues at its group's offsets, so the notes of its written partitions stay.
+      await deleteNotes(this.#setup, this.#name, ({ samsa, written }) => samsa === begunPartitionKind && !written);
       await storage.storeStatuses([
         statusRecord(this.#name, undefined, undefined),
         ...storage.statuses.topics(this.#name).map((topic) => activeTopicRecord(this.#name, topic, undefined)),

@@ -5,8 +5,9 @@ import type { ConnectorConfigContext } from "../configuration/connector-configur
 import type { MachineAccess } from "../connector/index.ts";
 import type { WorkerGroup } from "../group/worker-group.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { type ConnectorOrTaskStatus, type ConnectorState, statusRecord } from "../storage/statuses.ts";
+import { type ConnectorOrTaskStatus, statusRecord } from "../storage/statuses.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
+import type { ReportedStatus } from "./task-status.ts";
 
 export interface WorkerContext extends ConnectorConfigContext {
   readonly kafka: Kafka;
@@ -26,11 +27,11 @@ export function transactionalIdOf({ groupId }: WorkerContext, connector: string,
 export function reportStatus(
   { storage, group, plugins }: WorkerContext,
   { connector, task }: { readonly connector: string; readonly task: number | undefined },
-  { state, trace }: { readonly state: ConnectorState; readonly trace: string | undefined },
+  reported: ReportedStatus,
 ): ConnectorOrTaskStatus {
   const className = storage.configurations.get(connector)?.config["connector.class"];
   const version = plugins.connector(className ?? "")?.version;
-  const status = { state, trace, workerId: group.own?.workerId ?? "", version };
+  const status = { ...reported, workerId: group.own?.workerId ?? "", version };
   storage.notice([statusRecord(connector, task, status)]);
   return status;
 }

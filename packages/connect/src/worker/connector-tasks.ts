@@ -6,29 +6,28 @@
  * of a newer one start.
  */
 import type { Logger } from "@samsa/env";
+import { isClearedByRestart } from "../compat/earlier-problems.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { interceptChangeEvents } from "../rows/change-events.ts";
+import { settingsMatchingPattern, shortJsonHash } from "../rows/key-formats.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
-import {
-  activeTopicRecord,
-  type ConnectorOrTaskStatus,
-  type ConnectorState,
-  statusRecord,
-} from "../storage/statuses.ts";
-import { keyFormatsConnectorName } from "../tasks/row-keys/key-formats.ts";
-import type { SinkStateStorage } from "../tasks/row-keys/sink-keys.ts";
+import { deleteNotes, keyFormatsConnectorName, type SinkStateStorage } from "../storage/notes.ts";
+import { activeTopicRecord, type ConnectorOrTaskStatus, statusRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { runSinkTask } from "../tasks/sink-task.ts";
 import { runSourceTask } from "../tasks/source-task.ts";
 import { createEmptyTaskMetrics, type TaskContext, type TaskMetrics, whenAborted } from "../tasks/task-context.ts";
 import { readStoredTask, reportStatus, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
-import { clearStoredProblems, withStoredDataLossProblems, withStoredProblems } from "./stored-problems.ts";
+import { type ReportedStatus, TaskStatus } from "./task-status.ts";
 
 interface Started {
   readonly task: RunningTask;
   readonly counts: TaskMetrics;
+  readonly configuration: ConnectorConfiguration;
+  readonly status: TaskStatus;
   /** False once another worker has the task or may have had it. Then it must stop, even if it is assigned here again. */
   readonly isOwn: () => boolean;
 }
@@ -80,9 +79,18 @@ export class ConnectorTasks {
   }
 
   async restartTask(task: number): Promise<void> {
-    const hasFailed = this.#tasks.get(task)?.task.hasFailed;
+    const started = this.#tasks.get(task);
+    const wasRunning = started?.task.hasFailed === false;
+    const count = this.#current?.tasks.length ?? 1;
     await this.#stop([task]);
-    if (hasFailed === false) await clearStoredProblems(this.#setup, this.#name, task);
+    if (wasRunning) {
+      await started.status.problems.flush().catch(() => {});
+      await deleteNotes(
+        this.#setup,
+        this.#name,
+        (note) => isClearedByRestart(started.configuration, note) && Number(note.task) % count === task,
+      );
+    }
     this.refresh();
   }
 
@@ -127,7 +135,7 @@ export class ConnectorTasks {
     for (const task of own) {
       if (this.#tasks.has(task)) continue;
       if (requested.target === "STARTED") await this.#start(requested, task);
-      else if (this.#reports.get(task)?.state !== idle) this.#report(task, idle, undefined);
+      else if (this.#reports.get(task)?.state !== idle) this.#report(task, { state: idle, trace: undefined });
     }
   }
 
@@ -139,12 +147,13 @@ export class ConnectorTasks {
       const configuration = await readConnectorConfiguration(config, this.#setup);
       const { errors, plugin } = configuration;
       if (errors.length > 0) throw new ConnectError(400, errors.map(formatSettingError).join("\n"));
-      if (this.#reports.get(task)?.state !== "UNASSIGNED") this.#report(task, "UNASSIGNED", undefined);
+      if (this.#reports.get(task)?.state !== "UNASSIGNED")
+        this.#report(task, { state: "UNASSIGNED", trace: undefined, sinceMs: this.#setup.world.clock.nowMs() });
       if (plugin.type === "source" && mustFence) return;
       this.#tasks.set(task, this.#run(configuration, task, own));
     } catch (error) {
       this.#logger.error(`The task cannot be started: ${messageWithCauses(error)}`, { task });
-      this.#report(task, "FAILED", messageWithCauses(error));
+      this.#report(task, { state: "FAILED", trace: messageWithCauses(error) });
     }
   }
 
@@ -162,15 +171,24 @@ export class ConnectorTasks {
         !group.tasksOf(this.#name).includes(task) || (connector.type === "sink" && group.memberId !== memberId);
       return !isLost;
     };
+    const status = new TaskStatus({
+      storage,
+      clock,
+      hide,
+      task,
+      connector: this.#name,
+      taskCount: startedFor?.tasks.length ?? 1,
+      settings: shortJsonHash(settingsMatchingPattern(configuration, /./)),
+      logger: this.#logger,
+      publish: (reported) => this.#report(task, reported),
+    });
     const running = new RunningTask({
       clock,
-      report: (state, trace) => {
-        if (trace !== undefined) this.#logger.error(hide(trace), { task, state });
-        this.#report(task, state, trace && hide(trace));
-      },
+      report: (state, trace, sinceMs) => status.setState(state, trace, sinceMs),
       confirmed: (signal) => group.confirmed(signal, clock.monotonicMs()),
       left: (reason) => this.#logger.warn(reason, { task }),
       run: (signal, progress) => {
+        status.problems.beginRun();
         const context: TaskContext = {
           kafka,
           configuration,
@@ -183,14 +201,14 @@ export class ConnectorTasks {
           signal,
           access,
           progress,
+          problems: status.problems,
+          watch: (work) => status.watch(work),
           confirmed: () => group.confirmed(signal).then(() => (isOwn() ? undefined : whenAborted(signal))),
           isHeld: () => group.isHeld && isOwn(),
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
-        const own = { connector: this.#name, task, hide };
         if (connector.type === "sink") {
-          const ofSink = withStoredProblems(this.#setup, own, progress);
-          return runSinkTask({ ...context, progress: ofSink }, connector, {
+          return runSinkTask(context, connector, {
             keys: createSinkStorage(this.#setup, keyFormatsConnectorName),
             own: createSinkStorage(this.#setup, this.#name),
           });
@@ -202,14 +220,24 @@ export class ConnectorTasks {
           // The change that has replaced this task stops it.
           if (!isSame(requested, startedFor)) await whenAborted(signal);
         };
-        const { reportLoss, progress: ofSource } = withStoredDataLossProblems(this.#setup, own, progress);
         const hasConnector = (name: string): boolean => storage.configurations.get(name) !== undefined;
         const sourcesOf = (topic: string): string[] => this.#sourcesOf(topic);
-        const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
-        return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector, sourcesOf });
+        const interceptor = interceptChangeEvents(context, {
+          offsets: storage.offsets,
+          connectorName: this.#name,
+          hasConnector,
+        });
+        return runSourceTask(context, {
+          connector,
+          storage: storage.ofSources,
+          transactionalId,
+          stillCurrent,
+          interceptor,
+          sourcesOf,
+        });
       },
     });
-    return { task: running, counts, isOwn };
+    return { task: running, counts, configuration, status, isOwn };
   }
 
   #sourcesOf(topic: string): string[] {
@@ -222,14 +250,15 @@ export class ConnectorTasks {
   async #stop(tasks: readonly number[]): Promise<void> {
     const stop = async (task: number): Promise<void> => {
       const running = this.#tasks.get(task);
+      running?.status.close();
       await running?.task.stop();
       if (this.#tasks.get(task) === running) this.#tasks.delete(task);
     };
     await Promise.all(tasks.map(stop));
   }
 
-  #report(task: number, state: ConnectorState, trace: string | undefined): void {
-    this.#reports.set(task, reportStatus(this.#setup, { connector: this.#name, task }, { state, trace }));
+  #report(task: number, status: ReportedStatus): void {
+    this.#reports.set(task, reportStatus(this.#setup, { connector: this.#name, task }, status));
   }
 
   /** `isOver`: there is no such task any more, so its state disappears. */

@@ -5,6 +5,7 @@ import type { Kafka } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { sink } from "../connector/index.ts";
 import { rowSinkSettings } from "../connectors/row-changes/row-settings.ts";
+import { rowSink } from "../rows/row-sink.ts";
 import { openTestWorker, waitUntil } from "../testing/open-worker.ts";
 
 let node: RunningNode;
@@ -60,14 +61,17 @@ for (const [name, what, committed] of [
   test(`a database sink's status warns if a stalled write ${what}`, async () => {
     const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     let writes = 0;
-    const rows = sink({
-      config: rowSinkSettings,
-      write() {
-        const isFirst = writes++ === 0;
-        writing.resolve();
-        return isFirst ? back.promise : undefined;
+    const rows = rowSink(
+      { formatSetting: "topics" },
+      {
+        config: rowSinkSettings,
+        write() {
+          const isFirst = writes++ === 0;
+          writing.resolve();
+          return isFirst ? back.promise : undefined;
+        },
       },
-    });
+    );
     await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });
     const { worker, kafka } = opened;
     await kafka.producer().send(name, { key: "1", value: '{"id":1}' });

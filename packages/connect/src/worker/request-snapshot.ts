@@ -1,8 +1,8 @@
 /** Checks a request for the snapshot of one table at the source, and stores it for the connector's task. */
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { createTopicRouting } from "../rows/source-keys.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
-import { createTopicRouting } from "../tasks/row-keys/source-keys.ts";
 import { snapshotRequestRecords } from "../tasks/snapshot-requests.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors, validationTimeoutMs } from "./check-configuration.ts";

@@ -6,6 +6,7 @@
  */
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
+import { canAcknowledge, type OwnedProblem, ownedBy, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { withCreationDefaults } from "../configuration/new-connectors.ts";
 import type { PluginRegistry } from "../configuration/plugins.ts";
@@ -15,6 +16,8 @@ import type { MachineAccess, SettingError } from "../connector/index.ts";
 import { RegistrationQueue } from "../converters/registration-queue.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
 import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
+import { connectorProblems } from "../problems/connector-problems.ts";
+import { acknowledgeProblems } from "../problems/stored-problems.ts";
 import {
   type ConfiguredConnector,
   connectorConfigRecord,
@@ -133,6 +136,26 @@ export class Worker {
     const found = this.storage.configurations.get(name);
     if (found === undefined) throw new ConnectError(404, `Connector ${name} not found`);
     return found;
+  }
+
+  /** Those of all connectors, whichever worker runs them. */
+  get problems(): OwnedProblem[] {
+    const nowMs = this.#setup.world.clock.nowMs();
+    return this.names.flatMap((name) =>
+      ownedBy({ kind: "connector", name }, connectorProblems(this.storage, name, nowMs)),
+    );
+  }
+
+  /** The metrics of a task, if it runs here. */
+  taskMetrics(name: string, task: number): TaskMetrics | undefined {
+    return this.#connectors.get(name)?.counts.get(task);
+  }
+
+  /** Returns the problems that have ended. */
+  async acknowledge(name: string, filter: ProblemFilter): Promise<Problem[]> {
+    this.connector(name);
+    await this.storage.ofSources.caughtUp();
+    return acknowledgeProblems(this.storage, name, ({ problem }) => canAcknowledge(problem, filter));
   }
 
   /** Those of the tasks that run here. */

@@ -1,6 +1,7 @@
 /** The dependencies of the console's operations. */
 import type { Admin, Kafka, RecordOrigin } from "@samsa/client";
 import type { Clock } from "@samsa/env";
+import type { ProblemSource } from "@samsa/health/problems";
 import type { SchemaRegistry } from "./schema-registry.ts";
 import type { SqlServer } from "./sql-server.ts";
 
@@ -126,6 +127,7 @@ export type ConnectorAction = "resume" | "stop" | "restart" | "remove";
 
 /** A Connect worker. Its functions reject with an error for the user. */
 export interface ConnectWorker {
+  readonly problems?: ProblemSource;
   /** The URL for the commands on the page, without a login. */
   readonly address: string;
   list(): Promise<readonly ConnectorSummary[]>;
@@ -172,6 +174,7 @@ export interface TablesCatalog {
   /** Resolves to null if the catalog does not run. */
   list(): Promise<readonly TableSummary[] | null>;
   rebuild(topic: string): Promise<void>;
+  readonly problems?: ProblemSource | undefined;
 }
 
 /** A user who has signed in. */

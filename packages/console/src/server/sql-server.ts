@@ -1,5 +1,6 @@
 /** The SQL server of a console, Samsa's or ksqlDB's. */
 import { KafkaError } from "@samsa/client";
+import type { ProblemSource } from "@samsa/health/problems";
 
 /** A stream or a table. */
 export interface SqlSource {
@@ -58,6 +59,7 @@ export interface SqlRunOptions {
 export interface SqlServer {
   /** The URL for the commands on the page, without a login. */
   readonly address: string;
+  readonly problems?: ProblemSource;
   names(): Promise<SqlCompletionNames>;
   queries(): Promise<readonly PersistentQuerySummary[]>;
   /** Runs the statements in order, until one fails. */

@@ -1,7 +1,10 @@
 /** The result of a check: one cause, how bad it is, and what to do. */
 
+import { type ProblemSeverity, problemCodes } from "../problems/catalogue.ts";
+import type { OwnedProblem } from "../problems/problem-source.ts";
+
 /** Scripts and alerts use the codes, so a code never changes its meaning. */
-export const findingCodes = [
+const clusterFindingCodes = [
   "cluster-unreachable",
   "no-quorum",
   "node-down",
@@ -22,9 +25,6 @@ export const findingCodes = [
   "throttle-forgotten",
   "transaction-hanging",
   "server-failed",
-  "connector-failed",
-  "query-failed",
-  "table-lagging",
   "remote-storage-lagging",
   "journal-stalled",
   "backup-old",
@@ -32,13 +32,15 @@ export const findingCodes = [
   "check-failed",
 ] as const;
 
+export const findingCodes = [...clusterFindingCodes, ...problemCodes] as const;
+
 export type FindingCode = (typeof findingCodes)[number];
 
 /**
  * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure. `notice`:
  * a risk that may be intended.
  */
-export type FindingSeverity = "critical" | "warning" | "notice";
+export type FindingSeverity = ProblemSeverity;
 
 export interface HealthFinding {
   readonly code: FindingCode;
@@ -56,6 +58,8 @@ export interface HealthFinding {
   readonly nodes: readonly number[];
   /** The topics that it affects. */
   readonly topics: readonly string[];
+  /** Set if it summarizes the problems with one code of a connector, query or table. */
+  readonly problems?: readonly OwnedProblem[];
 }
 
 export function isActionableFinding({ severity }: HealthFinding): boolean {

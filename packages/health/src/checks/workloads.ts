@@ -1,5 +1,8 @@
 /** Hanging transactions, and the connectors, queries and tables on the servers. */
 import { readableDuration } from "@samsa/env";
+import { type ProblemCode, problemKinds } from "../problems/catalogue.ts";
+import { canAcknowledge, mergeProblems } from "../problems/problem.ts";
+import { ownedBy } from "../problems/problem-source.ts";
 import type { ClusterState, ServerWorkloads } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { quoteShellArgument } from "./formatting.ts";
@@ -46,6 +49,33 @@ export function checkConnectorsQueriesAndTables({
         }),
   );
   return [...connectors, ...queries, ...lagging];
+}
+
+/** These have findings from the routes that Kafka Connect, ksqlDB and earlier releases have too. */
+const codesOfStates: readonly ProblemCode[] = ["connector-failed", "query-failed", "table-lagging"];
+const shownDetailsMax = 5;
+
+/** Several servers can report the same problem. */
+export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFinding[] {
+  const groups = Map.groupBy(all, ({ owner, code }) => `${owner.kind} ${code} ${owner.name}`);
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    if (first === undefined || codesOfStates.includes(first.code)) return [];
+    const { owner, code, severity } = first;
+    const { text, remedy } = problemKinds[code];
+    const problems = ownedBy(owner, mergeProblems(group));
+    const details = [...new Set(problems.flatMap((each) => each.details))];
+    const more =
+      details.length > shownDetailsMax ? [`samsa health --json lists ${details.length - shownDetailsMax} more.`] : [];
+    const cause = [`The ${owner.kind} ${owner.name}: ${text}`, ...details.slice(0, shownDetailsMax), ...more].join(
+      "\n",
+    );
+    const command = `samsa health acknowledge ${owner.kind} ${quoteShellArgument(owner.name)} --code ${code}`;
+    const fields = canAcknowledge(first)
+      ? { advice: `${remedy} If this remains, acknowledge it:`, command }
+      : { advice: remedy };
+    return { ...createFinding(code, severity, { cause, ...fields }), problems };
+  });
 }
 
 function largeLag(table: string, lag: number): HealthFinding[] {

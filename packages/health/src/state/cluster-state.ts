@@ -1,6 +1,7 @@
 /** Everything that the checks know about a cluster at one moment. */
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
+import type { OwnedProblem } from "../problems/problem-source.ts";
 
 type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
 
@@ -75,6 +76,7 @@ export interface ClusterState extends ReplicationState {
 
 /** What runs on the servers beside the brokers. */
 export interface ServerWorkloads {
+  readonly problems?: readonly OwnedProblem[];
   readonly failedConnectors?: readonly { readonly name: string; readonly reason: string }[];
   readonly failedQueries?: readonly { readonly id: string; readonly reason: string }[];
   readonly tables?: readonly {

@@ -1,8 +1,7 @@
 /** A value that its column would change is in `kafka_unfit`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, memoryTableTopic, tableWarningsOf } from "../testing/memory-table.ts";
 
 /** Returns the rows of the values with the second schema. */
 async function rowsAfterChange(

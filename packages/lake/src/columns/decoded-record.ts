@@ -48,8 +48,6 @@ export interface DecodedValue {
   readonly fields: FieldValues | undefined;
   /** Records with the same types share this map. The other fields have JSON's own types. */
   readonly types?: FieldTypes | undefined;
-  /** Whether the record has neither a schema nor the header `samsa.types`, so the encodings in `types` are assumed. */
-  readonly isUntyped?: boolean;
   /** The types of new columns for fields that have JSON's own types. */
   readonly expected?: ReadonlyMap<string, PrimitiveType> | undefined;
   /** Recognizes Debezium's placeholder, if the record can have one. */

@@ -1,8 +1,7 @@
 /** Text keys and binary keys in one table with the latest rows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryTable } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, tableWarningsOf } from "../testing/memory-table.ts";
 
 const text = "user";
 const binary = Buffer.from(text, "base64");

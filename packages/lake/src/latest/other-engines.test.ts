@@ -18,7 +18,7 @@ import { storePositionDeletes } from "../table/row-deletes.ts";
 import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
 import { applyMetadataUpdates } from "../table/updates.ts";
-import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
+import { MemoryTable, memoryTableTopic, tableWarningsOf } from "../testing/memory-table.ts";
 import {
   commitAsOtherEngine,
   commitFilesAsOtherEngine,
@@ -29,7 +29,6 @@ import {
   rollbackUpdates,
   schemaChangeUpdates,
 } from "../testing/other-engine.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
 import { KeyIndex } from "./key-index.ts";
 
 const { random, clock } = otherEngineWorld;

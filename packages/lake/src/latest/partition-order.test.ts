@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
-import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, type SentRecord, tableWarningsOf } from "../testing/memory-table.ts";
 
 const keyOf = (id: number) => `{"id":${id}}`;
 

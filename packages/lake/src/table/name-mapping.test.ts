@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kafkaMetadataColumns } from "../columns/column.ts";
-import { MemoryTable } from "../testing/memory-table.ts";
+import { MemoryTable, tableWarningsOf } from "../testing/memory-table.ts";
 import { commitAsOtherEngine, dropColumnUpdates } from "../testing/other-engine.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
 import { nameMappingProperty } from "./name-mapping.ts";
 
 const mapping = [...kafkaMetadataColumns, { id: 7, name: "n" }].map(({ id, name }) => ({

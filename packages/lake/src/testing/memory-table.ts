@@ -17,6 +17,7 @@ import {
 } from "../table/table-metadata.ts";
 import { computeTableProgress, partitionPositionsOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
+import { tableProblemsOf } from "../topics/table-problems.ts";
 import { summarizeColumns } from "../topics/table-state.ts";
 import type { TopicReadOptions, TopicReadResult } from "../topics/topic-reader.ts";
 import { createRegistryValueReader } from "../values/registry-values.ts";
@@ -191,3 +192,6 @@ export class MemoryTable {
     });
   }
 }
+
+export const tableWarningsOf = (metadata: TableMetadata): string[] =>
+  tableProblemsOf(metadata).flatMap(({ details }) => details);

@@ -2,12 +2,9 @@
 import { partitionerNames, resolvePartitioner } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { withoutEncodingPrefix } from "../latest/key-encodings.ts";
-import { keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
-import { earlierReleaseDatedBackMs, earlierReleaseProperties } from "./forgotten-deletions.ts";
-import { partitionPositionsOf } from "./positions.ts";
-import type { TopicReader } from "./topic-reader.ts";
+import type { TableMetadata } from "../table/table-metadata.ts";
 
-const deletionsProperty = "samsa.deletions";
+export const deletionsProperty = "samsa.deletions";
 
 export interface AppliedDeletions {
   /** The latest timestamp of each partition's deletions. */
@@ -74,33 +71,4 @@ export function appliedDeletionProperties(
   }
   if (placement.partitioners.length === 0) placement = restarted();
   return { [deletionsProperty]: JSON.stringify({ latestMs, disorderMs, placement } satisfies AppliedDeletions) };
-}
-
-/**
- * An earlier release stores neither deletions nor leader epochs, so any record that it has applied may be a deletion.
- * Returns the properties that the next commit sets, also one without records. Rejects like `TopicReader.ranges`.
- */
-export async function earlierReleaseDeletionProperties(
-  metadata: TableMetadata,
-  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps" | "config">,
-  nowMs: number,
-): Promise<Record<string, string>> {
-  const applied = [...partitionPositionsOf(metadata)].filter(([, each]) => each.leaderEpoch < 0 && each.offset > 0);
-  if (applied.length === 0 || !keepsOnlyLatestRows(metadata)) return {};
-  const { latestMs, disorderMs } = appliedDeletionsOf(metadata);
-  // The commits of other engines and catalogs have their true time.
-  const commitMs = Math.min(nowMs, metadata["last-updated-ms"] + earlierReleaseDatedBackMs);
-  const [laterOffsets, maxTimestamps] = [await reader.offsetsAt(commitMs + 1), await reader.maxTimestamps()];
-  const raised = applied.map(([partition, { offset }]) => {
-    const hasFutureTimestamp = (laterOffsets.get(partition) ?? offset) < offset;
-    const futureMs = hasFutureTimestamp ? maxTimestamps.get(partition) : undefined;
-    return [partition, Math.max(futureMs ?? commitMs, latestMs[partition] ?? -1)];
-  });
-  const deletions: AppliedDeletions = { latestMs: { ...latestMs, ...Object.fromEntries(raised) }, disorderMs };
-  const partitions = applied.map(([partition]) => partition);
-  const aheadMs = Number(await reader.config("message.timestamp.after.max.ms"));
-  return {
-    [deletionsProperty]: JSON.stringify(deletions),
-    ...earlierReleaseProperties(metadata, { partitions, lastCommitMs: commitMs, aheadMs }),
-  };
 }

@@ -1,20 +1,12 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
 
+import { type Problem, problemIfAny } from "@samsa/health/problems";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { isKeyChangeWithPlaceholder } from "../latest/unchanged-values.ts";
-import { branchBeforeRebuildWarnings, outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
-import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
-import { rollbackWarning } from "../table/rollbacks.ts";
-import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
-import { type CommittedColumns, columnWarningProperties, columnWarningsOf } from "./column-warnings.ts";
-import { compactionLossWarning } from "./compacted-records.ts";
-import { forgottenDeletionWarning } from "./forgotten-deletions.ts";
-import { misorderedRecordsWarning } from "./late-records.ts";
-import { recreatedTableWarning } from "./recreated-tables.ts";
+import { type CommittedColumns, columnProblemsOf, columnWarningProperties } from "./column-warnings.ts";
 
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
@@ -64,36 +56,36 @@ function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): strin
   return JSON.stringify([...forms]);
 }
 
-export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
+export function commitProblemsOf(metadata: TableMetadata): Problem[] {
   const { properties } = metadata;
   const missing = findMissingOrderColumn(metadata);
   const { [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
-    rollbackProblem(metadata),
-    rollbackWarning(metadata),
-    recreatedTableWarning(metadata),
-    compactionLossWarning(metadata),
-    binaryKeyCollisionWarning(metadata),
-    misorderedRecordsWarning(metadata) ?? forgottenDeletionWarning(metadata),
-    ...outdatedBranchProblems(metadata),
-    ...branchBeforeRebuildWarnings(metadata),
-    relaxedRequiredColumnsWarning(metadata),
-    ...ignoredFeatureWarnings(metadata),
-    properties[ignoredTruncationProperty] &&
-      "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
-    properties[mergedTruncationProperty] &&
-      "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
-    properties[movedValuesProperty] &&
-      "Changes of the primary key omit unchanged large values, which the table takes from the old key. If the source has repeated such records, as Debezium can after a restart, rows may have the large values of other rows. With REPLICA IDENTITY FULL, PostgreSQL always sends them.",
-    missing &&
-      `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
-    laterKey &&
-      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if earlier and new rows have the same form of kafka_key, as when the records have only gained the header samsa.types, or if these are the key schemas of two tables that are routed to the topic.`,
-    ...columnWarningsOf(metadata),
-    unapplied &&
-      `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
-    truncatedMs &&
-      `The source table was truncated at the timestamp ${truncatedMs}, and the topic has several partitions. Rows of that millisecond in other partitions were kept, as are older records that become readable later.`,
-  ].flatMap((note) => note || []);
+    problemIfAny("rows-not-deleted", "", [
+      properties[ignoredTruncationProperty] &&
+        "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
+      properties[mergedTruncationProperty] &&
+        "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
+    ]),
+    problemIfAny("table-altered", "", [
+      missing &&
+        `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,
+    ]),
+    problemIfAny("keys-changed", "", [
+      laterKey &&
+        `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine. Delete nothing if earlier and new rows have the same form of kafka_key, as when the records have only gained the header samsa.types, or if these are the key schemas of two tables that are routed to the topic.`,
+    ]),
+    columnProblemsOf(metadata),
+    problemIfAny("key-missing", "", [
+      unapplied &&
+        `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
+    ]),
+    problemIfAny("risky-setting", "", [
+      properties[movedValuesProperty] &&
+        "Changes of the primary key omit unchanged large values, which the table takes from the old key. If the source has repeated such records, as Debezium can after a restart, rows may have the large values of other rows. With REPLICA IDENTITY FULL, PostgreSQL always sends them.",
+      truncatedMs &&
+        `The source table was truncated at the timestamp ${truncatedMs}, and the topic has several partitions. Rows of that millisecond in other partitions were kept, as are older records that become readable later.`,
+    ]),
+  ].flat();
 }

@@ -13,7 +13,7 @@ import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import { unsupportedFeatureProblem } from "../table/supported-features.ts";
 import { createdMsProperty, currentSchema, currentSnapshot, type TableSchema } from "../table/table-metadata.ts";
 import type { MetadataUpdate } from "../table/updates.ts";
-import { MemoryTable, type MemoryTableOptions, memoryTableTopic } from "../testing/memory-table.ts";
+import { MemoryTable, type MemoryTableOptions, memoryTableTopic, tableWarningsOf } from "../testing/memory-table.ts";
 import {
   commitAsOtherEngine,
   commitFilesAsOtherEngine,
@@ -23,7 +23,6 @@ import {
   rollbackUpdates,
   schemaChangeUpdates,
 } from "../testing/other-engine.ts";
-import { tableWarningsOf } from "./commit-warnings.ts";
 import { TableWriter } from "./table-writer.ts";
 
 const { random } = otherEngineWorld;

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type partitionerNames, resolvePartitioner } from "@samsa/client/internals";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
-import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "./commit-warnings.ts";
+import { MemoryTable, type SentRecord, tableWarningsOf } from "../testing/memory-table.ts";
 
 function row(partition: number, timestamp: number, key: string | Buffer, text: string | null = "text"): SentRecord {
   return { partition, timestamp, key, value: text === null ? null : JSON.stringify({ text }) };

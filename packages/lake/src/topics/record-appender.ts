@@ -1,10 +1,11 @@
 /** Makes one commit of a table: reads its next records, turns them into rows, and adds them with their positions. */
 
 import type { Clock, Logger, Random } from "@samsa/env";
-import { AssumedEncodings } from "../columns/assumed-encodings.ts";
+import { problemKey } from "@samsa/health/problems";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { evolveColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
+import { earlierReleaseDeletionProperties } from "./earlier-deletions.ts";
 import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { disambiguateBinaryKeys } from "../latest/key-encodings.ts";
@@ -29,14 +30,13 @@ import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
 import { JsonToParquetScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import { earlierReleaseDeletionProperties } from "./applied-deletions.ts";
 import { commitWarningProperties } from "./commit-warnings.ts";
 import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
-import { forgottenDeletionProperties } from "./forgotten-deletions.ts";
 import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
 import { type PartitionPositions, partitionPositionProperties, type TableProgress } from "./positions.ts";
 import { recreatedTableProperties } from "./recreated-tables.ts";
+import { tableProblemsOf } from "./table-problems.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
@@ -57,8 +57,6 @@ export interface RecordAppenderOptions {
 interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFileWriter;
-  /** What the scanner has assumed for these rows. */
-  readonly assumed?: AssumedEncodings;
   /** See `RecordDecoder`. */
   readonly ignoredTypes?: Iterable<FieldTypes>;
   /** See `CompactionLossCheckInput`. */
@@ -103,15 +101,7 @@ export class RecordAppender {
     const withHistory = { ...metadata, properties: { ...metadata.properties, ...history } };
     const readStartMs = clock.nowMs();
     const read = await this.#read(withHistory, progress, listed);
-    const {
-      records: all,
-      gapEnds,
-      scanned,
-      properties,
-      unfilled = [],
-      ignoredTypes = [],
-      assumed = new AssumedEncodings(),
-    } = read;
+    const { records: all, gapEnds, scanned, properties, unfilled = [], ignoredTypes = [] } = read;
     const positions = await this.#positionsAfter(progress, read);
     if (positions.size === 0) return undefined;
     const { missed, truncated } = progress;
@@ -121,7 +111,6 @@ export class RecordAppender {
     if (await this.#widen(version, records, listed)) return version;
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
-    assumed.addRecords(all, columns, listed);
     const compaction = await compactionLossProperties(metadata, {
       ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
       unfilled,
@@ -145,18 +134,16 @@ export class RecordAppender {
           partitions: progress.ends.size,
           unfilled,
           ignoredTypes,
-          assumed,
-          hasScannedRows: (scanned?.rows ?? 0) > 0,
         }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
     const committed = await appendRows(access, version, change, clock.nowMs());
-    if (missed > 0)
-      logger.warn(`Records were deleted from the topic before they were written to the table ${name}`, {
-        offsets: missed,
-      });
-    if (truncated > 0) logger.warn(`The topic of the table ${name} has lost records`, { offsets: truncated });
+    const known = new Set(tableProblemsOf(metadata).map(problemKey));
+    for (const { code, severity, details } of tableProblemsOf(committed.metadata).filter(
+      (each) => !known.has(problemKey(each)),
+    ))
+      logger[severity === "notice" ? "info" : "warn"](details.join(" "), { table: name, code });
     return committed;
   }
 
@@ -184,7 +171,7 @@ export class RecordAppender {
 
   async #read(metadata: TableMetadata, progress: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { behind, ends } = progress;
-    const { name, topic, versions, reader, clock } = this.#options;
+    const { name, topic, versions, reader } = this.#options;
     const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
@@ -194,7 +181,7 @@ export class RecordAppender {
       const isPlain = decoder.isPlain.bind(decoder);
       const scanner = new JsonToParquetScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
       const read = await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) });
-      return { ...read, scanned: scanner.file, assumed: scanner.assumed, ignoredTypes };
+      return { ...read, scanned: scanner.file, ignoredTypes };
     }
     if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
     await this.#keys.follow(metadata);
@@ -209,13 +196,7 @@ export class RecordAppender {
       const records = await fillUnchangedValues(table, current.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        const forgotten = await forgottenDeletionProperties(
-          table,
-          records,
-          { reader, decoder, progress },
-          clock.nowMs(),
-        );
-        const properties = { ...keyed.properties, ...current.properties, ...forgotten };
+        const properties = { ...keyed.properties, ...current.properties };
         return { ...all, ...read, records, unfilled: current.records, properties, ignoredTypes };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);

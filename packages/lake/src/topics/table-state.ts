@@ -1,8 +1,8 @@
 /** What `samsa tables` and the console show of a table. */
 import { messageOf, ObjectStoreError } from "@samsa/env";
+import { createProblem, mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import { type ColumnType, childColumnsOf } from "../columns/column.ts";
-import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
-import { evolveColumns, initialColumns, tableColumnsMax } from "../columns/schema-evolution.ts";
+import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
@@ -14,9 +14,9 @@ import {
   typeMappingVersionOf,
   unfitRowsProperty,
 } from "../table/table-metadata.ts";
-import { tableWarningsOf } from "./commit-warnings.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { readLostOffsetCounts } from "./positions.ts";
+import { tableProblemsOf } from "./table-problems.ts";
 import type { TableWriter } from "./table-writer.ts";
 
 export interface ColumnSummary {
@@ -46,7 +46,9 @@ export interface TableState extends TableSourceTopic {
   readonly lag: number | null;
   /** At most so many records were deleted from the topic before they were in the table. */
   readonly missedRecords: number;
-  /** What the readers of the table should know, in sentences. The table is written nevertheless. */
+  /** The worst first. */
+  readonly problems: readonly Problem[];
+  /** The details of the problems that do not keep the table from being written. */
   readonly warnings: readonly string[];
   /** Why the table cannot be written; null if nothing is wrong. */
   readonly problem: string | null;
@@ -73,16 +75,20 @@ export async function buildTableState({
   table: { name, topic, topicId, listedColumns = "" },
   writer,
   problem: ofCommit,
+  isCached = false,
 }: {
+  readonly isCached?: boolean;
   readonly table: TableSourceTopic & { readonly name: string; readonly listedColumns?: string };
   readonly writer: TableWriter;
   readonly problem: TableProblem | undefined;
 }): Promise<TableState> {
   let found: TableProblem | undefined;
-  const stored = await writer.versions.load().catch((error: unknown) => {
-    found = errorToTableProblem(error);
-    return writer.versions.last;
-  });
+  const stored = isCached
+    ? writer.versions.last
+    : await writer.versions.load().catch((error: unknown) => {
+        found = errorToTableProblem(error);
+        return writer.versions.last;
+      });
   let lag: number | null = null;
   try {
     if (stored !== undefined || found === undefined) ({ lag } = await writer.progress(stored));
@@ -97,6 +103,8 @@ export async function buildTableState({
   const count = (key: string) => Number(summary[key] ?? 0);
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
+  const ofListed = problemIfAny("types-differ", "--columns", [unlisted.length > 0 ? listedWarning : undefined]);
+  const ofRows = version ? tableProblemsOf(version.metadata, ofListed) : [];
   return {
     ...{ name, topic, topicId, lag, listedColumns },
     hasOutdatedColumns:
@@ -111,32 +119,18 @@ export async function buildTableState({
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitRowsProperty] ?? 0),
     missedRecords: version === undefined ? 0 : readLostOffsetCounts(version.metadata).missed,
-    warnings: version ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
+    problems: mergeProblems([...laggingProblems(problem), ...ofRows]),
+    warnings: ofRows.flatMap(({ details }) => details),
     problem: problem?.message ?? null,
     isRefused: problem?.isRefused === true,
   };
 }
 
-function warningsOf(metadata: TableMetadata): readonly string[] {
-  const { missed, truncated } = readLostOffsetCounts(metadata);
-  const warnings: string[] = [];
-  if (missed > 0)
-    warnings.push(
-      `The table has missed up to ${missed} records: they were deleted from the topic before they were written to the table. Only their producer can send them again.${keepsOnlyLatestRows(metadata) ? " If some were tombstones, the table keeps deleted keys until samsa tables rebuild fills it again from the topic." : ""}`,
-    );
-  if (truncated > 0)
-    warnings.push(
-      `The topic has lost up to ${truncated} records that the table has, for example in a recovery or an unclean election. Their rows remain, and new records have the same offsets. If another unclean election brings them back, the table can have them twice.`,
-    );
-  if (currentSchema(metadata).fields.length >= tableColumnsMax)
-    warnings.push(
-      `The table has reached the limit of ${tableColumnsMax} columns, so new fields are in kafka_unfit. Columns that an engine drops make room.`,
-    );
-  if (nestedFieldCount(currentSchema(metadata).fields) >= nestedFieldsMax)
-    warnings.push(
-      `The table has reached the limit of ${nestedFieldsMax} nested fields, so new ones are in kafka_unfit.`,
-    );
-  return [...warnings, ...tableWarningsOf(metadata)];
+function laggingProblems(problem: TableProblem | undefined): Problem[] {
+  if (problem === undefined) return [];
+  return [
+    { ...createProblem("table-lagging", "", problem.message), ...(problem.isRefused && { severity: "critical" }) },
+  ];
 }
 
 /** The listed columns that the table has with other types, or that it ignores because it is of an earlier release. */

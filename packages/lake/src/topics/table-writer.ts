@@ -4,6 +4,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Clock, type Logger, type Random, sleep } from "@samsa/env";
+import type { Problem } from "@samsa/health/problems";
 import { initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import { TableMaintenance } from "../maintenance/maintenance.ts";
@@ -32,6 +33,7 @@ import {
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
 import { markedAsRecreated } from "./recreated-tables.ts";
+import { acknowledgementProperties } from "./table-problems.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
 import { emptyReadError, emptyReads, TopicReader } from "./topic-reader.ts";
 
@@ -193,6 +195,18 @@ export class TableWriter {
     const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
     const properties = { ...Object.fromEntries(kept), ...empty.properties };
     await this.versions.replace(version, { ...empty, properties });
+  }
+
+  /** Rejects like `TableMetadataStore.commit`. */
+  acknowledge(problems: readonly Problem[]): Promise<void> {
+    return this.#exclusively(async () => {
+      const version = await this.open();
+      const update = {
+        action: "set-properties",
+        updates: acknowledgementProperties(version.metadata, problems),
+      } as const;
+      await this.versions.commit(version, { updates: [update], nowMs: this.#clock.nowMs() });
+    });
   }
 
   /** Resolves when the table has every record that was committed in the topic before the call. */

@@ -4,6 +4,7 @@
  */
 import type { Kafka } from "@samsa/client";
 import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
+import { canAcknowledge, ownedBy, type ProblemSource } from "@samsa/health/problems";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
 import { type TableSourceTopic, topicOfTable } from "../table/table-metadata.ts";
@@ -232,6 +233,26 @@ export class TableService {
     return Promise.all(
       readable.toSorted((a, b) => (a.table.name < b.table.name ? -1 : 1)).map((each) => this.#stateOf(each)),
     );
+  }
+
+  problemsFor(permissions: CatalogPermissions): ProblemSource {
+    return {
+      list: async () =>
+        (await this.states(permissions)).flatMap(({ name, problems }) => ownedBy({ kind: "table", name }, problems)),
+      acknowledge: async (name, filter) => {
+        for (const right of ["WRITE", "READ"] as const) await permissions.require(right, this.topicOf(name));
+        const kept = this.#find(name);
+        const ended = (await this.#stateOf(kept)).problems.filter((problem) => canAcknowledge(problem, filter));
+        if (ended.length > 0) await kept.writer.acknowledge(ended);
+        return ended;
+      },
+    };
+  }
+
+  /** Returns the tables that this node writes, without a request to their store. */
+  ledStates(): Promise<readonly TableState[]> {
+    const led = [...this.#kept.values()].filter(({ table }) => table.isLed);
+    return Promise.all(led.map((kept) => buildTableState({ ...kept, isCached: true })));
   }
 
   /** Returns undefined if the topic is no table. */

@@ -4,8 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
-import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, memoryTableTopic, tableWarningsOf } from "../testing/memory-table.ts";
 
 /** The schemas and values of five records in all formats, and the files that the first release made of them. */
 const released: {

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder as unchanged } from "@samsa/values";
 import { unfitRowsProperty } from "../table/table-metadata.ts";
-import { MemoryTable, memoryTableTopic, type SentRecord } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, memoryTableTopic, type SentRecord, tableWarningsOf } from "../testing/memory-table.ts";
 import { valueReaderForTable } from "./registry-use.ts";
 import { jsonOnlyValueReader } from "./value-reader.ts";
 

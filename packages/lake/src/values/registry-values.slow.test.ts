@@ -6,8 +6,7 @@ import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.t
 import { tableColumnsMax } from "../columns/schema-evolution.ts";
 import { currentSchema } from "../table/table-metadata.ts";
 import { createBoundaryValueRecords, testedRecordFormats } from "../testing/extreme-records.ts";
-import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
-import { tableWarningsOf } from "../topics/commit-warnings.ts";
+import { MemoryTable, memoryTableTopic, tableWarningsOf } from "../testing/memory-table.ts";
 
 const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => ({
   ...{ type: "record", name },

@@ -7,7 +7,6 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { JsonScanner } from "@samsa/values";
-import { AssumedEncodings, type ValueObserver } from "../columns/assumed-encodings.ts";
 import { type CellConverter, createCellConverter, UnconvertibleCellValue } from "../columns/cells.ts";
 import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn } from "../columns/column.ts";
 import { type DecodedValue, type FieldTypes, RawJsonText } from "../columns/decoded-record.ts";
@@ -27,7 +26,6 @@ export interface JsonToParquetScannerOptions {
 interface Slot {
   /** Undefined for the columns that every table has. */
   readonly cellOf: CellConverter | undefined;
-  readonly observe: ValueObserver | undefined;
   /** Whether text is stored as it is written. */
   readonly takesBytes: boolean;
   /** The name as JSON. */
@@ -49,7 +47,6 @@ const wrapperNames = [
 export class JsonToParquetScanner {
   /** It has the supported columns. */
   readonly file: ParquetFileWriter;
-  readonly assumed = new AssumedEncodings();
   readonly #options: JsonToParquetScannerOptions;
   readonly #scanner = new JsonScanner();
   readonly #slots: readonly Slot[];
@@ -69,7 +66,7 @@ export class JsonToParquetScanner {
       const listed = options.listed.get(column.name);
       const cellOf = isKafkaMetadataColumn(column) ? undefined : createCellConverter(listed, column.type);
       const takesBytes = column.type === "string" && (listed === undefined || listed.kind === "string");
-      return newSlot(column.name, cellOf, takesBytes, this.assumed.observerOf(column, listed));
+      return newSlot(column.name, cellOf, takesBytes);
     });
     this.#byName = new Map(
       columns.flatMap(({ name }, index) => (this.#slots[index]?.cellOf ? [[name, this.#slots[index]] as const] : [])),
@@ -144,7 +141,6 @@ export class JsonToParquetScanner {
     const value = isNested ? new RawJsonText(scanner.readText()) : scanner.readValue("exact");
     const cell = value === null ? null : (slot.cellOf as CellConverter)(value, plainRecord);
     if (cell instanceof UnconvertibleCellValue) return false;
-    slot.observe?.(value);
     slot.bytes = undefined;
     slot.cell = cell;
     return true;
@@ -173,9 +169,9 @@ export class JsonToParquetScanner {
   }
 }
 
-function newSlot(name: string, cellOf: CellConverter | undefined, takesBytes: boolean, observe?: ValueObserver): Slot {
+function newSlot(name: string, cellOf: CellConverter | undefined, takesBytes: boolean): Slot {
   const quoted = Buffer.from(JSON.stringify(name));
-  return { cellOf, observe, takesBytes, quoted, cell: null, bytes: undefined, start: 0, end: 0 };
+  return { cellOf, takesBytes, quoted, cell: null, bytes: undefined, start: 0, end: 0 };
 }
 
 function isAscii(bytes: Buffer): boolean {

@@ -24,6 +24,7 @@ import type { ConnectSettings } from "./definition.ts";
 import { createAuthenticator } from "./login.ts";
 import { createObjectStoreOpener } from "./object-stores.ts";
 import { createConnectServer } from "./server.ts";
+import { workerSamples } from "./worker-metrics.ts";
 import { readWorkerProperties } from "./worker-properties.ts";
 
 export async function openServer(
@@ -64,6 +65,7 @@ export async function openServer(
       const connectors = worker.names.length;
       return { message: "The Connect worker is ready", connectors, signIn: sessions !== undefined };
     },
+    metrics: async () => workerSamples(worker),
     async close() {
       await server.close();
       await worker.close();

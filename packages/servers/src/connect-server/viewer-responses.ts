@@ -24,6 +24,7 @@ export async function redactSecretsForViewer<Body>(
 async function redacted(value: unknown, plugins: PluginRegistry | undefined): Promise<unknown> {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return Promise.all(value.map((item) => redacted(item, plugins)));
+  if ("details" in value && Array.isArray(value.details)) return { ...value, details: [hiddenTrace] };
   const { "connector.class": connector, "task.class": task } = value as JsonObject;
   const className = connector ?? task;
   if (typeof className === "string") {

@@ -5,6 +5,7 @@
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
 import type { InterNodeLogin } from "@samsa/metadata/configuration";
+import type { MetricSample } from "../watching/server-metrics.ts";
 import type { ServerAddress } from "./define-server.ts";
 
 interface Endpoint {
@@ -71,4 +72,10 @@ export type MessageFromServer =
   | { readonly kind: "listening"; readonly port: number }
   /** One line of the log, in JSON. */
   | { readonly kind: "log"; readonly line: string }
+  /** The response to `MetricsRequestMessage`. */
+  | { readonly kind: "metrics"; readonly samples: readonly MetricSample[] }
   | ServerFailureMessage;
+
+export interface MetricsRequestMessage {
+  readonly kind: "metrics";
+}

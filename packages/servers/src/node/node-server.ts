@@ -22,6 +22,7 @@ import type { LogCommandOptions } from "../process/log-options.ts";
 import { locallyReachableAddress, locallyReachableHost } from "../settings/machine-name.ts";
 import { describeListenFailure, serverUrl } from "../settings/server-url.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
+import type { MetricSample } from "../watching/server-metrics.ts";
 import type { PlannedServer } from "./server-plan.ts";
 import { ServerProcess } from "./server-process.ts";
 
@@ -69,6 +70,10 @@ export class SidecarServer {
 
   get metrics(): string | undefined {
     return this.#attachment.metrics?.();
+  }
+
+  async samples(): Promise<readonly MetricSample[]> {
+    return this.#state === "ready" ? ((await this.#process?.samples()) ?? []) : [];
   }
 
   /** The URL is only reported while the server listens: otherwise another program could have its port. */

@@ -13,6 +13,7 @@ import { type ServerAddress, serverAddressKeys } from "../definition/define-serv
 import { serverDefinitions } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
+import { formatSamples } from "../watching/server-metrics.ts";
 import { type SidecarEnvironment, SidecarServer } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
 
@@ -138,6 +139,7 @@ export class SidecarServers {
     async function* withServers(pieces: AsyncIterable<string>): AsyncIterable<string> {
       yield* pieces;
       for (const server of servers.values()) yield server.metrics ?? "";
+      yield formatSamples((await Promise.all(Array.from(servers.values(), (server) => server.samples()))).flat());
     }
     return {
       metrics(metrics) {

@@ -5,7 +5,12 @@ import { createInterface } from "node:readline";
 import { type Logger, messageOf, type World } from "@samsa/env";
 import { isWindows } from "@samsa/env/platform";
 import type { ServerDefinition } from "../definition/define-server.ts";
-import type { MessageFromServer, ServerFailureMessage, ServerSetupMessage } from "../definition/messages.ts";
+import type {
+  MessageFromServer,
+  MetricsRequestMessage,
+  ServerFailureMessage,
+  ServerSetupMessage,
+} from "../definition/messages.ts";
 import type { NodeCertificatePublisher } from "../http-security/certificate-of-node.ts";
 import type { LogLevel } from "../process/log-lines.ts";
 import type { LogCommandOptions } from "../process/log-options.ts";
@@ -13,6 +18,7 @@ import { wrapChildProcess } from "../process/node-process.ts";
 import { sidecarProgramPath } from "../process/package-paths.ts";
 import { nodeReadyIpcMessage } from "../process/stop-on-signals.ts";
 import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
+import type { MetricSample } from "../watching/server-metrics.ts";
 
 export interface ServerProcessOptions {
   readonly definition: ServerDefinition;
@@ -31,7 +37,12 @@ export interface ServerProcessOptions {
   ended(): void;
 }
 
+/** A busy server must not delay the node's own metrics. */
+const metricsWaitMsMax = 1000;
+
 export class ServerProcess {
+  #samples: readonly MetricSample[] = [];
+  #sampling: PromiseWithResolvers<void> | undefined;
   readonly #options: ServerProcessOptions;
   #supervisor: NodeProcessSupervisor | undefined;
   #ended: Promise<unknown> = Promise.resolve();
@@ -92,6 +103,7 @@ export class ServerProcess {
       if (child[name] !== null) createInterface(child[name]).on("line", forward);
     }
     this.#child = child;
+    this.#setSamples([]);
     this.#failure = undefined;
     child.on("message", (message: MessageFromServer | typeof nodeReadyIpcMessage) => this.#receive(child, message));
     child.once("exit", () => ended());
@@ -108,6 +120,23 @@ export class ServerProcess {
     };
   }
 
+  /** Returns the previous ones if the server does not respond in time. */
+  async samples(): Promise<readonly MetricSample[]> {
+    if (this.#sampling === undefined) this.send({ kind: "metrics" } satisfies MetricsRequestMessage);
+    this.#sampling ??= Promise.withResolvers();
+    const { promise, resolve } = this.#sampling;
+    const timer = this.#options.world.clock.setTimer(metricsWaitMsMax, resolve);
+    await promise;
+    timer.cancel();
+    return this.#samples;
+  }
+
+  #setSamples(samples: readonly MetricSample[]): void {
+    this.#samples = samples;
+    this.#sampling?.resolve();
+    this.#sampling = undefined;
+  }
+
   #receive(child: ChildProcess, message: MessageFromServer | typeof nodeReadyIpcMessage): void {
     const { world, listening, receive, ready } = this.#options;
     if (message === nodeReadyIpcMessage) {
@@ -117,6 +146,7 @@ export class ServerProcess {
     else if (message.kind === "listening") listening(message.port);
     else if (message.kind === "log") logLine(world.logger, message.line);
     else if (message.kind === "failed") this.#failure = message;
+    else if (message.kind === "metrics") this.#setSamples(message.samples);
     else receive(message);
   }
 

@@ -3,7 +3,7 @@
 import { StartError } from "@samsa/commands/calling";
 import { sleep } from "@samsa/env";
 import { type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
-import type { MessageFromServer } from "../definition/messages.ts";
+import type { MessageFromServer, MetricsRequestMessage } from "../definition/messages.ts";
 import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
@@ -40,6 +40,13 @@ export async function runServer(
   // Without a login, a web page must not reach a server that only this machine can reach.
   const ownNames = sessions === undefined && isLoopback(host) ? hosts : undefined;
   const server = await open({ ...setup, sessions, http: { certificate, ownNames, hostsSetting } });
+  node?.onMessage(async ({ kind }: MetricsRequestMessage) => {
+    if (kind !== "metrics") return;
+    const samples = await server
+      .metrics?.()
+      .catch((error: unknown) => logger.warn("The metrics cannot be collected", { error }));
+    node.send({ kind, samples: samples ?? [] } satisfies MessageFromServer);
+  });
   const close = async () => {
     await server.close();
     await sessions?.close();

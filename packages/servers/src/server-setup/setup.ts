@@ -10,6 +10,7 @@ import type { SiblingServerUrls } from "../definition/messages.ts";
 import type { HttpSecurityOptions } from "../http-security/api-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
+import type { MetricSample } from "../watching/server-metrics.ts";
 
 /** The IPC channel to the server's attachment in the node. */
 export interface NodeIpcChannel {
@@ -60,6 +61,8 @@ export interface OpenedServer {
   readonly listen?: (address: { readonly host: string; readonly port: number }) => Promise<number>;
   /** Called once the server listens. Returns the message and the fields of the log line. */
   ready?(port: number): Promise<{ readonly message: string; readonly [field: string]: unknown }>;
+  /** The node serves them with its own. */
+  metrics?(): Promise<readonly MetricSample[]>;
   close(): Promise<void>;
 }
 

@@ -7,6 +7,7 @@ import { openSqlService } from "@samsa/sql";
 import { readCompatibility } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
@@ -43,6 +44,14 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
   return {
     listen: (address) => listenOnAddress(server, address),
     ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: sessions !== undefined }),
+    metrics: async () => [
+      ...problemSamples(await engine.problems.list()),
+      ...[...engine.runningQueries].flatMap(([query, { state, tasks, problems }]): MetricSample[] => [
+        ["samsa_query_status", { query, status: state.toLowerCase() }, 1],
+        ["samsa_query_lag_records", { query }, tasks.reduce((sum, { lag }) => sum + (lag ?? 0), 0)],
+        ["samsa_query_row_errors_total", { query }, problems.count],
+      ]),
+    ],
     async close() {
       await server.close();
       await engine[Symbol.asyncDispose]();

@@ -12,6 +12,7 @@ import { serveInfo } from "./endpoints/info.ts";
 import { serveInsertsStream } from "./endpoints/inserts-stream.ts";
 import { serveIsValidProperty } from "./endpoints/is-valid-property.ts";
 import { serveKsql } from "./endpoints/ksql.ts";
+import { serveProblems } from "./endpoints/problems.ts";
 import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
@@ -44,6 +45,7 @@ const endpoints = [
   serveStatus,
   serveClusterStatus,
   serveIsValidProperty,
+  serveProblems,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {

@@ -2,9 +2,11 @@
 
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
+import { ownedBy } from "@samsa/health/problems";
 import { FileMetadataStore, type TableMetadataStore, TableService } from "@samsa/lake";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
 import { clusterRegistryValueReader, configuredRegistryOptions, valueReaderForRegistry } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
 import { createAnonymousAuthenticator, createAuthenticator } from "./login.ts";
@@ -44,6 +46,13 @@ export async function openServer(
   return {
     listen: (address) => listenOnAddress(server, address),
     ready: async () => ({ message: "The catalog of the tables is ready", place: location }),
+    metrics: async () =>
+      (await tables.ledStates()).flatMap(({ name: table, lag, rows, unfitRows, problems }): MetricSample[] => [
+        ...problemSamples(ownedBy({ kind: "table", name: table }, problems)),
+        ["samsa_table_lag_records", { table }, lag ?? undefined],
+        ["samsa_table_rows", { table }, rows],
+        ["samsa_table_unfit_rows", { table }, unfitRows],
+      ]),
     async close() {
       await server.close();
       await tables.close();

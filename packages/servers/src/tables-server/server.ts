@@ -1,6 +1,7 @@
 /** The HTTP server of the tables: Iceberg's REST catalog, and the state of the tables for `samsa tables` and the console. */
 
 import type { World } from "@samsa/env";
+import { type ProblemFilter, problemsPath } from "@samsa/health/problems";
 import { type CatalogResponse, IcebergRestCatalog, type TableService } from "@samsa/lake";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
@@ -65,6 +66,14 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   });
   route("GET", "/samsa/tables", async (request) => {
     return { status: 200, body: JSON.stringify(await tables.states(permissionsOf(request))) };
+  });
+  route("GET", problemsPath, async (request) => {
+    return { status: 200, body: JSON.stringify(await tables.problemsFor(permissionsOf(request)).list()) };
+  });
+  route("DELETE", `${problemsPath}/:name`, async (request) => {
+    const { name } = request.params as { readonly name: string };
+    const ended = await tables.problemsFor(permissionsOf(request)).acknowledge(name, request.query as ProblemFilter);
+    return { status: 200, body: JSON.stringify(ended) };
   });
   route("GET", "/samsa/topics/:topic", async (request) => {
     const { topic } = request.params as { readonly topic: string };

@@ -11,13 +11,10 @@ import {
   isChangeOperation,
   isDebeziumEnvelope,
   isPlainObject,
-  type PlainObject,
   parseFloatExactly,
   placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
-  rowTypeOfSourceColumns,
-  type Type,
 } from "@samsa/values";
 import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -25,13 +22,10 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
-import { readJsonWithExactRetry } from "./json-digits.ts";
-import type { AssumedEncodings, FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
+import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
-import { joinFieldPath } from "./typed/unread-fields.ts";
-import { decodeUtf8WithoutBom } from "./utf8-text.ts";
 
 /** The column of a stream that gets the operation of Debezium's envelope. */
 export const operationColumnName = "__OP";
@@ -57,8 +51,6 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
-  /** The values without a type. They can become losses if the envelope has `source.columns`. */
-  readonly assumedEncodings: AssumedEncodings;
   /** These remain from one record to the next. */
   readonly firstMeanings: FieldMeanings;
 }
@@ -89,7 +81,6 @@ export function changeEventKeyReader(
   const options: FormatReadOptions = {
     written: types?.key,
     firstMeanings: notes.firstMeanings,
-    assumedEncodings: notes.assumedEncodings,
     report: (loss) => void notes.losses.add(loss),
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
@@ -123,7 +114,6 @@ export function changeEventValueReader(
     report,
     check,
     firstMeanings: notes.firstMeanings,
-    assumedEncodings: notes.assumedEncodings,
   };
   const readColumns = createDocumentRowReader(columns, isWrapped, options);
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
@@ -136,7 +126,6 @@ export function changeEventValueReader(
   const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
-  const checkEncodings = assumedEncodingCheck(notes.assumedEncodings, report);
   const operationAt = isStream ? columns.findIndex(isOperationColumn) : -1;
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
@@ -152,55 +141,7 @@ export function changeEventValueReader(
     if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
-    if (notes.assumedEncodings.size > 0) checkEncodings(plain);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
-  };
-}
-
-/** A source without an ENVELOPE can read change events too, with the columns `before` and `after`. */
-export function valueReaderWithoutEnvelope(
-  settings: FormatSettings,
-  columns: readonly FormatColumn[],
-  options: FormatReadOptions,
-  { assumedEncodings, losses }: ChangeEventMetadata,
-): Decode {
-  const hasRows = columns.some(({ name }) => /^(?:after|before)$/i.test(name));
-  if (!hasRows || settings.name !== "JSON" || options.written !== undefined)
-    return createRowFormat(settings, columns, "value", options).decode;
-  const { decode } = createRowFormat(settings, columns, "value", { ...options, assumedEncodings });
-  const checkEncodings = assumedEncodingCheck(assumedEncodings, (loss) => void losses.add(loss));
-  return (bytes, row, from, origin) => {
-    decode(bytes, row, from, origin);
-    if (assumedEncodings.size === 0 || !bytes.includes('"columns"')) return;
-    readJsonWithExactRetry(decodeUtf8WithoutBom(bytes, undefined), false, (json) => {
-      if (isDebeziumEnvelope(json)) checkEncodings(json);
-    });
-  };
-}
-
-/** Encodings depend on settings such as `time.precision.mode`, which `source.columns` does not show. */
-function assumedEncodingCheck(
-  assumed: AssumedEncodings,
-  report: (loss: string) => void,
-): (envelope: PlainObject) => void {
-  const types = new Map<string, Type>();
-  let lastShape = "";
-  return (envelope) => {
-    const { source, after, before } = envelope;
-    if (!isPlainObject(source) || typeof source.columns !== "string") return;
-    const shape = `${source.columns} ${Object.keys(after ?? before ?? {})}`;
-    if (shape !== lastShape) {
-      lastShape = shape;
-      types.clear();
-      for (const { name, type } of rowTypeOfSourceColumns(envelope)?.fields ?? []) {
-        const path = joinFieldPath("", name.toUpperCase());
-        types.set(path, type.kind === "list" ? type.items : type);
-      }
-    }
-    for (const [path, warningFor] of assumed) {
-      const warning = warningFor(types.get(path.toUpperCase().replace(/^`(?:AFTER|BEFORE)`->|(?:\[\])+$/g, "")));
-      if (warning !== undefined) report(warning);
-    }
   };
 }
 

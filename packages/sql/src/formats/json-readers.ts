@@ -24,7 +24,7 @@ import { formatSqlType, type SqlType, type StructField } from "../values/sql-typ
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
 import { isNumericType } from "../values/widening.ts";
-import { createBase64DecimalCheck, type Reader, withEncodingCheck } from "./assumed-encodings.ts";
+
 import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
@@ -39,6 +39,9 @@ import {
   typedValueReader,
 } from "./typed/typed-readers.ts";
 import { fieldMismatchReport, isFieldIgnored, joinFieldPath } from "./typed/unread-fields.ts";
+
+/** Never called with null. */
+type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 export interface JsonReaderOptions extends FormatReadOptions {
   /** In an inserted row ignored fields and digits are reported. */
@@ -63,7 +66,7 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
     };
   }
   const own = { ...options, written };
-  const read = withEncodingCheck(readerOf(type, path, own), type, path, own);
+  const read = readerOf(type, path, own);
   if (options.isInserted === true) return (json) => (json === null || json === undefined ? null : read(toJson(json)));
   return (json) => (json === null || json === undefined ? null : read(json));
 }
@@ -231,6 +234,8 @@ function fieldsChecker(
   };
 }
 
+const year10000Ms = 253_402_300_800_000;
+
 function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Reader {
   const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
@@ -245,7 +250,11 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     case "TIME":
     case "TIMESTAMP": {
       const readOther = otherReader(type, path, options);
+      const isOfDatabase =
+        type.kind === "TIMESTAMP" && options.written === undefined && options.check?.hasAllFields === true;
       return (json) => {
+        if (isOfDatabase && Number(json) >= year10000Ms)
+          options.report?.(`${path} has no type, and is read as milliseconds, which gives a year after 9999.`);
         const isValid = Number.isSafeInteger(json) && (type.kind !== "TIME" || isTimeOfDay(json as number));
         // Adding zero turns -0 into 0.
         return isValid ? (json as number) + 0 : readOther(json);
@@ -338,7 +347,6 @@ const exactDigitsLimit = 1e15;
 function otherReader(type: SqlType, path: string, options: JsonReaderOptions): Reader {
   const { report, isInserted, check, written } = options;
   const mayBeDecimal = isNumericType(type) && isInserted !== true;
-  const checkBase64 = mayBeDecimal ? createBase64DecimalCheck(type, path, options) : undefined;
   const decodeDecimal =
     mayBeDecimal && written?.kind === "decimal" && written.acceptsBase64
       ? createDecoder({ ...written, precision: decimalDigitsMax }, { kind: "string" })
@@ -371,7 +379,6 @@ function otherReader(type: SqlType, path: string, options: JsonReaderOptions): R
     if (typeof text !== "string") throw wrong(path, type, json);
     try {
       const value = readText(text);
-      checkBase64?.(json);
       if (isTimeInText && Number(text) === value)
         report?.(`${path} is ${type.kind}, so the string ${shown(json)} is read as a number of ${unit}.`);
       if (findLosses !== undefined) for (const loss of findLosses(text, type, path)) report?.(loss);

@@ -23,16 +23,11 @@ export interface RowFormat {
   encode(row: Row, from: number, report?: (loss: string) => void): string | Uint8Array | null;
 }
 
-/** By the path of a column. A function gets the field's type in `source.columns`, and returns a warning if there is doubt. */
-export type AssumedEncodings = Map<string, (source: Type | undefined) => string | undefined>;
-
 export interface FormatReadOptions {
   /** The type that the header `samsa.types` declares. */
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((loss: string) => void) | undefined;
-  /** Gets each time or number whose encoding is assumed. */
-  readonly assumedEncodings?: AssumedEncodings | undefined;
   /** Shared by the readers of one source, which report a field that gets another meaning. */
   readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */

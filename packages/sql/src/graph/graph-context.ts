@@ -1,10 +1,10 @@
 /** What the steps of a graph share. */
 
 import { messageOf } from "@samsa/env";
+import type { ProblemCode } from "@samsa/health/problems";
 import type { Builder } from "@samsa/streams";
 import { nullOperandError } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
-import type { FieldMeanings } from "../formats/typed/changed-types.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -24,7 +24,6 @@ export interface TopologyContext {
   /** See `QueryTopology`. Push queries have all partitions in one task. */
   readonly hashedTopics?: Map<string, number | undefined>;
   readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
-  readonly onFirstTypes?: FirstTypesListener | undefined;
   /** Called when a table takes an unchanged large value from its previous row. */
   readonly onUnchangedValue?: ((topic: string) => void) | undefined;
   /** See `PersistentQuery`. */
@@ -37,17 +36,12 @@ export interface TopologyContext {
   readonly nameOf: (what: string) => string;
 }
 
-/** Called once for each source, after its first record with a field whose meaning depends on its type. */
-export type FirstTypesListener = (
-  source: DataSource,
-  meanings: FieldMeanings,
-  position: { readonly partition: number; readonly offset: number },
-) => void;
-
 /** Called for rows and expressions that could not be read or evaluated. */
 export type ProcessingLog = (problem: ProcessingError) => void;
 
 export interface ProcessingError {
+  /** `row-errors` by default. */
+  readonly code?: ProblemCode;
   /** What was attempted. */
   readonly doing: string;
   readonly reason: string;

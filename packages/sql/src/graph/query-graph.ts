@@ -43,7 +43,7 @@ export function buildQueryTopology(
   query: PersistentQuery,
   target: DataSource,
   log: ProcessingLog,
-  listeners: Pick<TopologyContext, "onFirstTypes" | "onUnchangedValue"> = {},
+  listeners: Pick<TopologyContext, "onUnchangedValue"> = {},
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;

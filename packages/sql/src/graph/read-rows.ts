@@ -63,8 +63,6 @@ function checkedChanges(source: DataSource, changes: SourceChangeDecoder, contex
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets : undefined;
   const sample = context.partitionSamples?.get(source.topic);
-  const { firstMeanings } = changes;
-  let { onFirstTypes } = context;
   return (record, origin, previous) => {
     const partition = origin?.partition ?? 0;
     const offset = origin?.offset ?? 0;
@@ -72,10 +70,6 @@ function checkedChanges(source: DataSource, changes: SourceChangeDecoder, contex
     if (record.timestamp < 0)
       log({ doing: `reading a record of ${source.topic}`, reason: "The record has no timestamp, so its time is 0." });
     const change = changes.changeOf(record, origin, previous);
-    if (onFirstTypes !== undefined && firstMeanings.size > 0) {
-      onFirstTypes(source, firstMeanings, { partition, offset });
-      onFirstTypes = undefined;
-    }
     if (hasOwnKeys || typeof change !== "object" || change.key === null) return change;
     const count = context.hashedTopics?.get(source.topic);
     if (count !== undefined && partitionOfKey(change.key, count) !== partition)

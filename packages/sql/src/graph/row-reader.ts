@@ -11,12 +11,7 @@ import {
   typesHeaderName,
 } from "@samsa/values";
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
-import {
-  type ChangeEventMetadata,
-  changeEventKeyReader,
-  changeEventValueReader,
-  valueReaderWithoutEnvelope,
-} from "../formats/database-format.ts";
+import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
 import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -56,7 +51,6 @@ export function createRowReader(source: DataSource): RowReader {
     isTombstone: false,
     unchanged: [],
     losses: new Set(),
-    assumedEncodings: new Map(),
     firstMeanings: new Map(),
   };
   const headersAt = columnsWithRole(source, "value").length;
@@ -79,7 +73,6 @@ export function createRowReader(source: DataSource): RowReader {
       notes.isTombstone = value === undefined || (isDeletedByNull && isJsonNull(value, source.valueFormat, headers));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
-      if (notes.assumedEncodings.size > 0) notes.assumedEncodings.clear();
       const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
       if (key !== null)
@@ -187,7 +180,7 @@ function decodersOf(
   };
   return {
     key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,
-    value: valueReaderWithoutEnvelope(valueFormat, values, valueOptions, notes),
+    value: createRowFormat(valueFormat, values, "value", valueOptions).decode,
   };
 }
 

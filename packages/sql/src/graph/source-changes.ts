@@ -142,7 +142,11 @@ export class SourceChangeDecoder {
       return { key: ownKey, row: isTombstone ? null : row };
     } catch (error) {
       this.#reportLosses();
-      this.#report(messageOf(error));
+      this.#log({
+        code: "records-skipped",
+        doing: `reading a record of ${this.#source.topic}`,
+        reason: messageOf(error),
+      });
       return undefined;
     }
   }

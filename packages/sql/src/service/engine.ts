@@ -1,4 +1,6 @@
 /** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
+
+import type { ProblemSource } from "@samsa/health/problems";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Entity } from "./entities.ts";
@@ -23,6 +25,8 @@ export interface SqlEngine extends AsyncDisposable {
   query(text: string, session: Session, options: { readonly signal: AbortSignal }): Promise<QueryResult | PrintResult>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
+  /** Those of the persistent queries on this server. */
+  readonly problems?: ProblemSource;
   /** For inserting many rows into a stream or table. Rejects if it does not exist or is read-only. */
   inserter(target: string): Promise<RowInserter>;
   /** Resolves when this server has replayed the statement log up to that statement. */

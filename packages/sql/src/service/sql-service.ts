@@ -2,6 +2,7 @@
 
 import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
+import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { autoOffsetResetSetting, isTableScanEnabled, isVariableSubstitutionEnabled } from "../catalogue/settings.ts";
@@ -36,6 +37,7 @@ import type { PrintResult, QueryResult, ResultRow, RowInserter, Session, SqlEngi
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import { createRowInserter } from "./inserter.ts";
+import { createQueryProblemSource } from "./query-problems.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
@@ -132,6 +134,15 @@ export class SqlService implements SqlEngine {
       sendToConnect,
       user,
     });
+  }
+
+  get problems(): ProblemSource {
+    return createQueryProblemSource(() => this.#state(), this.#parts.user);
+  }
+
+  /** For the metrics. */
+  get runningQueries(): SqlServiceState["queries"] {
+    return this.#parts.state.queries;
   }
 
   closeQuery(queryId: string): boolean {

@@ -35,9 +35,9 @@ function change(v: unknown, { type, columns }: { readonly type?: string; readonl
 }
 
 for (const [type, v, isReported] of [
-  ["timestamp(6)", 13050123456000, true],
-  ["time(6)", 3456000, true],
-  ["list<timestamp(6)>", [13050123456000], true],
+  ["timestamp(6)", 1704070923456000, true],
+  ["time(6)", 3456000, false],
+  ["list<timestamp(6)>", [1704070923456000], true],
   ["timestamp(3)", 1704070923456, false],
   ["time(3)", 3456, false],
   ["date", 19724, false],
@@ -54,22 +54,6 @@ for (const [type, v, isReported] of [
       assert.equal(service.records("COPY").length, records.length);
       assert.match(service.problems.map(({ reason }) => reason).join(), isReported ? /read as milliseconds/ : /^$/);
     }
-  });
-
-for (const [type, problems] of [
-  ["time(6)", /read as milliseconds/],
-  ["time(3)", /^$/],
-] as const)
-  test(`a table compares a time without a type with the ${type} of a deletion`, async (context) => {
-    const service = await open(context);
-    const value = Buffer.from('{"before":{"v":"no time"},"source":{},"op":"d"}');
-    const deletion = { ...change(null, { type }), key: Buffer.from('{"id":2}'), value };
-    service.write("t", deletion);
-    await executeStatements(service, "CREATE TABLE t WITH (KAFKA_TOPIC = 't'); CREATE TABLE copy AS SELECT * FROM t;");
-    service.write("t", { ...change(3456000), key: Buffer.from('{"id":1}') });
-    service.write("t", deletion);
-    assert.notEqual(service.records("COPY").length, 0);
-    assert.match(service.problems.map(({ reason }) => reason).join(), problems);
   });
 
 for (const [columns, values] of [
@@ -111,51 +95,15 @@ async function problemsOfListedColumn(service: Service, type: string, record: Pa
 }
 
 for (const [column, v, types, isReported] of [
-  ["TIMESTAMP", 13050123456000, { columns: "timestamp" }, true],
-  ["ARRAY<TIME>", [3456000], { columns: "time[]" }, true],
-  ["TIMESTAMP", 0, { columns: "timestamp" }, false],
-  ["TIMESTAMP", "1970-06-01T01:02:03Z", { columns: "timestamp" }, false],
-  ["TIME", 3456, { columns: "time(3)", type: "time(3)" }, false],
-  ["TIME", 3457, {}, false],
-  ["DECIMAL(10, 2)", "1234", { columns: "numeric(10,2)" }, true],
-  ["DECIMAL(10, 2)", "1.23", { columns: "numeric(10,2)" }, false],
-  ["DECIMAL(10, 0)", "1234", { columns: "numeric(10,0)" }, false],
-  ["DECIMAL(10, 2)", "1234", { columns: "numeric" }, false],
-  ["DECIMAL(12, 2)", "1234", { columns: "numeric(10,0)" }, false],
-  ["ARRAY<DECIMAL(10, 2)>", ["1234"], { columns: "numeric[]" }, false],
-  ["DECIMAL(38, 18)", "1234", { columns: "numeric" }, false],
-  ["DECIMAL(38, 18)", "1234", { columns: "numeric(38,18)" }, true],
-  ["DOUBLE", "1234", { columns: "numeric(10,2)" }, true],
-  ["ARRAY<BIGINT>", ["1234"], { columns: "numeric(10,2)[]" }, true],
-  ["DECIMAL(10, 2)", "1234", { columns: "money" }, true],
-  ["BIGINT", "1234", { columns: "text" }, false],
-  ["DECIMAL(10, 2)", "1234", {}, false],
+  ["TIMESTAMP", 1704070923456000, { columns: "timestamp" }, true],
+  ["TIMESTAMP", 1704070923456, { columns: "timestamp" }, false],
+  ["DECIMAL(10, 2)", "1234", { columns: "numeric(10,2)" }, false],
+  ["BYTES", "61626364", { columns: "bytea" }, false],
 ] as const)
   test(`${column} ${isReported ? "reports" : "accepts"} ${v} in a first record with ${JSON.stringify(types)}`, async (context) => {
     const problems = await problemsOfListedColumn(await open(context), column, change(v, types));
-    assert.match(problems, isReported ? /may be (microseconds|base64)/ : /^$/);
+    assert.match(problems, isReported ? /a year after 9999/ : /^$/);
   });
-
-for (const format of ["AVRO", "JSON"] as const)
-  for (const [v, isReported] of [
-    ["61626364", true],
-    ["YWJjZA==", false],
-  ] as const)
-    test(`BYTES ${isReported ? "reports" : "accepts"} ${v} in a first record whose ${format} schema has a string`, async (context) => {
-      const service = await open(context);
-      const payload = { after: { v: [v] }, source: "", op: "c" };
-      let value: Buffer;
-      if (format === "AVRO") {
-        const after = avroRecordSchema({ v: { type: "array", items: "string" } }, "Value");
-        const schema = avroRecordSchema({ after, source: "string", op: "string" });
-        value = (await registerTestSerializer(service, "t-value", format, schema))(payload);
-      } else {
-        const schema = { type: "struct", fields: [{ field: "v", type: "array", items: { type: "string" } }] };
-        value = Buffer.from(JSON.stringify({ schema, payload: payload.after }));
-      }
-      const problems = await problemsOfListedColumn(service, "ARRAY<BYTES>", { key: null, value, timestamp: 0 });
-      assert.match(problems, isReported ? /^`V`\[\] is read as base64.* may be hexadecimal\.$/ : /^$/);
-    });
 
 for (const [column, v, type, isReported] of [
   ["BYTES", "61626364", "bytes as hex", true],
@@ -185,13 +133,11 @@ for (const [column, v, type, isReported] of [
   });
 
 const digits = change("1234");
-const base64 = change("BM4=", { type: "decimal(9,0) as bytes" });
+
 const time = (unit: number) => change(1234, { type: `timestamp(${unit})` });
 
 for (const [outcome, records, problems] of [
   ["reports digits beside base64 without a type", [digits, change("BM4=")], /"BM4="\. If that is a decimal in base64/],
-  ["reports digits before a header with base64", [digits, base64], /read as digits\) to a decimal in base64/],
-  ["reports digits after a header with base64", [base64, digits], /from a decimal in base64 to/],
   ["accepts digits before a header with text", [digits, change("1", { type: "decimal(9,0) as text" })], /^$/],
   ["does not take words for base64", [digits, change("Infinity"), change("none")], /^(?!.*base64)/],
   ["reports a header with another time unit", [time(3), time(6)], /from milliseconds to microseconds/],
@@ -218,32 +164,4 @@ for (const [outcome, records, problems] of [
         );
         assert.match(service.problems.map(({ reason }) => reason).join(), problems);
       }
-  });
-
-const unlisted = {
-  ...digits,
-  headers: [{ key: typesHeaderName, value: '{"topic":"t","envelope":"debezium","value":"struct<id int32>"}' }],
-};
-
-for (const [column, condition, records, problems] of [
-  ["DOUBLE", "reports digits of a decimal", [change("1234", { columns: "numeric(10,2)" })], /may be base64/],
-  ["DECIMAL(10, 2)", "accepts digits of a numeric", [change("1234", { columns: "numeric" })], /^$/],
-  ["DECIMAL(10, 2)", "accepts digits without source.columns", [digits], /^$/],
-  ["DOUBLE", "reports digits that a header omits, before base64", [unlisted, base64], /to a decimal in base64/],
-  ["BYTES", "reports hexadecimal", [change("deadbeef", { columns: "bytea" })], /hexadecimal/],
-  ["BYTES", "accepts base64", [change("3q2+7w==", { columns: "bytea" })], /^$/],
-  ["BYTES", "accepts base64 in a text", [change("deadbeef", { columns: "text" })], /^$/],
-  ["TIMESTAMP", "reports microseconds", [change(1704070923456000, { columns: "timestamp" })], /microseconds/],
-  ["TIMESTAMP", "accepts milliseconds", [change(1704070923456, { columns: "timestamp" })], /^$/],
-] as const)
-  test(`${column} in the struct AFTER ${condition}`, async (context) => {
-    const service = await open(context);
-    await executeStatements(
-      service,
-      `CREATE STREAM t (after STRUCT<id INT, v ${column}>) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
-      CREATE STREAM copy AS SELECT * FROM t;`,
-    );
-    for (const record of records) service.write("t", record);
-    assert.equal(service.records("COPY").length, records.length);
-    assert.match(service.problems.map(({ reason }) => reason).join(), problems);
   });

@@ -102,7 +102,7 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
     await shop.stop();
     await shop.request("PUT", "resume");
-    await shop.untilStatus(/^RUNNING Statements on outside.a .*\nStatements on outside.m .*\nWhen that/);
+    await shop.untilStatus(/^RUNNING Statements on outside.a .*\n.*\nStatements on outside.m .*\n.*$/);
   },
 
   async "the status names tables with another engine than InnoDB until they are converted or accepted"(services) {
@@ -113,7 +113,7 @@ const cases: Cases = {
     await shop.sql.query("SET default_storage_engine = MEMORY; CREATE TABLE c (id int PRIMARY KEY)");
     await shop.untilStatus(/^RUNNING The binlog can lack changes of engines.a \(MyISAM\), engines.c \(MEMORY\), /);
     await shop.sql.query("ALTER TABLE a ENGINE InnoDB; REPAIR TABLE b; DROP TABLE c");
-    await shop.untilStatus(/^RUNNING engines.c was dropped.*\n.*rows of engines.b .*\n.*rows of engines.a /);
+    await shop.untilStatus(/^RUNNING .*rows of engines.a .*\n.*\n.*rows of engines.b .*\n.*\nengines.c was dropped.*\n.*$/);
   },
 
   async "the status names a truncate record that may be for a temporary table"(services) {
@@ -123,7 +123,7 @@ const cases: Cases = {
     await eventuallyEquals(changes, ["r(id)1"]);
     await shop.sql.query("TRUNCATE u; SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE t (id int); TRUNCATE t");
     await eventuallyEquals(changes, ["r(id)1", "t()"]);
-    await shop.untilStatus(/^RUNNING shadowed.t has a truncate record .*\nWhen that/);
+    await shop.untilStatus(/^RUNNING shadowed.t has a truncate record .*\n.*\(rows-outdated\)$/);
   },
 
   async "the status names DDL whose result depends on its session or on a generated column"(services) {
@@ -138,7 +138,7 @@ const cases: Cases = {
     const [[row]] = await shop.sql.query<RowDataPacket[]>("SELECT at IS NULL AS isNull, third FROM t, g");
     assert.deepEqual(row, { isNull: 0, third: 0 });
     await shop.untilStatus(
-      /^RUNNING A DDL statement .* rows of stamped.g .*\n.* rows of stamped.t .*\n.* of stamped.v /,
+      /^RUNNING A DDL statement .* rows of stamped.g .*\n.*\n.* rows of stamped.t .*\n.*\n.* of stamped.v /,
     );
   },
 
@@ -250,7 +250,7 @@ const cases: Cases = {
     // MySQL refuses surrogates.
     if (flavor === "mysql") return;
     await shop.sql.query("UPDATE t SET v = _utf8mb4 x'eda0bd'");
-    await shop.untilStatus(/^RUNNING Values of listed.t.v have U\+FFFD/);
+    await shop.untilStatus(/Values of listed.t.v have U\+FFFD/);
   },
 
   async "the status names a column whose value equals the placeholder for unchanged values"(services) {
@@ -264,7 +264,7 @@ const cases: Cases = {
     await shop.add();
     await shop.untilStatus(/^RUNNING The tables shared.\S\S and shared.\S\S share the topic shared.shared.__,/);
     await shop.sql.query(keyed("a$b", 1));
-    await shop.untilStatus(/^RUNNING The tables shared.a_b and shared.a\$b share the topic shared.shared.a_b,/);
+    await shop.untilStatus(/^The tables shared.a_b and shared.a\$b share the topic shared.shared.a_b,/m);
   },
 
   async "an update to a similar key deletes the old key"(services) {
@@ -352,7 +352,7 @@ const cases: Cases = {
     await shop.untilStatus(/^RUNNING$/);
     const replace = flavor === "mysql" ? "TRUNCATE t" : "CREATE OR REPLACE TABLE t (id int)";
     await shop.sql.query(`ALTER TABLE t ADD n int DEFAULT 7; ${replace}; DROP TABLE t`);
-    const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*A DDL statement/s;
+    const all = /^RUNNING A DDL statement.*early.t was truncated or replaced.*early.t was dropped/s;
     await shop.untilStatus(all);
     const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
     await eventuallyEquals(offsets, true);
@@ -373,7 +373,7 @@ const cases: Cases = {
     const temporary = "CREATE TEMPORARY TABLE s (id int); INSERT INTO s VALUES (1); DROP TEMPORARY TABLE s";
     await logged(`UPDATE other.a x SET x.id = 2; ${temporary}`, 2);
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
-    await shop.untilStatus(/^RUNNING Statements on logged\.s .*\nStatements on other\.a /);
+    await shop.untilStatus(/^RUNNING Statements on logged\.s .*\n.*\nStatements on other\.a /);
     await logged("UPDATE other.a JOIN t USING (id) SET a.id = 3", 3);
     await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
     await shop.untilStatus(/^RUNNING A statement that joins logged\.t is logged without its rows/);

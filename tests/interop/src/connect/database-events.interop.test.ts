@@ -147,7 +147,7 @@ cases.set(
     await shop.operations("items", "c3");
     await shop.stop();
     await shop.request("PUT", "/resume");
-    await shop.untilStatus(/public.items was truncated.*public.bits.b have lost/);
+    await shop.untilStatus(/(?=.*public.items was truncated).*public.bits.b have lost/);
     await shop.stop();
     const partition = { server: shop.name, samsa: "differences" };
     await shop.request("PATCH", "/offsets", { offsets: [{ partition, offset: null }] });
@@ -273,7 +273,7 @@ cases.set(
     await shop.operations("routed", "t");
     await shop.sql.unsafe("INSERT INTO log VALUES (2)");
     await shop.untilCopied("log");
-    assert.match(await shop.status(), /"trace":"[^\\]*public.items has earlier records[^\\]*\\nWhen that/);
+    assert.match(await shop.status(), /"trace":"[^\\]*public.items has earlier records[^\\]*\\n[^\\]*\(changes-missing\)"/);
     assert.doesNotMatch(await shop.sinkStatus(), /trace/);
     const mask = { "transforms.b.type": "MaskField$Key", "transforms.b.fields": "id" };
     const sink = {
@@ -374,7 +374,7 @@ cases.set("a large PostgreSQL value is kept if the row's key and then its replic
   await shop.untilCopied("items");
 });
 
-cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {
+cases.set("the log names a keyless table whose requested snapshot is interrupted", async (create, { worker }) => {
   const shop = await create(`CREATE TABLE items (id int); ALTER TABLE items REPLICA IDENTITY FULL;
     INSERT INTO items VALUES (1)`);
   await shop.configure();
@@ -387,7 +387,7 @@ cases.set("the status names a keyless table whose requested snapshot is interrup
     await shop.stop();
   });
   await shop.request("PUT", "/resume");
-  await shop.untilStatus(/The snapshot of public.items begins again/);
+  await worker.daemon.printed(/The snapshot of public.items begins again/);
 });
 
 cases.set(

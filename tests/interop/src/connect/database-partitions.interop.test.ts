@@ -227,21 +227,6 @@ cases.set("the status reports the TRUNCATE of a partition that is new", async (c
   await shop.untilStatus(/A partition of public.items was truncated/);
 });
 
-cases.set("the status names a table that was unlogged for a moment, but not one after VACUUM FULL", async (create) => {
-  const shop = await create(`${items}; CREATE TABLE notes (id int PRIMARY KEY, v text);
-    CREATE TABLE staged (LIKE notes INCLUDING ALL); CREATE PUBLICATION whole FOR ALL TABLES`);
-  await shop.configure({ "publication.name": "whole" });
-  await shop.operations("items", "r2");
-  await shop.sql.unsafe("VACUUM FULL notes");
-  for (const table of ["items", "staged"]) {
-    await shop.sql.unsafe(
-      `ALTER TABLE ${table} SET UNLOGGED; INSERT INTO ${table} VALUES (3); ALTER TABLE ${table} SET LOGGED`,
-    );
-    await shop.untilStatus(new RegExp(`public.${table} was rewritten`));
-  }
-  assert.doesNotMatch(await shop.status(), /notes/);
-});
-
 for (const [condition, statements, warning] of [
   [
     "is changed under another name",
@@ -252,11 +237,6 @@ for (const [condition, statements, warning] of [
     "is changed outside of its published schema",
     "ALTER TABLE items SET SCHEMA other; DELETE FROM other.items; ALTER TABLE other.items SET SCHEMA public",
     /public.items was replaced, or was not read or published/,
-  ],
-  [
-    "is changed and altered while it is unlogged",
-    "ALTER TABLE items SET UNLOGGED; DELETE FROM items; ALTER TABLE items ADD n int DEFAULT 1, SET LOGGED",
-    /public.items was rewritten/,
   ],
 ] as const) {
   cases.set(`the status names a table that ${condition} between two surveys`, async (create) => {

@@ -36,68 +36,10 @@ async function runAndResume(shop: CopiedDatabase, transactions: readonly string[
 }
 
 const reload = (table: string): string => `TRUNCATE ${table}; INSERT INTO ${table} VALUES (1), (2)`;
-const changeKeysUnlogged = (table: string): string =>
-  `ALTER TABLE ${table} SET UNLOGGED; UPDATE ${table} SET id = id + 10; ALTER TABLE ${table} SET LOGGED`;
+
 const inSubtransaction = (statement: string, after = ""): string =>
   `BEGIN; SAVEPOINT s; ${statement}; RELEASE s; ${after}; COMMIT`;
 const newPartition = "CREATE TABLE high PARTITION OF parted DEFAULT";
-const truncatedPartition = `${newPartition}; INSERT INTO parted VALUES (100), (102); TRUNCATE high`;
-
-for (const [event, transactions] of Object.entries({
-  "keys change without the WAL, and all rows are updated": [
-    reload("plain"),
-    changeKeysUnlogged("plain"),
-    "UPDATE plain SET v = 1",
-  ],
-  "its transaction changes keys without the WAL, and updates all rows": [
-    `${reload("keyless")}; ${changeKeysUnlogged("keyless")}; UPDATE keyless SET v = 1`,
-  ],
-  "its transaction changes keys without the WAL, and a later one updates all rows": [
-    `${reload("keyless")}; ${changeKeysUnlogged("keyless")}`,
-    "UPDATE keyless SET v = 1",
-  ],
-  "a subtransaction rewrites a table without an index": [
-    reload("keyless"),
-    inSubtransaction(changeKeysUnlogged("keyless"), "GRANT SELECT ON keyless TO public"),
-  ],
-  "an attached partition replaces truncated rows, and all rows are updated": [
-    reload("parted"),
-    "CREATE TABLE staged (LIKE parted); INSERT INTO staged VALUES (100), (101)",
-    "TRUNCATE low; ALTER TABLE parted ATTACH PARTITION staged DEFAULT",
-    "UPDATE parted SET v = 1",
-  ],
-  "unsent rows are updated, and their partition is truncated": [
-    "TRUNCATE parted",
-    "ALTER TABLE low SET UNLOGGED; INSERT INTO parted VALUES (1); ALTER TABLE low SET LOGGED",
-    "UPDATE parted SET v = 1",
-    "TRUNCATE low",
-  ],
-  "unsent rows are deleted, and their partition is truncated": [
-    reload("parted"),
-    changeKeysUnlogged("low"),
-    "DELETE FROM parted",
-    "TRUNCATE low",
-  ],
-})) {
-  cases.set(`the status names a table if after a TRUNCATE ${event}`, async (create) => {
-    const shop = await start(create, { "table.exclude.list": "public.staged" });
-    await runAndResume(shop, transactions);
-    assert.match(await shop.status(), /may have changed after its TRUNCATE/);
-  });
-}
-
-for (const [event, transactions] of Object.entries({
-  "is from a subtransaction": [inSubtransaction("INSERT INTO parted VALUES (101)")],
-  "equals the truncated one": [inSubtransaction("INSERT INTO parted VALUES (100)")],
-  "is updated": ["INSERT INTO parted VALUES (101)", "UPDATE parted SET v = 1"],
-  "is rolled back": ["BEGIN; INSERT INTO parted VALUES (101); ROLLBACK"],
-})) {
-  cases.set(`the status names a truncated new partition whose next row ${event}`, async (create) => {
-    const shop = await start(create);
-    await runAndResume(shop, [truncatedPartition, ...transactions]);
-    assert.match(await shop.status(), /public.high was created and filled in one transaction/);
-  });
-}
 
 for (const [event, transactions] of Object.entries({
   "all rows of a reloaded table are updated": [reload("plain"), reload("parted"), "UPDATE plain SET v = 1"],
@@ -172,7 +114,7 @@ cases.set("a table is not read again if a new label is used", async (create) => 
 const alterations = ["ALTER TYPE pair DROP ATTRIBUTE b", "ALTER TABLE plain ADD n int DEFAULT 1"];
 
 async function assertAlterationsReported(shop: CopiedDatabase): Promise<void> {
-  const outdated = [...(await shop.status()).matchAll(/The records of (\S+) may be outdated|more are in the log/g)];
+  const outdated = [...(await shop.status()).matchAll(/The records of (\S+) may be outdated/g)];
   assert.deepEqual(outdated.map(([, name]) => name).toSorted(), ["public.pairs", "public.plain"]);
 }
 

@@ -145,7 +145,7 @@ test("the PostgreSQL sink stores each value equal in a column of any type, or re
     name: "cells",
     config,
     logger: silentLogger,
-    reportProblem,
+    problems: { raise: reportProblem },
     writtenPartitions,
   } as never);
   const wrong: string[] = [];

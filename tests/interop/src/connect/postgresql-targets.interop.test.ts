@@ -160,7 +160,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   async "the status names an integer column that drops zeros, and a domain or money column that rounds"() {
     await sql.unsafe("CREATE DOMAIN price AS numeric(10,2); CREATE TABLE digits (a integer, b price, c money)");
     await copy("digits", [[null, { a: "007", b: 1.239, c: 1.239 }]]);
-    await statusMatches(worker, "digits", /column c .*column b .*column a /s);
+    await statusMatches(worker, "digits", /column a .*column c .*column b /s);
   },
 
   async "the status names a column that reads a word as a boolean or as the current day"() {

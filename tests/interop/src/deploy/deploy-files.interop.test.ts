@@ -26,12 +26,15 @@ const faults: Readonly<Record<string, readonly [metric: string, healthy: string,
   CertificateExpires: ["samsa_certificate_expiry_timestamp_seconds", "9000000x70", "900000x70"],
   RemoteStorageBehind: ["kafka_server_brokertopicmetrics_remotecopylagsegments", "1x70", "50x70"],
   GroupStalled: ["kafka_consumergroup_current_offset", "0+5x70", "5x70"],
+  WorkloadFailed: ['samsa_problems{severity="critical"}', "_x70", "1x70"],
+  WorkloadProblem: ['samsa_problems{severity="warning"}', "_x68 1x2", "1x70"],
+  BackupOld: ["samsa_backup_last_timestamp_seconds", "1x70", "-200000x70"],
 };
 
 function ruleTest(failing: string | undefined) {
   const labels = '{job="kafka",instance="node-1"}';
   const series = Object.entries(faults).map(([name, [metric, healthy, faulty]]) => ({
-    series: metric + labels,
+    series: (metric + labels).replace("}{", ","),
     values: name === failing ? faulty : healthy,
   }));
   const expected = failing === undefined ? [] : [{ labels: `{alertname="Samsa${failing}"}`, value: 1 }];

@@ -160,15 +160,19 @@ test("each panel of the dashboard has data, and the alerts use only metrics that
   await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]);
   for (const { title, targets } of panels) {
     const query = targets[0].expr.replaceAll("$job", "kafka").replaceAll("$__rate_interval", "1m");
-    await until(`the panel ${title}`, async () => (await valuesOf(query)).length > 0);
+    // `ordinary-week` has connectors, queries, tables and a backup, and checks that their metrics exist.
+    if (/_(?:connect|query|table|backup)_/.test(query)) assert.deepEqual(await valuesOf(query), []);
+    else await until(`the panel ${title}`, async () => (await valuesOf(query)).length > 0);
   }
   const missing: string[] = [];
   for (const name of new Set(read("alerts.yml").match(/\b(kafka|samsa)_\w+/g)))
     if ((await valuesOf(name)).length === 0) missing.push(name);
-  // These nodes have neither TLS nor remote storage.
+  // These nodes have no TLS, remote storage, problem or backup.
   assert.deepEqual(missing, [
     "samsa_certificate_expiry_timestamp_seconds",
     "kafka_server_brokertopicmetrics_remotecopylagsegments",
+    "samsa_problems",
+    "samsa_backup_last_timestamp_seconds",
   ]);
 });
 

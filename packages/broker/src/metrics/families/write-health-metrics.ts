@@ -1,5 +1,8 @@
 /** What ends a node's work unless somebody acts in time: disks, certificates, and voters that fall behind. */
+
 import type { DiskHealth } from "@samsa/client/connections";
+import { lastBackupKey } from "@samsa/metadata/configuration";
+import { configResourceType } from "@samsa/protocol";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import {
   defineGauge,
@@ -26,6 +29,10 @@ const ofCertificate: readonly MetricFamily<number>[] = [
   defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
 ];
 
+const ofBackup: readonly MetricFamily<number>[] = [
+  defineGauge("samsa_backup_last_timestamp_seconds", "When the cluster's last backup was taken", (ms) => ms / 1000),
+];
+
 const ofVoter: readonly MetricFamily<{ readonly records: number; readonly seconds: number }>[] = [
   defineGauge(
     "samsa_quorum_voter_lag_records",
@@ -41,7 +48,7 @@ const ofVoter: readonly MetricFamily<{ readonly records: number; readonly second
 
 export function* writeHealthMetrics(
   text: PrometheusTextWriter,
-  { health, raft, world }: NodeServices,
+  { health, raft, world, partitions }: NodeServices,
 ): IncrementalMetricsWrite {
   const { disks, certificates } = health();
   yield* text.write(
@@ -52,6 +59,10 @@ export function* writeHealthMetrics(
     ofCertificate,
     certificates.map(({ listener, expiresMs }) => ({ labels: formatMetricLabels({ listener }), subject: expiresMs })),
   );
+  const backupMs = Number(
+    partitions.visible.configurations.properties(configResourceType.broker, "").get(lastBackupKey),
+  );
+  yield* text.write(ofBackup, backupMs > 0 ? [{ labels: "", subject: backupMs }] : []);
   const nowMs = world.clock.nowMs();
   const voters = (raft.describeQuorum()?.voters ?? []).map(({ replicaId, logEndOffset, lastCaughtUpTimestampMs }) => ({
     labels: formatMetricLabels({ voter: replicaId }),

@@ -1,4 +1,6 @@
 /** Names the tables and collections that were dropped before a start without offsets, whose rows stay in the copies. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SettingDefinitions, SourceContext } from "../../connector/index.ts";
 import { knownTablesKind, tablesBeforeResetKind } from "../../connector/table-lists.ts";
 import { topicHasRecords } from "../../connector/topic-records.ts";
@@ -18,24 +20,36 @@ interface ExistingTables {
   isRead(schema: string, table: string): boolean;
 }
 
-export async function droppedTableWarnings(context: Context, existing: ExistingTables): Promise<string[]> {
+export async function droppedTableProblems(context: Context, existing: ExistingTables): Promise<Problem[]> {
   const { prefix, noun, tables } = existing;
   const topicOf = (name: string): string => sanitizeTopicName(`${prefix}.${name}`);
   const hint = `was dropped, delete its ${noun === "table" ? "rows" : "documents"} in the copies.`;
   const known = [knownTablesKind, tablesBeforeResetKind].flatMap((list) => [
     ...(new SnapshottedTables(context, prefix, list).tables?.keys() ?? []),
   ]);
-  const warnings: string[] = [];
+  const warnings: Problem[] = [];
   const current = new Set(tables);
   for (const name of new Set(known))
     if (!current.has(name) && isNameRead(name, existing) && (await tableTopicsHaveRecords(context, topicOf(name))))
-      warnings.push(`The ${noun} ${name} has earlier records, but is no longer found. If it ${hint}`);
+      warnings.push(
+        createProblem(
+          "table-dropped",
+          name,
+          `The ${noun} ${name} has earlier records, but is no longer found. If it ${hint}`,
+        ),
+      );
   // Only their topics show the tables of Debezium, of the first release and of a connector with another name.
   const topics = [...new Set([...tables, ...known])].map(topicOf);
   const explained = new Set(topics.flatMap((topic) => [topic, ...(context.routesOf?.(topic) ?? [])]));
   for (const { name: topic } of await context.kafka.admin().topics.list())
     if (!explained.has(topic) && isTableTopic(topic, existing) && (await topicHasRecords(context.kafka, topic)))
-      warnings.push(`The topic ${topic} has earlier records, but no ${noun}. If that ${hint}`);
+      warnings.push(
+        createProblem(
+          "table-dropped",
+          topic,
+          `The topic ${topic} has earlier records, but no ${noun}. If that ${hint}`,
+        ),
+      );
   return warnings;
 }
 

@@ -1,5 +1,6 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import type { TopicRouting } from "../../connector/index.ts";
 import { isTopicCompacted, listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
 
@@ -24,12 +25,20 @@ export async function findTruncateProblem(
 export const tableKeyChangedWarning = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;
 
-export const earlierRecordsWarning = (table: string, takesSnapshots: boolean): string =>
-  `The connector has started without offsets, but the topic of ${table} has earlier records. If they are from this database, copies of all tables can ${takesSnapshots ? "keep the rows that were deleted" : "lack or repeat the changes"} in between, until you read them again with samsa connect snapshot.`;
+export const earlierRecordsProblem = (table: string, takesSnapshots: boolean): Problem =>
+  createProblem(
+    "changes-missing",
+    table,
+    `The connector has started without offsets, but the topic of ${table} has earlier records. If they are from this database, copies can ${takesSnapshots ? "keep the rows that were deleted" : "lack or repeat the changes"} in between.`,
+  );
 
 /** `entries`: in the form of `message.key.columns`. */
-export const differentDebeziumKeysWarning = (entries: readonly string[]): string =>
-  `Debezium has given some tables other keys, so copies may have their rows twice. To keep its keys, add ${entries.join(";")} to message.key.columns.`;
+export const differentDebeziumKeysProblem = (entries: readonly string[]): Problem =>
+  createProblem(
+    "keys-changed",
+    "",
+    `Debezium has given some tables other keys, so copies may have their rows twice. To keep its keys, add ${entries.join(";")} to message.key.columns.`,
+  );
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
 export async function tableTopicsHaveRecords(

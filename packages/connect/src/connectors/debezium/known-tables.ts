@@ -8,6 +8,7 @@
 import { compress, compression, decompress } from "@samsa/protocol/records";
 import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../../connector/index.ts";
 import { knownTablesKind } from "../../connector/table-lists.ts";
+import { noteKeys } from "../../storage/notes.ts";
 
 type Offsets = Pick<SourceContext<SettingDefinitions>, "offsetOf">;
 
@@ -28,7 +29,7 @@ export class SnapshottedTables<Mark> {
 
   /** `server`: the topic prefix. `list` distinguishes several lists. */
   constructor(context: Offsets, server: string, list: string = knownTablesKind) {
-    this.#partition = { server, samsa: list };
+    this.#partition = noteKeys.tableList(server, list);
     const { tables, gzip } = context.offsetOf(this.#partition) ?? {};
     const stored = typeof gzip === "string" ? uncompressed(gzip) : tables;
     if (typeof stored !== "string") return;

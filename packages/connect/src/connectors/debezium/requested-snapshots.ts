@@ -1,4 +1,6 @@
 /** What the snapshots on request of all databases share. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SnapshotRequest } from "../../connector/index.ts";
 import { topicHasRecords } from "../../connector/topic-records.ts";
 import { findTruncateProblem, type TopicRoutingContext } from "./earlier-rows.ts";
@@ -13,8 +15,12 @@ export function snapshotRequestProblem(mode: string, table: string, tables: read
   return `The connector does not read that table. It reads: ${listed || "none"}`;
 }
 
-export const droppedSnapshotRequestWarning = (table: string): string =>
-  `The requested snapshot of ${table} is cancelled, because the connector no longer reads that table.`;
+export const droppedSnapshotRequestProblem = (table: string): Problem =>
+  createProblem(
+    "snapshot-cancelled",
+    table,
+    `The requested snapshot of ${table} is cancelled, because the connector no longer reads that table.`,
+  );
 
 interface TruncatePlan {
   readonly truncates: boolean;

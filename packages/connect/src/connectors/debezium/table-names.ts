@@ -1,5 +1,6 @@
 /** Debezium's lists of regular expressions for tables and columns, and tables whose names give the same topic. */
 import { checkedRe2Pattern } from "@samsa/env";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { RE2JS } from "re2js";
 import { sanitizeTopicName } from "./envelope-schema.ts";
 
@@ -45,15 +46,19 @@ export function ignoredKeyColumnCheck(
 }
 
 /** Names that differ only in characters that Kafka forbids, such as Chinese ones of equal length, give the same topic. */
-export function sharedTopicWarnings(
+export function sharedTopicProblems(
   prefix: string,
   tables: Iterable<string>,
   noun: "tables" | "collections" = "tables",
-): string[] {
+): Problem[] {
   return [...Map.groupBy(tables, (table) => sanitizeTopicName(`${prefix}.${table}`))]
     .filter(([, names]) => names.length > 1)
     .map(([topic, names]) => {
       const others = names.length > namedTablesMax ? ["others"] : [];
-      return `The ${noun} ${[...names.slice(0, namedTablesMax), ...others].join(" and ")} share the topic ${topic}, so the keys and truncate records of one can remove rows of another. Read them with separate connectors.`;
+      return createProblem(
+        "keys-collide",
+        topic,
+        `The ${noun} ${[...names.slice(0, namedTablesMax), ...others].join(" and ")} share the topic ${topic}, so the keys and truncate records of one can remove rows of another. Read them with separate connectors.`,
+      );
     });
 }

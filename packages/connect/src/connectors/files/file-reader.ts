@@ -1,4 +1,6 @@
 /** Reads one file from a position on, and later what is appended. */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import {
   ConfigurationRefused,
   type SourceBatch,
@@ -42,7 +44,7 @@ export interface FileReaderOptions {
   readonly recordsMax: number;
 }
 
-type Context = Pick<SourceContext<never>, "signal" | "clock" | "files"> & { addDifference(text: string): void };
+type Context = Pick<SourceContext<never>, "signal" | "clock" | "files"> & { readonly raise: RaiseProblem };
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 
 export class FileReader {
@@ -126,11 +128,6 @@ export class FileReader {
   /** Whether the reading has never had a file. */
   get isUnused(): boolean {
     return this.isMissing && this.id === undefined && this.position === 0;
-  }
-
-  /** Whether the file is open, or was in its folder when it was last looked for. */
-  get hasFile(): boolean {
-    return this.isOpen || this.isInFolder;
   }
 
   get isInFolder(): boolean {
@@ -219,6 +216,11 @@ export class FileReader {
     this.isMissing = false;
     this.#at = at;
     this.#compared = file;
+  }
+
+  /** Call it when the poll has followed the rotations. Older copies of the file are then not its own. */
+  noteUnreadTime(): void {
+    if (this.unreadSinceMs !== undefined) this.unreadSinceMs = Math.max(this.unreadSinceMs, this.modifiedMs ?? 0);
   }
 
   /** The file stays open, unless it was overwritten. */
@@ -316,7 +318,7 @@ export class FileReader {
     if (this.#options.isOneOfSeveral && start.toString("hex", 0, 2) === "1f8b")
       throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that excludes it.`);
     const warning = byteOrderMarkWarning(path, start, this.#options.encoding);
-    if (warning !== undefined) this.#context.addDifference(warning);
+    if (warning !== undefined) this.#reportMalformed(warning);
     const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;
     for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {
@@ -339,7 +341,7 @@ export class FileReader {
       if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
       // Of all JSON values, only a number is valid both with and without its end.
       if (read.isInLine && (this.#format === "json" ? /^\d/ : /^[^\r\n]/).test(read.text))
-        this.#context.addDifference(
+        this.#reportMalformed(
           `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause.${lastLine === "wait" || isEnded ? "" : " Set last.line=wait."}`,
         );
       chunks = 1;
@@ -355,9 +357,13 @@ export class FileReader {
     const end = read.after(read.text.length).position;
     if (end >= size) return end === size;
     const problem = `${this.filename} ends within a character of ${read.label}, so its last line is not read. If the file is complete, set its encoding.`;
-    if (isEnded) this.#context.addDifference(problem);
+    if (isEnded) this.#reportMalformed(problem);
     else this.#waiting = problem;
     return false;
+  }
+
+  #reportMalformed(detail: string): void {
+    this.#context.raise(createProblem("file-malformed", this.origin, detail));
   }
 
   #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
@@ -385,11 +391,11 @@ export class FileReader {
       throw new ConfigurationRefused(invalidEncodingErrorText(path, 0, head));
     const warning =
       delimiter === "auto" ? unclearDelimiterWarning(path, head.text, layout, mayEnd && head.isAtEnd) : undefined;
-    if (warning !== undefined) this.#context.addDifference(warning);
+    if (warning !== undefined) this.#reportMalformed(warning);
     const start = head.after(layout.start);
     if (start.position <= this.position) return layout;
     if (layout.hasUnclearTitle)
-      this.#context.addDifference(
+      this.#reportMalformed(
         `The header of ${path} is taken to be ${layout.columns.join(layout.delimiter).slice(0, 200)}, and the rows above it are skipped as a title. If that is wrong, name every column in the first row, or set delimiter=tab for a single column.`,
       );
     this.#at = start;
@@ -407,7 +413,7 @@ export class FileReader {
     const start = read.lineBreakLength;
     const taken = read.text.slice(start, ends.at(-1));
     const warning = layout && joinedRowsWarning(path, taken, layout);
-    if (warning !== undefined) this.#context.addDifference(warning);
+    if (warning !== undefined) this.#reportMalformed(warning);
     if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
     return ends.flatMap((end, index) => {
       const from = ends[index - 1] ?? start;

@@ -1,5 +1,6 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended, also by several workers at once. */
 import { type File, FileSystemError, messageOf } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
 import {
   getOwnField,
   isPlainObject,
@@ -15,6 +16,7 @@ import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { serializeOrRefuse } from "../serialize-or-refuse.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
@@ -38,7 +40,7 @@ const unfinishedLineMs = 200;
 const searchedBytes = 16 * 1024 * 1024;
 const quotedCellEnd = Buffer.from('"\n');
 
-type FileContext = Pick<SinkContext<SettingDefinitions>, "files" | "sleep" | "reportProblem">;
+type FileContext = Pick<SinkContext<SettingDefinitions>, "files" | "sleep">;
 type Append = (bytes: Buffer) => void;
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
@@ -108,11 +110,12 @@ function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
  * the offsets are committed next. `missingEndOf` returns the bytes that finish the file's last line, if it needs any.
  */
 async function withFile(
-  { files, sleep, reportProblem }: FileContext,
+  context: FileContext,
   path: string,
   use: (append: Append, file: File) => void,
   missingEndOf = missingLineEnd,
 ): Promise<void> {
+  const { files, sleep } = context;
   const file = files.openNow(path, "append");
   try {
     let size = file.sizeNow();
@@ -124,8 +127,12 @@ async function withFile(
       }
       appendBytes(file, end);
       if (end === quotedCellEnd)
-        reportProblem(
-          `${path} ended within a quoted cell at byte ${size}, as after a power loss. The quote is closed now. Remove that incomplete row.`,
+        problemReporterOf(context).raise(
+          createProblem(
+            "file-malformed",
+            path,
+            `${path} ended within a quoted cell at byte ${size}, as after a power loss. The quote is closed now. Remove that incomplete row.`,
+          ),
         );
       break;
     }
@@ -221,12 +228,20 @@ function openCsv(
     }
     append(bytes);
     if (header === undefined && columns.some((name, index) => name === "" || (index === 0 && /^sep=.?$/i.test(name))))
-      context.reportProblem(
-        `A column of ${path} has an empty name, or one like sep=x, so readers can take another row for the header. Rename the field.`,
+      problemReporterOf(context).raise(
+        createProblem(
+          "file-malformed",
+          path,
+          `A column of ${path} has an empty name, or one like sep=x, so readers can take another row for the header. Rename the field.`,
+        ),
       );
     if (header === undefined && size === 0 && !headOf(file, bytes.length).equals(bytes))
-      context.reportProblem(
-        `Two workers began ${path} at the same time, so it has a second header line. Remove it. If it differs from the first, also correct the columns of the ${rows.length} rows after it.`,
+      problemReporterOf(context).raise(
+        createProblem(
+          "file-malformed",
+          path,
+          `Two workers began ${path} at the same time, so it has a second header line. Remove it. If it differs from the first, also correct the columns of the ${rows.length} rows after it.`,
+        ),
       );
     else written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };

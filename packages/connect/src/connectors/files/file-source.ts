@@ -5,6 +5,7 @@
  */
 import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { splitIntoTasks } from "../task-split.ts";
 import { type FileFormat, fileFormats, validateDelimiterSetting } from "./file-formats.ts";
 import { isGlobPattern } from "./file-glob.ts";
@@ -96,7 +97,10 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         hasHeader: config.header,
         recordsMax: config["batch.size"],
       };
-      const readings = new RotatingFileReaders(config.file, options, context);
+      const readings = new RotatingFileReaders(config.file, options, {
+        ...context,
+        problems: problemReporterOf(context),
+      });
       try {
         while (!signal.aborted) {
           for await (const batch of readings.available()) {

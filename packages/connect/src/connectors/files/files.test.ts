@@ -1,4 +1,5 @@
 /** Files as users and spreadsheets save them, read and written. */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -9,6 +10,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSettings } from "../../configuration/read-settings.ts";
 import type { OpenSink, SinkRecord, SourceContext, SourceOffset, TaskSettings } from "../../connector/index.ts";
+import { withProblemDetails } from "../../testing/problem-details.ts";
 import { fileSink } from "./file-sink.ts";
 import { fileSource, fileStreamSource } from "./file-source.ts";
 
@@ -64,7 +66,8 @@ async function read(
     offset,
     offsetOf: () => offset,
     onCommitted: () => {},
-    report: ({ problem }) => void (problem && found.problems.push(problem)),
+    report() {},
+    ...withProblemDetails((detail) => found.problems.push(detail)),
     async sleep() {
       if (++pauses > 2) stopping.abort();
     },
@@ -167,6 +170,7 @@ async function openSink(
     commitOffsets: async () => {},
     retrying: () => {},
     reportProblem,
+    ...withProblemDetails(reportProblem),
   });
 }
 

@@ -160,7 +160,7 @@ async function* copyCluster(
     copiesHeartbeats: context.config["heartbeats.replication.enabled"],
     emitsOffsetSyncs: context.config["emit.offset-syncs.enabled"],
     startsAtEnd: mirrorStartsAtEnd(context.config),
-    groupProblems: (): readonly string[] => groups.problems,
+    groupProblems: () => groups.problems,
   };
   const groups = new GroupMirror(both, other, move);
   const merged = new AsyncIteratorMerger<SourceBatch>();

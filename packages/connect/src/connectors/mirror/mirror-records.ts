@@ -18,8 +18,6 @@ export interface OffsetSync extends OffsetSyncPartition {
   readonly downstream: number;
   /** From this offset of the source on, each record has the same distance to its copy. */
   readonly since: number;
-  /** Set if no transaction marker is expected between the previous sync's record and that of `since`. */
-  readonly hasNoMarker?: boolean;
 }
 
 /** How far a group is, in both clusters. `topic` is the name in the target cluster. */
@@ -42,14 +40,7 @@ export function encodeOffsetSync(sync: OffsetSync): BinaryRecord {
   const { topic, partition, upstream, downstream, since, topicId = "", targetTopicId = "" } = sync;
   return {
     key: Buffer.concat([text(topic), int32(partition)]),
-    value: Buffer.concat([
-      int64(upstream),
-      int64(downstream),
-      int64(since),
-      text(topicId),
-      text(targetTopicId),
-      ...(sync.hasNoMarker ? [int16(1)] : []),
-    ]),
+    value: Buffer.concat([int64(upstream), int64(downstream), int64(since), text(topicId), text(targetTopicId)]),
   };
 }
 
@@ -63,8 +54,7 @@ export function decodeOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   const isOfMirrorMaker = values.isAtEnd;
   const since = isOfMirrorMaker ? upstream : values.int64();
   const id = (): string | undefined => (values.isAtEnd ? undefined : values.text() || undefined);
-  const sync = { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
-  return { ...sync, hasNoMarker: isOfMirrorMaker || (!values.isAtEnd && values.int16() === 1) };
+  return { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
 }
 
 export function encodeCheckpoint(checkpoint: MirrorCheckpoint): BinaryRecord {

@@ -99,36 +99,6 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     await waitUntil(kafka, () => /east, west write to merged/.test(traceOf("west")));
   });
 
-  test("the mirror reports a group that it moves past an application's records, but not past aborted ones", async (context) => {
-    const { kafka } = clusters.target;
-    const topics = ["before", "between", "aborted"];
-    const append = (topic: string, ...values: string[]) =>
-      kafka.producer().send(
-        topic,
-        values.map((value) => ({ value })),
-      );
-    await kafka.admin().topics.create([{ name: "before", partitions: 1 }]);
-    await append("before", "own");
-    for (const topic of topics) await write(topic, "0");
-    await mirror(context, "shared", { topics: topics.join(), groups: topics.join() });
-    for (const topic of topics.slice(1)) await copied(topic, 1);
-    await append("between", "own");
-    await using producer = kafka.producer({ transactionalId: "aborting" });
-    await assert.rejects(
-      producer.transaction(async (transaction) => {
-        await transaction.send("aborted", { value: "own" });
-        throw new Error("aborted");
-      }),
-    );
-    for (const topic of topics) await write(topic, "1");
-    await commit("aborted", "aborted", 2);
-    await groupReaches("aborted", 5);
-    for (const topic of topics.slice(0, 2)) await commit(topic, topic, 2);
-    for (const report of [/group before .* offset 0 of before-0/, /group between .* offset 2 of between-0/])
-      await waitUntil(kafka, () => report.test(traceOf("shared")));
-    assert.doesNotMatch(traceOf("shared"), /aborted/);
-  });
-
   test("the mirror copies a 2 MB record that the source cluster accepted compressed", async (context) => {
     await write("large", "x".repeat(2_000_000), "small");
     await mirror(context, "large", { topics: "large" });

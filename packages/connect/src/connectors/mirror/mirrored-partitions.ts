@@ -13,6 +13,7 @@ import {
   type RawRecord,
   ReplacedLogDetector,
 } from "@samsa/client/internals";
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import type { SourceContext, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { isAssignedToTask } from "../task-split.ts";
 import { nonZeroTopicId } from "./internal-topics.ts";
@@ -56,7 +57,7 @@ export interface MirroredPartitionsOptions {
   /** Called when there may be records to take, or a partition to locate. */
   readonly changed: () => void;
   /** Called with a message when records of the source can no longer be copied. */
-  readonly lost: (message: string) => void;
+  readonly raise: RaiseProblem;
   readonly failed: (error: unknown) => void;
 }
 
@@ -85,13 +86,9 @@ export class MirroredPartitions {
     this.#hasStarted ||= options.context.offsetOf(this.startMark) !== undefined;
     const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
     this.#isolation = isolation.toLowerCase() as "read_committed";
-    this.#replacedLogs = new ReplacedLogDetector(options.source.cluster, (message) => {
-      options.context.logger.warn(message);
-      // One text covers all partitions, so that they do not displace other reports.
-      options.lost(
-        "It is unknown whether the source still has the records that were copied last, because a batch has changed or cannot be read. If its data directory was restored, the copy may lack records; reset the connector's offsets to copy all again. The worker's log names the partitions.",
-      );
-    });
+    this.#replacedLogs = new ReplacedLogDetector(options.source.cluster, (message) =>
+      options.context.logger.warn(message),
+    );
     this.#reader = options.source.partitionReader(
       { isolation: this.#isolation },
       {
@@ -179,8 +176,12 @@ export class MirroredPartitions {
     const isSameCopy = stored?.copyId === copyId;
     if (records.length === 0 && stored?.next === next && stored.topicId === topicId && isSameCopy) return undefined;
     if (!isSameCopy && stored?.copyId !== undefined && stored.topicId === topicId && stored.next > 0)
-      this.#options.lost(
-        `The copy of ${state.topic} was deleted or has another name now, so it gets only new records. Reset the offsets of its partitions to copy all again.`,
+      this.#options.raise(
+        createProblem(
+          "target-lost",
+          state.topic,
+          `The copy of ${state.topic} was deleted or has another name now, so it gets only new records. Reset the offsets of its partitions to copy all again.`,
+        ),
       );
     const crc = this.#replacedLogs.crcBefore(state, next);
     copied.position = { next, topicId, crc, copyId };
@@ -205,10 +206,18 @@ export class MirroredPartitions {
       state.isPaused = false;
       // After an error the broker rejects the position again.
       if (start === undefined || start.error !== undefined || start.offset === position.next) continue;
-      this.#options.lost(
+      this.#options.raise(
         start.offset > position.next
-          ? `The offsets ${position.next} to ${start.offset - 1} of ${state.name} were deleted in the source before they were copied.`
-          : `The source's ${state.name} has fewer or other records before offset ${position.next} than were copied, as after a restore of its data directory. It is copied again from its start, so the copy may have records twice.`,
+          ? createProblem(
+              "records-missed",
+              state.topic,
+              `The offsets ${position.next} to ${start.offset - 1} of ${state.name} were deleted in the source before they were copied.`,
+            )
+          : createProblem(
+              "log-replaced",
+              state.topic,
+              `The source's ${state.name} has fewer or other records before offset ${position.next} than were copied, as after a restore of its data directory. It is copied again from its start, so the copy may have records twice.`,
+            ),
       );
       this.#seek(copied, { next: start.offset, topicId: position.topicId });
     }
@@ -224,8 +233,12 @@ export class MirroredPartitions {
     const names = partitions.map(formatTopicPartition).filter((name) => this.#copied.get(name)?.position.next);
     if (names.length === 0) return;
     this.#options.context.logger.warn(`These partitions are copied from their ends: ${names.join(", ")}`);
-    this.#options.lost(
-      `The earlier records of ${names.slice(0, 10).join(", ")}${names.length > 10 ? " and others" : ""} are not copied, because auto.offset.reset is latest, although they may be newer than the connector.`,
+    this.#options.raise(
+      createProblem(
+        "records-missed",
+        "",
+        `The earlier records of ${names.slice(0, 10).join(", ")}${names.length > 10 ? " and others" : ""} are not copied, because auto.offset.reset is latest, although they may be newer than the connector.`,
+      ),
     );
   }
 
@@ -284,8 +297,12 @@ export class MirroredPartitions {
   #truncated(state: ConsumedPartitionState, offset: number, leaderEpoch: number): void {
     const copied = this.#copied.get(formatTopicPartition(state));
     if (copied === undefined) return;
-    this.#options.lost(
-      `The source's ${state.name} has lost records from offset ${offset} on, which remain in the copy. Copying continues there. If its data directory was restored, the copy may also lack earlier records; reset the partition's offset to copy all again.`,
+    this.#options.raise(
+      createProblem(
+        "log-replaced",
+        state.topic,
+        `The source's ${state.name} has lost records from offset ${offset} on, which remain in the copy. Copying continues there. If its data directory was restored, the copy may also lack earlier records; reset the partition's offset to copy all again.`,
+      ),
     );
     this.#seek(copied, { next: offset, topicId: copied.position.topicId }, leaderEpoch);
     this.#options.changed();
@@ -300,8 +317,12 @@ export class MirroredPartitions {
       copied.position = { ...position, topicId };
       return;
     }
-    this.#options.lost(
-      `${state.name} was deleted and created again, and is copied from its start. The copy has the earlier topic's records before offset ${position.next}, and lacks any later ones.`,
+    this.#options.raise(
+      createProblem(
+        "log-replaced",
+        state.topic,
+        `${state.name} was deleted and created again, and is copied from its start. The copy has the earlier topic's records before offset ${position.next}, and lacks any later ones.`,
+      ),
     );
     copied.previous = position;
     this.#seek(copied, previous?.topicId === topicId ? previous : { next: 0, topicId });

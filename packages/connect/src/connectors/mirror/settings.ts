@@ -1,4 +1,6 @@
 /** The settings of the connectors. Names, meanings and defaults are those of MirrorMaker 2. */
+
+import type { Problem } from "@samsa/health/problems";
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
 import { compileRegex, regexSyntaxError } from "../../transforms/patterns.ts";
 import { sourceClusterSettingRules, sourceClusterSettings } from "./connection-settings.ts";
@@ -211,7 +213,7 @@ export interface ClusterMigrationOptions {
   readonly emitsOffsetSyncs: boolean;
   readonly startsAtEnd: boolean;
   /** The current warnings about groups, for the status. */
-  readonly groupProblems: () => readonly string[];
+  readonly groupProblems: () => readonly Problem[];
 }
 
 export function mirrorStartsAtEnd(config: TopicMirrorSettings): boolean {

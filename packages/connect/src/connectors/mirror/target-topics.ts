@@ -128,7 +128,7 @@ export class MirrorTargetTopics {
   }
 
   async require(topics: readonly SourceTopic[]): Promise<TargetTopicReadiness> {
-    const { policy, logger, config, inheritsRetention } = this.#options;
+    const { policy, config, inheritsRetention } = this.#options;
     const found = await this.#list();
     const ready: SourceTopic[] = [];
     const problems: string[] = [];
@@ -143,7 +143,6 @@ export class MirrorTargetTopics {
         problems.push(`${topic.name} is not copied, because ${name} cannot be created: ${messageWithCauses(error)}`);
       }
     }
-    for (const problem of problems) logger.error(problem);
     const copied = new Set(ready.map(({ name }) => policy.remoteTopic(name)));
     for (const name of this.#settingProblems.keys()) if (!copied.has(name)) this.#settingProblems.delete(name);
     const created = ready.filter(({ name }) => !found.has(policy.remoteTopic(name)));

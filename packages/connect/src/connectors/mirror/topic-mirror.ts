@@ -5,9 +5,11 @@
  */
 import type { Kafka } from "@samsa/client";
 import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
+import { createProblem, problemIfAny } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { topicHasRecords } from "../../connector/topic-records.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";
 import { MirrorCycleGuard, mirrorRenamingAdvice } from "./cycle-guard.ts";
@@ -31,8 +33,6 @@ import { MirrorTargetTopics, type SourceTopic } from "./target-topics.ts";
 /** The topics of Connect workers and SQL servers. */
 const servicesTopic =
   /^(?:connect-(?:configs|offsets|status)|_samsa-sql-.*-statements|_confluent-ksql-.*_command_topic)$/;
-/** The status has this many messages of each kind; the log has all. */
-const problemsMax = 5;
 
 type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings> & InternalSourceContext;
 
@@ -91,7 +91,7 @@ export class TopicMirror {
       context,
       source,
       changed: () => this.#wake(),
-      lost: this.#lost,
+      raise: problemReporterOf(context).raise,
       failed,
     });
     const selected = { topics: config.topics, exclude: config["topics.exclude"] };
@@ -176,20 +176,25 @@ export class TopicMirror {
     this.#wake();
   };
 
-  readonly #lost = (message: string): void => {
-    this.#context.logger.warn(message);
-    this.#context.reportLoss?.(message);
-  };
-
   #report(): void {
-    const kinds = [...Object.values(this.#problems), this.#targets.settingProblems, this.#move?.groupProblems() ?? []];
-    const problems = kinds.flatMap((messages) => messages.slice(0, problemsMax));
-    if (this.#direction?.problem !== undefined) problems.push(this.#direction.problem);
-    if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
-    const { uncreated, unstarted } = this.#problems;
+    const { uncreated, unstarted, excluded, returning, acls, schemas } = this.#problems;
+    problemReporterOf(this.#context).setCurrent([
+      ...problemIfAny("source-not-read", "", [
+        this.#lag.problem,
+        ...uncreated,
+        ...unstarted,
+        ...excluded,
+        ...returning,
+      ]),
+      ...problemIfAny("mirror-incomplete", "ACLs", acls),
+      ...problemIfAny("mirror-incomplete", "schemas", schemas),
+      ...problemIfAny("mirror-incomplete", "settings", this.#targets.settingProblems),
+      ...problemIfAny("mirror-unguarded", "", [this.#direction?.problem]),
+      ...(this.#move?.groupProblems() ?? []),
+    ]);
     const behind = uncreated.length + unstarted.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
     const behindRecords = behind === 0 && this.#isYielding ? null : behind;
-    this.#context.report({ behindRecords, problem: problems.length === 0 ? null : problems.join("\n") });
+    this.#context.report({ behindRecords });
   }
 
   /** Copies look like other records, so those that an opposite copy has written since the last run are copied back. */
@@ -204,8 +209,12 @@ export class TopicMirror {
       if (route === undefined || offsetOf(partition)?.offset === route.offset) continue;
       this.#emptyBatches = [...this.#emptyBatches, { records: [], partition, offset: { offset: route.offset } }];
       if ((mirrorStartsAtEnd(config) && !resumed.has(name)) || !(await topicHasRecords(target, name))) continue;
-      this.#lost(
-        `${name} was copied from this cluster to the source by ${route.connectors}. Those records are copied back, so this cluster may have them twice.`,
+      problemReporterOf(this.#context).raise(
+        createProblem(
+          "records-repeated",
+          name,
+          `${name} was copied from this cluster to the source by ${route.connectors}. Those records are copied back, so this cluster may have them twice.`,
+        ),
       );
     }
   }
@@ -233,7 +242,6 @@ export class TopicMirror {
     if (unstored.size === 0) started();
     this.#context.onCommitted((_, { cluster, topic, partition }) => {
       if (cluster === undefined || typeof topic !== "string" || typeof partition !== "number") return;
-      this.#runs?.endTransaction({ topic, partition });
       if (unstored.delete(formatTopicPartition({ topic, partition })) && unstored.size === 0) started();
     });
   }

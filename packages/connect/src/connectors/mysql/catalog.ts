@@ -106,9 +106,6 @@ export async function readCatalogColumns(
       },
       isNullable: isNullable === "YES",
       isUcs2: characterSet === "ucs2",
-      isUnusualKey:
-        /^(?:(?:decimal|bigint).*zerofill|year\(2\)|inet|time\b)/.test(String(type)) ||
-        (!indexes.has("PRIMARY") && primary.includes(name)),
       keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
     }),
   );
@@ -147,7 +144,7 @@ export async function isDefinitionHidden(server: MysqlDatabase, table: TableName
   );
 }
 
-function labelsIn(type: string): readonly string[] {
+export function labelsIn(type: string): readonly string[] {
   if (!/^(?:enum|set)\(/.test(type)) return [];
   return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));
 }

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printType } from "@samsa/values";
-import { unusualKeyTypes, valueTypeOfConnectSchema } from "../../connector/types.ts";
+import { valueTypeOfConnectSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { readCatalogColumns } from "./catalog.ts";
 import { addGtidToSet, emptyGtidSet, hasGtidsMissingFrom } from "./gtids.ts";
 import {
   type BinlogIdentity,
@@ -13,7 +12,6 @@ import {
   sourceOffsetToBinlogPosition,
 } from "./position.ts";
 import { createColumnCodec, type MysqlValueHandlingModes } from "./records/column-codec.ts";
-import { buildMysqlTableMapping, type TableMappingSettings } from "./records/table-mapping.ts";
 
 const debezium: MysqlValueHandlingModes = {
   "decimal.handling.mode": "precise",
@@ -129,7 +127,7 @@ test("a Galera cluster with another UUID is detected as a different server; anot
     };
     const open = () => ({ next: async () => ({ event: { timestampMs } }), stop() {} });
     return verifyBinlogIdentity(database as never, open as never, { identity: stored, gtids: "" }, (text) =>
-      differences.push(text),
+      differences.push(...text.details),
     );
   };
   const stored = await check("a1", 2, await check("a1", 1));
@@ -158,20 +156,4 @@ test("the MySQL source rejects binary JSON that is truncated, cyclic or of an un
   assert.equal(read("json", Buffer.from("0b000000000000f03f", "hex")), "1.0");
   for (const hex of ["0c0561", "0201000700020000", "0d"])
     assert.throws(() => read("json", Buffer.from(hex, "hex")), /cannot be decoded/, hex);
-});
-
-test("a key column is marked as unusual if the first release omitted it or gave it another form", async () => {
-  const table = { database: "shop", table: "orders" };
-  const settings = { flavor: "mariadb", modes: readable, keyColumnsOf() {} } as unknown as TableMappingSettings;
-  const isUnusual = async (type: string, index = "PRIMARY"): Promise<boolean> => {
-    const column = { COLUMN_NAME: "id", DATA_TYPE: type, COLUMN_TYPE: type, COLUMN_KEY: "PRI" };
-    const server = { flavor: "mariadb", query: async () => [{ ...column, INDEX_NAME: index, SEQ_IN_INDEX: 1 }] };
-    const columns = await readCatalogColumns(server as never, table);
-    return unusualKeyTypes.has(buildMysqlTableMapping(table, columns, {}, settings).keySchema!.fields![0]!.logical!);
-  };
-  for (const type of ["time", "time(6)", "inet6", "year(2)", "decimal(6,2) unsigned zerofill"])
-    assert.equal(await isUnusual(type), true, type);
-  for (const type of ["int(11)", "timestamp", "datetime(6)", "year(4)", "decimal(6,2)"])
-    assert.equal(await isUnusual(type), false, type);
-  assert.equal(await isUnusual("int(11)", "unique_id"), true);
 });

@@ -16,7 +16,7 @@ export function createIndexMarks(
   return {
     written: new Set(),
     describeLoss: (index) =>
-      `The index ${index} was deleted, replaced or restored. Unless it is a complete copy, it lacks changes that the sink has written, and its fields may have guessed types. If the topics still have all rows, stop the connector, delete the index, reset the offsets, and resume it.`,
+      `The index ${index} was deleted, replaced or restored. Unless it is a complete copy, it lacks changes that the sink has written, and its fields may have guessed types.`,
     async advance(name) {
       const readMs = clock.monotonicMs();
       const cached = recent.get(name);

@@ -1,8 +1,10 @@
 /** The OpenSearch sink at version conflicts, against a fake server. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import type { SinkRecord } from "../../connector/index.ts";
+import { withProblemDetails } from "../../testing/problem-details.ts";
 import { opensearchSink } from "./opensearch-sink.ts";
 
 function recordAt(offset: number, op: string, id?: number): SinkRecord {
@@ -143,7 +145,7 @@ async function problemsWithPipeline(log: readonly SinkRecord[], changed: object,
     return { _shards: { failed: 0 }, hits: { hits: [] } };
   };
   const reportProblem = (problem: string) => problems.push(problem);
-  await (await openSink(log, respond, { logger: silentLogger, reportProblem }))?.write(log);
+  await (await openSink(log, respond, { logger: silentLogger, ...withProblemDetails(reportProblem) }))?.write(log);
   return problems.join();
 }
 

@@ -9,11 +9,15 @@
  * A write that overrides a later version names the document that it replaces. That is read before the task's ownership is
  * confirmed, so a worker that freezes afterwards cannot replace what the partition's next owner writes.
  */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { placeholderPredicate, printJson } from "@samsa/values";
-import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import type { MarkingSink, TargetMarks } from "../../connector/target-mark.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
+import { rowSink } from "../../rows/row-sink.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import {
@@ -25,7 +29,7 @@ import {
   withKeyColumns,
 } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
@@ -38,7 +42,6 @@ import {
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
-import { createWarnOnce } from "../warn-once.ts";
 import type { BulkAction, DocumentLocation } from "./bulk-items.ts";
 import {
   documentIdOfKey,
@@ -89,18 +92,21 @@ const retarget = (write: VersionedWrite, { id, version }: DocumentTarget): Versi
 /** Other tasks may write the same documents meanwhile. */
 const overwritesMax = 5;
 
-export const opensearchSink = sink({
-  config: definitions,
-  doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
-  open(context): FingerprintingSink & MarkingSink {
-    const writer = new SearchWriter(context as Context);
-    return {
-      needsFingerprints: true,
-      targetMarks: writer.marks,
-      write: (records) => writer.write(records).catch(refuseStackOverflow),
-    };
+export const opensearchSink = rowSink(
+  { formatSetting: "index.format" },
+  {
+    config: definitions,
+    doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
+    open(context): FingerprintingSink & MarkingSink {
+      const writer = new SearchWriter(context as Context);
+      return {
+        needsFingerprints: true,
+        targetMarks: writer.marks,
+        write: (records) => writer.write(records).catch(refuseStackOverflow),
+      };
+    },
   },
-});
+);
 
 class SearchWriter {
   readonly marks: TargetMarks;
@@ -108,14 +114,12 @@ class SearchWriter {
   readonly #api: OpenSearchApi;
   readonly #store: RowDocumentStore;
   readonly #indexes = new Map<string, OpenSearchIndex>();
-  readonly #warn: (text: string) => void;
 
   constructor(context: Context) {
     const { config } = context;
     this.#context = context;
     this.#api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.marks = createIndexMarks(this.#api, context.clock, (name) => this.#indexNamed(name));
-    this.#warn = createWarnOnce(context.logger);
     this.#store = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       report: (problem) => this.#report(problem),
@@ -144,7 +148,11 @@ class SearchWriter {
     await index.generationOf(record);
     if (key === undefined && change.altersRow) {
       this.#report(
-        `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
+        createProblem(
+          "key-missing",
+          index.name,
+          `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
+        ),
       );
     }
     if (key === undefined) return [{ change, name: nameOf(index.idWithoutKey(record)), escapedName: undefined }];
@@ -306,7 +314,11 @@ class SearchWriter {
       if (result?.type === "outdated") outdated.set(write, result.version);
       else if (result?.hasReplaced && expectsNoDocument(write)) {
         this.#report(
-          `Two tasks have written the new document ${write.name.slice(0, 200)} at the same moment, so it may be outdated. If their keys differ, one row is missing. Change the row again in its source, and set tasks.max=1.`,
+          createProblem(
+            "records-reordered",
+            write.change.topic,
+            `Two tasks have written the new document ${write.name.slice(0, 200)} at the same moment, so it may be outdated. If their keys differ, one row is missing. Change the row again in its source, and set tasks.max=1.`,
+          ),
         );
       }
     }
@@ -320,14 +332,22 @@ class SearchWriter {
     const index = this.#indexOf(change);
     if (hasMergedTables(change, this.#context.config["index.format"])) {
       return this.#report(
-        `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
+        createProblem(
+          "rows-not-deleted",
+          index.name,
+          `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
+        ),
       );
     }
     const version = documentVersionOf(await index.generationOf(record), record.offset);
     index.reportIfChangesCanMiss(this.#store.report);
     if (await this.#api.isFilteredAlias(index.name))
       this.#report(
-        `The table of ${record.topic} was truncated or is read again, but the alias ${index.name} has a filter, so its index keeps the earlier rows that do not match it. Delete their documents, and let the sink write to the index.`,
+        createProblem(
+          "rows-not-deleted",
+          index.name,
+          `The table of ${record.topic} was truncated or is read again, but the alias ${index.name} has a filter, so its index keeps the earlier rows that do not match it. Delete their documents, and let the sink write to the index.`,
+        ),
       );
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
@@ -367,7 +387,11 @@ class SearchWriter {
     }
     // If the table has no key, documents with a key belong to other tables.
     if (hasKeyless || !hasUnknown) return;
-    const problem = `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`;
+    const problem = createProblem(
+      "rows-not-deleted",
+      index.name,
+      `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`,
+    );
     this.#report(problem);
   }
 
@@ -401,12 +425,11 @@ class SearchWriter {
       canTableNamesCollide(format, isMerged) &&
       writes.some(({ change }) => change.key !== undefined)
     )
-      this.#report(tableNameCollisionText(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
+      this.#report(tableNameCollisionProblem(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
   }
 
-  #report(problem: string): void {
-    this.#warn(problem);
-    this.#context.reportProblem(problem);
+  #report(problem: Problem): void {
+    problemReporterOf(this.#context).raise(problem);
   }
 
   #indexOf(change: RowChange): OpenSearchIndex {

@@ -11,7 +11,7 @@ test("unchanged large decimals are decoded once, whether they come from the inde
   const api = { mapping: async () => ({ properties: { amounts: { type: "double" } } }) };
   const index = new OpenSearchIndex("orders", api as never, {} as never);
   const store = {
-    ...{ isPlaceholder: (value: unknown) => value === "same", report: assert.fail, keepsFields: false },
+    ...{ isPlaceholder: (value: unknown) => value === "same", report: assert.ifError, keepsFields: false },
     read: async () => [{ amounts: ["1234"] }],
   };
   const written = async (...values: unknown[]) => {

@@ -11,6 +11,7 @@
  * a repeated record from another one at the same offset.
  */
 
+import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
@@ -47,23 +48,47 @@ const metaName = "samsa_topics";
 /** Another task can overwrite `_meta`, and the index can be deleted. So it is read again after this time. */
 const metaAgeMsMax = 10_000;
 
-const renamedIdsWarning = (index: string): string =>
-  `The index ${index} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`;
+const renamedIdsProblem = (index: string): Problem =>
+  createProblem(
+    "keys-changed",
+    index,
+    `The index ${index} has documents without a key whose ids have the topic's name after the transforms. New ids have the original name, so a record that is read again is stored twice. Delete the index, and reset the connector's offsets.`,
+  );
 
-const reusedOffsetsWarning = (index: string): string =>
-  `The index ${index} has documents without a key from other records at the same offsets, because a topic was recreated or has lost records. They are kept, and the ids of the new documents end with ~ and a checksum.`;
+const reusedOffsetsProblem = (index: string): Problem =>
+  createProblem(
+    "log-replaced",
+    index,
+    `The index ${index} has documents without a key from other records at the same offsets, because a topic was recreated or has lost records. They are kept, and the ids of the new documents end with ~ and a checksum.`,
+  );
 
-const otherContentWarning = (index: string): string =>
-  `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`;
+const otherContentProblem = (index: string): Problem =>
+  createProblem(
+    "log-replaced",
+    index,
+    `The index ${index} had documents without a key with other content than the records at their offsets. Unless transforms or other programs have changed them, the broker has lost records, and the index has only one document for each of these offsets.`,
+  );
 
-const unreadableIndexWarning = (index: string): string =>
-  `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. It already had documents at the offsets of records without a key. That is harmless if records were repeated. If the broker continues from an older copy of its data directory, give the sink a new index, because new records replace the documents of lost ones.`;
+const unreadableIndexProblem = (index: string): Problem =>
+  createProblem(
+    "risky-setting",
+    index,
+    `The index ${index} cannot be read by id, because of permissions, an ingest pipeline, an alias of several indexes, or a server without _mget. It already had documents at the offsets of records without a key. That is harmless if records were repeated. If the broker continues from an older copy of its data directory, give the sink a new index, because new records replace the documents of lost ones.`,
+  );
 
-const aliasOfSeveralWarning = (index: string): string =>
-  `${index} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`;
+const aliasOfSeveralProblem = (index: string): Problem =>
+  createProblem(
+    "key-missing",
+    index,
+    `${index} is an alias of several indexes. Changes reach only its write index, so the others keep the documents of rows that are updated or deleted. Let the sink write to a single index without rollover.`,
+  );
 
-const movedDocumentsWarning = (index: string): string =>
-  `An ingest pipeline changes the _id, _index or _routing of documents of the index ${index}, so updates, deletions and truncations can miss them. Use transforms or index.format instead, and copy the table into a new index.`;
+const movedDocumentsProblem = (index: string): Problem =>
+  createProblem(
+    "key-missing",
+    index,
+    `An ingest pipeline changes the _id, _index or _routing of documents of the index ${index}, so updates, deletions and truncations can miss them. Use transforms or index.format instead, and copy the table into a new index.`,
+  );
 
 /** A version must be above 0. */
 export const documentVersionOf = (generation: number, offset: number): number =>
@@ -156,22 +181,19 @@ export class OpenSearchIndex {
   }
 
   /** Call it when the id of a record without a key already had a document. */
-  reportIfUnreadable(report: (problem: string) => void): void {
-    if (this.#isUnreadable) report(unreadableIndexWarning(this.name));
+  reportIfUnreadable(report: RaiseProblem): void {
+    if (this.#isUnreadable) report(unreadableIndexProblem(this.name));
   }
 
   /** Reports if updates and deletions can miss their documents. Call `generationOf` first. */
-  reportIfChangesCanMiss(report: (problem: string) => void): void {
+  reportIfChangesCanMiss(report: RaiseProblem): void {
     this.#findsDocuments = true;
-    if (this.#isAliasOfSeveral) report(aliasOfSeveralWarning(this.name));
-    if (this.#hasMovedDocuments) report(movedDocumentsWarning(this.name));
+    if (this.#isAliasOfSeveral) report(aliasOfSeveralProblem(this.name));
+    if (this.#hasMovedDocuments) report(movedDocumentsProblem(this.name));
   }
 
   /** `ingested`: the documents that have passed an ingest pipeline, by the ids with which they were sent. */
-  async verifyLocations(
-    ingested: ReadonlyMap<string, DocumentLocation>,
-    report: (problem: string) => void,
-  ): Promise<void> {
+  async verifyLocations(ingested: ReadonlyMap<string, DocumentLocation>, report: RaiseProblem): Promise<void> {
     this.#hasMovedDocuments ||= await this.#api.hasMovedDocuments(this.name, ingested);
     if (this.#findsDocuments) this.reportIfChangesCanMiss(report);
   }
@@ -186,8 +208,8 @@ export class OpenSearchIndex {
   }
 
   /** Returns the target of a record without a key whose id belongs to another record, and reports that. */
-  displace(record: SinkRecord, report: (problem: string) => void): DocumentTarget {
-    report(reusedOffsetsWarning(this.name));
+  displace(record: SinkRecord, report: RaiseProblem): DocumentTarget {
+    report(reusedOffsetsProblem(this.name));
     const { number = 0 } = this.#generations[record.originalTopic] ?? {};
     return { id: this.#idWithFingerprint(record), version: fingerprintVersionOf(number, record) };
   }
@@ -195,7 +217,7 @@ export class OpenSearchIndex {
   /** Returns the targets of writes without a key. A repeated record gets the id that it has. Call `generationOf` first. */
   async locateWithoutKey<Write extends RowDocumentWrite>(
     writes: readonly Write[],
-    report: (problem: string) => void,
+    report: RaiseProblem,
   ): Promise<[Write, DocumentTarget][]> {
     if (writes.length === 0) return [];
     const hasRoutedIds = Object.values(this.#generations).some(({ hasOriginalIds, first }) => !hasOriginalIds || first);
@@ -219,7 +241,7 @@ export class OpenSearchIndex {
         const { record } = write.change;
         const version = documentVersionOf(number, record.offset);
         if (versions === undefined) return [write, { id: unreadId, version }];
-        if (routedIds.some((id) => versions.has(id))) report(renamedIdsWarning(this.name));
+        if (routedIds.some((id) => versions.has(id))) report(renamedIdsProblem(this.name));
         const id = ids.find((each) => versions.has(each)) ?? this.idWithoutKey(record);
         const stored = versions.get(id) ?? fingerprintVersionOf(number, record);
         if (stored < versionMin || isVersionOfOtherRecord(stored, record))
@@ -229,7 +251,7 @@ export class OpenSearchIndex {
         return [write, { id, version }];
       },
     );
-    if (await this.#hasOtherContent(unverified)) report(otherContentWarning(this.name));
+    if (await this.#hasOtherContent(unverified)) report(otherContentProblem(this.name));
     return targets;
   }
 

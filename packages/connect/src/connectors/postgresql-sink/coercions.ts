@@ -4,16 +4,26 @@
  * Invariant: a value is only trusted in a form that is listed for its column's type, or if the source's column has the same
  * type. Any other one is read back, and is reported unless it has the same text then. `rounding.ts` checks the listed forms.
  */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { significantDigitsOf } from "./widening.ts";
 
-export const replacedValuesWarning = (table: string, name: string, column: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${column.typeText}, so it returns some values in another form, which may mean something else, such as y as true or today as a date. To keep them as they are, give it the type ${column.name.includes("json") ? "text" : "text or jsonb"}, and reset the offsets.`;
+export const replacedValuesProblem = (table: string, name: string, column: TargetColumn): Problem =>
+  createProblem(
+    "values-changed",
+    table,
+    `The column ${name} of ${table} has the type ${column.typeText}, so it returns some values in another form, which may mean something else, such as y as true or today as a date. To keep them as they are, give it the type ${column.name.includes("json") ? "text" : "text or jsonb"}, and reset the offsets.`,
+  );
 
-export const unitlessIntervalsWarning = (table: string, name: string): string =>
-  `The column ${name} of ${table} reads numbers without a unit as seconds. If they are the microseconds of a database source, set interval.handling.mode=string there, and copy the table again.`;
+export const unitlessIntervalsProblem = (table: string, name: string): Problem =>
+  createProblem(
+    "risky-setting",
+    table,
+    `The column ${name} of ${table} reads numbers without a unit as seconds. If they are the microseconds of a database source, set interval.handling.mode=string there.`,
+  );
 
 /** `written`: the result of `toPostgresValue`. */
 export const isUnitlessInterval = (written: unknown, { typeText }: TargetColumn): boolean =>
@@ -21,15 +31,23 @@ export const isUnitlessInterval = (written: unknown, { typeText }: TargetColumn)
   /^interval(?:\(\d\))?(?:\[\])?$/.test(typeText) &&
   [written].flat(Infinity).some((each) => /^-?\d+$/.test(String(each)));
 
-export const base64TextsWarning = (table: string, name: string): string =>
-  `The column ${name} of ${table} gets base64 instead of the text of its values. Set binary.handling.mode=hex in the source, and copy the table again.`;
+export const base64TextsProblem = (table: string, name: string): Problem =>
+  createProblem(
+    "values-changed",
+    table,
+    `The column ${name} of ${table} gets base64 instead of the text of its values. Set binary.handling.mode=hex in the source.`,
+  );
 
 /** With `binary.handling.mode=bytes`, a source writes the text of a type that it does not know as bytes. */
 export const isBase64OfText = ({ value, type, sourceType = "bytea" }: TypedColumnValue): boolean =>
   typeof value === "string" && type?.kind === "bytes" && !type.encoding && !/^(?:bytea|bit)\b/.test(sourceType);
 
-export const untypedBytesWarning = (table: string, name: string): string =>
-  `The column ${name} of ${table} gets bytes that may be base64, which is not decoded without their type. Unless the source has binary.handling.mode=hex, set types.header=true there, and copy the table again.`;
+export const untypedBytesProblem = (table: string, name: string): Problem =>
+  createProblem(
+    "risky-setting",
+    table,
+    `The column ${name} of ${table} gets bytes that may be base64, which is not decoded without their type. Unless the source has binary.handling.mode=hex, set types.header=true there.`,
+  );
 
 /** Random base64 of this length has only hexadecimal digits in one of four billion cases. */
 const hexDigitsMin = 16;

@@ -1,4 +1,6 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { defaultKeyColumnName, type RowChange } from "../row-changes/row-change.ts";
@@ -8,8 +10,12 @@ import type { TargetColumns } from "./target-columns.ts";
 export const missingPrimaryKeyErrorText = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
 
-export const mergedRowsWarning = (table: string): string =>
-  `A row of a source without a key has replaced another row with its primary key in ${table}. Unless the same rows were copied again, rows may be lost. Give the source's table that key, or drop it in the target, and copy the table again.`;
+export const mergedRowsProblem = (table: string): Problem =>
+  createProblem(
+    "keys-collide",
+    table,
+    `A row of a source without a key has replaced another row with its primary key in ${table}. Unless the same rows were copied again, rows may be lost. Give the source's table that key, or drop it in the target.`,
+  );
 
 const advice = "If the source has changed its key, do the same in the target.";
 

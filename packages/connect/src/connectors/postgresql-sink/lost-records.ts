@@ -1,5 +1,6 @@
 /** Finds out whether a partition has other records at stored offsets, after a restored directory or an unclean election. */
 
+import { createProblem, type Problem } from "@samsa/health/problems";
 import type { PartitionOffset, SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
@@ -14,8 +15,12 @@ export interface StoredSinkOffset extends PartitionOffset {
 
 export const formatLastRecord = (record: SinkRecord): string => `${record.offset}~${fingerprintOfSinkRecord(record)}`;
 
-export const lostRecordWarning = ({ topic, partition, offset }: PartitionOffset): string =>
-  `${topic}-${partition} no longer has the last record that the sink has written, at offset ${offset - 1}. Unless compaction has removed it, the broker has lost records, for example by an older copy of its data directory. The sink continues at an earlier offset. Its tables keep the lost changes, and those without a key can have rows twice.`;
+export const lostRecordProblem = ({ topic, partition, offset }: PartitionOffset): Problem =>
+  createProblem(
+    "log-replaced",
+    topic,
+    `${topic}-${partition} no longer has the last record that the sink has written, at offset ${offset - 1}. Unless compaction has removed it, the broker has lost records, for example by an older copy of its data directory. The sink continues at an earlier offset. Its tables keep the lost changes, and those without a key can have rows twice.`,
+  );
 
 /** False if retention has deleted the record. */
 export async function isLastRecordLost(

@@ -2,15 +2,16 @@
 /** The connector `postgresql-sink`: keeps tables equal to the rows in topics. */
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql, TransactionSql } from "postgres";
-import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { type ConnectorContext, RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
 import { isTopicCompacted } from "../../connector/topic-records.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
+import { rowSink } from "../../rows/row-sink.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
-import { createWarnOnce } from "../warn-once.ts";
 import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
@@ -122,51 +123,52 @@ interface Target {
   readonly decodesKeys: boolean;
 }
 
-export const postgresqlSink = sink({
-  config: definitions,
-  doc: "Stores and deletes the rows of a PostgreSQL database, each record exactly once.",
-  async resetOffsets(context, partitions) {
-    const sql = await connect(context);
-    await deleteSinkOffsets(sql, context.name, partitions).finally(() => sql.end({ timeout: 0 }));
+export const postgresqlSink = rowSink(
+  { formatSetting: "table.name.format" },
+  {
+    config: definitions,
+    doc: "Stores and deletes the rows of a PostgreSQL database, each record exactly once.",
+    async resetOffsets(context, partitions) {
+      const sql = await connect(context);
+      await deleteSinkOffsets(sql, context.name, partitions).finally(() => sql.end({ timeout: 0 }));
+    },
+    async open(context): Promise<FingerprintingSink> {
+      const { config, name } = context;
+      const sql = await connect(context);
+      const report = problemReporterOf(context).raise;
+      const offsets = new SinkOffsetsTable(name, context as typeof context & SinkTopicAccess, report);
+      const format = config["table.name.format"] || "${schema}.${table}";
+      const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
+      try {
+        for (const own of [offsets, writers])
+          await own
+            .create(sql)
+            .catch((error) => (isConcurrentCreation(error) ? own.create(sql) : Promise.reject(error)));
+      } catch (error) {
+        await sql.end({ timeout: 0 });
+        throw error;
+      }
+      const decodesKeys = config["decode.keys"];
+      const options: TargetTableOptions = {
+        isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
+        decodesKeys,
+        isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
+        filterWritten: (transaction, targets) => writers.filterWritten(transaction, targets),
+        isEvolving: config["schema.evolution"] === "basic",
+        report,
+      };
+      const tables = new Tables(config["table.name.format"], options);
+      const isReplica = config["session.replication.role"].toLowerCase() === "replica";
+      return {
+        needsFingerprints: true,
+        write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
+        offsets: (partitions) => offsets.read(sql, partitions),
+        onRevoked: (partitions) => offsets.forget(partitions),
+        close: () => sql.end({ timeout: 0 }),
+      };
+    },
   },
-  async open(context): Promise<FingerprintingSink> {
-    const { config, name, logger } = context;
-    const sql = await connect(context);
-    const warn = createWarnOnce(logger);
-    const report = (problem: string): void => {
-      warn(problem);
-      context.reportProblem(problem);
-    };
-    const offsets = new SinkOffsetsTable(name, context as typeof context & SinkTopicAccess, report);
-    const format = config["table.name.format"] || "${schema}.${table}";
-    const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
-    try {
-      for (const own of [offsets, writers])
-        await own.create(sql).catch((error) => (isConcurrentCreation(error) ? own.create(sql) : Promise.reject(error)));
-    } catch (error) {
-      await sql.end({ timeout: 0 });
-      throw error;
-    }
-    const decodesKeys = config["decode.keys"];
-    const options: TargetTableOptions = {
-      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-      decodesKeys,
-      isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
-      filterWritten: (transaction, targets) => writers.filterWritten(transaction, targets),
-      isEvolving: config["schema.evolution"] === "basic",
-      report,
-    };
-    const tables = new Tables(config["table.name.format"], options);
-    const isReplica = config["session.replication.role"].toLowerCase() === "replica";
-    return {
-      needsFingerprints: true,
-      write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
-      offsets: (partitions) => offsets.read(sql, partitions),
-      onRevoked: (partitions) => offsets.forget(partitions),
-      close: () => sql.end({ timeout: 0 }),
-    };
-  },
-});
+);
 
 async function write(sql: Sql, records: readonly SinkRecord[], target: Target, isRetry = false): Promise<void> {
   const { offsets, writers, tables, isReplica, decodesKeys } = target;

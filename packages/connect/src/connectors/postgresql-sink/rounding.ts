@@ -1,4 +1,6 @@
 /** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { parseFloatExactly, shortestFloat32HalfUp } from "@samsa/values";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
@@ -13,15 +15,27 @@ import { fitsColumnType, isStoredExactly, significantDigitsOf } from "./widening
 
 const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|timestamp|timestamptz|interval|varbit)$/;
 
-export const roundedValuesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as text, and reset the offsets.`;
+export const roundedValuesProblem = (table: string, name: string, { typeText }: TargetColumn): Problem =>
+  createProblem(
+    "precision-lost",
+    table,
+    `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as text, and reset the offsets.`,
+  );
 
-export const ignoredTimeZonesWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
+export const ignoredTimeZonesProblem = (table: string, name: string, { typeText }: TargetColumn): Problem =>
+  createProblem(
+    "values-changed",
+    table,
+    `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`,
+  );
 
 /** Money is an integer, and the sink stores a number of hundredths in it, as the source reads it. */
-export const scaledMoneyWarning = (table: string, name: string, moneyScale: number): string =>
-  `The column ${name} of ${table} is written with 2 decimal places, but money has ${moneyScale} with the database's lc_monetary, so amounts are multiplied by ${10 ** (2 - moneyScale)}. Unless they come from a money column with the same lc_monetary, give it the type numeric, and reset the offsets.`;
+export const scaledMoneyProblem = (table: string, name: string, moneyScale: number): Problem =>
+  createProblem(
+    "risky-setting",
+    table,
+    `The column ${name} of ${table} is written with 2 decimal places, but money has ${moneyScale} with the database's lc_monetary, so amounts are multiplied by ${10 ** (2 - moneyScale)}. Unless they come from a money column with the same lc_monetary, give it the type numeric, and reset the offsets.`,
+  );
 
 /** A time that is followed by an offset or a zone other than UTC. */
 const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?!(?:Z|UTC|GMT|[AP]M|BC|AD)\b)[a-z])/i;
@@ -32,8 +46,12 @@ export function isTimeZoneIgnored(written: unknown, column: TargetColumn): boole
   return typeof written === "string" && /^_?(?:date|time|timestamp)$/.test(column.name) && zonedTime.test(written);
 }
 
-export const uncheckedFieldsWarning = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the composite type ${typeText}, which omits the fields that it lacks and may round others. The sink cannot check that. A column of the type jsonb keeps all fields.`;
+export const uncheckedFieldsProblem = (table: string, name: string, { typeText }: TargetColumn): Problem =>
+  createProblem(
+    "risky-setting",
+    table,
+    `The column ${name} of ${table} has the composite type ${typeText}, which omits the fields that it lacks and may round others. The sink cannot check that. A column of the type jsonb keeps all fields.`,
+  );
 
 /** A column of JSON keeps the object. A column of numbers decodes it, which is a guess if its value is a number. */
 export function isDecimalGuessed(given: TypedColumnValue | undefined, column: TargetColumn): boolean {

@@ -6,12 +6,13 @@
  * be added by the table's owner.
  */
 import { formatTopicPartition } from "@samsa/client/internals";
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
 import {
   formatLastRecord,
   isLastRecordLost,
-  lostRecordWarning,
+  lostRecordProblem,
   type SinkTopicAccess,
   type StoredSinkOffset,
 } from "./lost-records.ts";
@@ -43,11 +44,11 @@ export async function deleteSinkOffsets(
 export class SinkOffsetsTable {
   readonly #connector: string;
   readonly #topics: SinkTopicAccess;
-  readonly #report: (problem: string) => void;
+  readonly #report: RaiseProblem;
   /** The offsets that the database is known to have had, by "topic-partition". */
   readonly #acknowledged = new Map<string, PartitionOffset>();
 
-  constructor(connector: string, topics: SinkTopicAccess, report: (problem: string) => void) {
+  constructor(connector: string, topics: SinkTopicAccess, report: RaiseProblem) {
     this.#connector = connector;
     this.#topics = topics;
     this.#report = report;
@@ -127,14 +128,18 @@ export class SinkOffsetsTable {
     for (const name of missing) this.#acknowledged.delete(name);
     if (missing.length > 0)
       this.#report(
-        `The database has lost the offset of ${missing.join(", ")}, as after a failover or a restore, so its tables may lack rows. Stop the connector, reset the offsets of these partitions, and resume it.`,
+        createProblem(
+          "target-lost",
+          "",
+          `The database has lost the offset of ${missing.join(", ")}, as after a failover or a restore, so its tables may lack rows. Stop the connector, reset the offsets of these partitions, and resume it.`,
+        ),
       );
   }
 
   async #resetIfLost(sql: ISql, stored: StoredSinkOffset): Promise<boolean> {
     if (!(await isLastRecordLost(this.#topics, stored))) return false;
     await this.#topics.confirmOwnership();
-    this.#report(lostRecordWarning(stored));
+    this.#report(lostRecordProblem(stored));
     this.forget([stored]);
     await sql.unsafe(
       `UPDATE ${table} SET next_offset = 0 WHERE connector = $1 AND topic = $2 AND partition = $3 AND next_offset = $4`,

@@ -1,4 +1,6 @@
 /** The views, policies, foreign keys and child tables that make a statement change other rows than those of its records. */
+
+import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import type { TransactionSql } from "postgres";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { TargetTableOptions } from "./target-columns.ts";
@@ -30,8 +32,12 @@ const uncertainties = {
     "a trigger, a rule or another program may move its rows to its child tables. Updates and truncations leave those tables, and deletions can miss rows or remove others. Use declarative partitioning, or a table without children.",
 } as const;
 
-export const rowSecurityWarning = (table: TableName): string =>
-  `Row-level security keeps the sink from updating or deleting rows of ${formatTableName(table)}. Give the user policies for SELECT, UPDATE and DELETE, or BYPASSRLS, and reset the offsets.`;
+export const rowSecurityProblem = (table: TableName): Problem =>
+  createProblem(
+    "records-skipped",
+    formatTableName(table),
+    `Row-level security keeps the sink from updating or deleting rows of ${formatTableName(table)}. Give the user policies for SELECT, UPDATE and DELETE, or BYPASSRLS, and reset the offsets.`,
+  );
 
 /** `findsRows`: whether the batch can update or delete rows. */
 export async function readTableRules(
@@ -109,7 +115,7 @@ async function readTableFacts(sql: TransactionSql, table: TableName): Promise<Ta
 export async function reportCascadingDeletions(
   sql: TransactionSql,
   table: TableName,
-  report: (problem: string) => void,
+  report: RaiseProblem,
 ): Promise<void> {
   const cascades = await sql.unsafe(
     `SELECT FROM pg_constraint WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
@@ -118,6 +124,10 @@ export async function reportCascadingDeletions(
   );
   if (cascades.length === 0) return;
   report(
-    `Deletions in ${formatTableName(table)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
+    createProblem(
+      "risky-setting",
+      formatTableName(table),
+      `Deletions in ${formatTableName(table)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
+    ),
   );
 }

@@ -1,10 +1,11 @@
 /** Which topics have written to a table. A truncate record must not delete the rows of another topic. */
 import type { Kafka } from "@samsa/client";
+import type { RaiseProblem } from "@samsa/health/problems";
 import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
-import { tableNameCollisionText } from "../row-names/collisions.ts";
+import { tableNameCollisionProblem } from "../row-names/collisions.ts";
 
 const table = "samsa_connect_tables";
 
@@ -13,7 +14,7 @@ interface TableWritersOptions {
   readonly format: string;
   /** The setting `tables.merge`. */
   readonly isMerged: boolean;
-  report(problem: string): void;
+  readonly report: RaiseProblem;
 }
 
 export class TableWriters {
@@ -56,7 +57,7 @@ export class TableWriters {
       if (isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined)) continue;
       const other = await this.#otherTopicOf(sql, target, topic);
       if (other !== undefined)
-        report(tableNameCollisionText(formatTableName(target), [other, topic], "table.name.format"));
+        report(tableNameCollisionProblem(formatTableName(target), [other, topic], "table.name.format"));
     }
     for (const change of changes) {
       const { isTruncate, record } = change;

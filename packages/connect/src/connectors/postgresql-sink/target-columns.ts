@@ -1,4 +1,6 @@
 /** The columns of a table that is written. Missing ones are created, and narrow ones are widened. */
+
+import type { RaiseProblem } from "@samsa/health/problems";
 import type { ISql, TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import {
@@ -24,7 +26,7 @@ export interface TargetTableOptions {
   /** Whether tables and columns are created and widened. */
   readonly isEvolving: boolean;
   /** For the status: the table may differ from its topic. */
-  report(problem: string): void;
+  readonly report: RaiseProblem;
 }
 
 export interface TargetColumn extends ColumnType {

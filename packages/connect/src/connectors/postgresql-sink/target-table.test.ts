@@ -1,6 +1,7 @@
 /** What a table writes for several changes of a row, and what it reports if its primary key differs from their key. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { RaiseProblem } from "@samsa/health/problems";
 import { supersededHeaderName } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
@@ -38,7 +39,7 @@ async function reported(
         isCompacted: async () => false,
         isEvolving: true,
       },
-      report: (problem) => problems.push(problem),
+      report: (problem) => problems.push(...problem.details),
     },
   );
   for (const each of [value, ...laterValues]) {
@@ -92,7 +93,7 @@ test("the PostgreSQL sink warns about an amount in a money column whose locale d
   assert.equal(await reported([], null, { v: 1000 }, "money", 2), "");
 });
 
-function createTable(report: (problem: string) => void): TargetTable {
+function createTable(report: RaiseProblem): TargetTable {
   return new TargetTable(
     { schema: "public", table: "items" },
     {
@@ -155,7 +156,7 @@ test("the PostgreSQL sink reports a missing TOAST value unless its record is sup
     { column: "id", name: "int4", typeText: "integer", baseTypeText: "integer", isGenerated: false, isKey: true },
   ];
   const sql = { unsafe: async (text: string) => resultOf(text, columns) } as unknown as TransactionSql;
-  const table = createTable((problem) => assert.fail(problem));
+  const table = createTable(assert.ifError);
   const apply = (value: object, headers: readonly object[] = []) => {
     const record = { topic: "items", key: { value: { id: 1 } }, value: { value }, headers } as unknown as SinkRecord;
     return table.apply(sql, [sinkRecordToRowChange(record, true)!]);

@@ -1,4 +1,6 @@
 /** A table that is written: decides which rows the changes store and delete. */
+
+import { createProblem } from "@samsa/health/problems";
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
@@ -13,16 +15,15 @@ import {
   withKeyColumns,
   withSourceTypes,
 } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
-import { formerKeyOf, formerKeysWarning } from "./former-keys.ts";
+import { missingToastValuesProblem } from "../row-changes/row-settings.ts";
 import {
   hasConflictingKeyField,
-  mergedRowsWarning,
+  mergedRowsProblem,
   missingPrimaryKeyErrorText,
   primaryKeyError,
 } from "./key-problem.ts";
 import { isDecimalGuessed } from "./rounding.ts";
-import { missingRowWarning, RowWriteStatements } from "./row-statements.ts";
+import { missingRowProblem, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import { readTableRules, reportCascadingDeletions } from "./table-rules.ts";
 import {
@@ -61,7 +62,11 @@ export class TargetTable {
     if (this.#columns.size === 0) {
       if (changes.some(({ row }) => row !== undefined))
         this.#options.report(
-          `Records with only null values are left out, because ${formatTableName(this.name)} does not exist and they have no types for its columns.`,
+          createProblem(
+            "records-skipped",
+            formatTableName(this.name),
+            `Records with only null values are left out, because ${formatTableName(this.name)} does not exist and they have no types for its columns.`,
+          ),
         );
       return;
     }
@@ -71,7 +76,7 @@ export class TargetTable {
       this.#primaryKey.length > 0 ||
       changes.some((each) => isDeleting(each) || (each.isEnvelope && each.key !== undefined));
     const rules = await readTableRules(sql, this.name, this.#options, findsRows);
-    if (rules.warning !== undefined) report(rules.warning);
+    if (rules.warning !== undefined) report(createProblem("risky-setting", formatTableName(this.name), rules.warning));
     const scaledColumns = moneyScale === 2 ? [] : await readMoneyColumnNames(sql, this.name);
     const statements = new RowWriteStatements(
       sql,
@@ -129,7 +134,13 @@ export class TargetTable {
       const key = this.#keyOf(change);
       // The tombstone after an envelope has nothing more to delete.
       if (isTombstone && !isOfEnvelopes && key.length === 0)
-        this.#options.report(missingPrimaryKeyErrorText(formatTableName(this.name)));
+        this.#options.report(
+          createProblem(
+            "key-missing",
+            formatTableName(this.name),
+            missingPrimaryKeyErrorText(formatTableName(this.name)),
+          ),
+        );
       this.#hasWiderKeys ||= key !== this.#primaryKey;
       const last = runs.at(-1);
       if (last?.key.join("\0") === key.join("\0")) last.changes.push(change);
@@ -151,7 +162,14 @@ export class TargetTable {
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
   #keyOf(change: RowChange): readonly string[] {
     const problem = primaryKeyError(change, this.#primaryKey, this.#columns, formatTableName(this.name));
-    if (problem !== undefined) this.#options.report(problem);
+    if (problem !== undefined)
+      this.#options.report(
+        createProblem(
+          this.#primaryKey.length === 0 ? "key-missing" : "keys-collide",
+          formatTableName(this.name),
+          problem,
+        ),
+      );
     const own = change.isEnvelope ? [...(change.key?.keys() ?? [])] : [];
     return this.#isWiderKey(own) ? own : this.#primaryKey;
   }
@@ -179,7 +197,7 @@ export class TargetTable {
       );
       const before = newest.get(identity)?.row;
       if (row !== undefined && change.isEnvelope && change.key === undefined && (change.before || !change.altersRow)) {
-        if (before !== undefined) this.#options.report(mergedRowsWarning(formatTableName(this.name)));
+        if (before !== undefined) this.#options.report(mergedRowsProblem(formatTableName(this.name)));
         else if (!newest.has(identity)) added.push(values);
       }
       newest.delete(identity);
@@ -209,10 +227,7 @@ export class TargetTable {
       await this.#applyKeyed(statements, key, changes.slice(0, half));
       return this.#applyKeyed(statements, key, changes.slice(half));
     }
-    if (await statements.hasStoredKey(key, added)) this.#options.report(mergedRowsWarning(formatTableName(this.name)));
-    const formerKeys = keys.flatMap((each) => formerKeyOf(each, this.#columns) ?? []);
-    if (await statements.hasStoredKey(key, formerKeys))
-      this.#options.report(formerKeysWarning(formatTableName(this.name)));
+    if (await statements.hasStoredKey(key, added)) this.#options.report(mergedRowsProblem(formatTableName(this.name)));
     // An envelope has all columns of its source, and a deletion could cascade.
     const isComplete = changes.some(({ isEnvelope }) => isEnvelope);
     // A row that returns after its deletion must not keep the old values of the columns that an update leaves.
@@ -238,7 +253,7 @@ export class TargetTable {
       else {
         const inserted = await statements.updateOrInsert(key, names, group);
         if (isPartial && !isTemporary && (inserted > 0 || (await this.#lacksUnchangedValues(statements, key, group))))
-          this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+          this.#options.report(missingToastValuesProblem(formatTableName(this.name)));
       }
       await statements.verifyIdentities(key, names, group);
     }
@@ -300,7 +315,7 @@ export class TargetTable {
     for (const [name, value] of row) {
       if (!this.#isPlaceholder(value.value) || !before.has(name)) merged.set(name, value);
       else if (before.get(name)?.value === null && !hasSupersededHeader(record))
-        this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+        this.#options.report(missingToastValuesProblem(formatTableName(this.name)));
     }
     return merged;
   }
@@ -311,7 +326,7 @@ export class TargetTable {
     let rows: Row[] = [];
     for (const { key, before, row, altersRow } of changes) {
       if (altersRow && key === undefined && before === undefined)
-        this.#options.report(missingRowWarning(formatTableName(this.name)));
+        this.#options.report(missingRowProblem(formatTableName(this.name)));
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join("\0") !== names.join("\0")) {
         await statements.insert(names, rows);
@@ -320,7 +335,7 @@ export class TargetTable {
       }
       if (before !== undefined) await statements.deleteOne(this.#namesIn(before), before);
       if (row === undefined) continue;
-      if (this.#hasPlaceholder(row)) this.#options.report(missingToastValuesWarning(formatTableName(this.name)));
+      if (this.#hasPlaceholder(row)) this.#options.report(missingToastValuesProblem(formatTableName(this.name)));
       rows.push(row);
     }
     await statements.insert(names, rows);

@@ -1,4 +1,6 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
 import {
   type CatalogColumn,
@@ -8,6 +10,7 @@ import {
   quoteIdentifier,
   quoteTableName,
   type TableName,
+  type TablePartition,
 } from "./catalog/table-catalog.ts";
 import type { PublicationEntry, PublicationState } from "./replication/publication.ts";
 import { addsTablesToPublication, capturedTableFilter, type PostgresSettings } from "./settings.ts";
@@ -49,20 +52,40 @@ export function generatedIdentityProblems(
 const generatedKeyHint =
   "Use a primary key of other columns with REPLICA IDENTITY DEFAULT, or stored columns and PostgreSQL 18's publication option publish_generated_columns = stored.";
 
-export const generatedKeyWarning = (table: TableName, columns: string): string =>
-  `Changes of ${formatTableName(table)} lack the generated key columns ${columns}, so copies can merge or double rows. ${generatedKeyHint} Then read it again with samsa connect snapshot.`;
+export const generatedKeyProblem = (table: TableName, columns: string): Problem =>
+  createProblem(
+    "keys-collide",
+    formatTableName(table),
+    `Changes of ${formatTableName(table)} lack the generated key columns ${columns}, so copies can merge or double rows. ${generatedKeyHint} Then read it again with samsa connect snapshot.`,
+  );
 
-export const generatedWithoutKeyWarning = (table: TableName, columns: string): string =>
-  `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`;
+export const generatedWithoutKeyProblem = (table: TableName, columns: string): Problem =>
+  createProblem(
+    "column-omitted",
+    formatTableName(table),
+    `The generated columns ${columns} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`,
+  );
 
-export const alteredSinceSlotWarning = (table: TableName): string =>
-  `The records of ${formatTableName(table)} may be outdated, because its columns were altered. If that was after the start of the replication slot, read it with samsa connect snapshot.`;
+export const alteredSinceSlotProblem = (table: TableName): Problem =>
+  createProblem(
+    "rows-outdated",
+    formatTableName(table),
+    `The records of ${formatTableName(table)} may be outdated, because its columns were altered. If that was after the start of the replication slot, read it with samsa connect snapshot.`,
+  );
 
-export const publishedSinceSlotWarning = (table: TableName): string =>
-  `${formatTableName(table)} was added to the publication. If that was after the start of the replication slot, the changes in between are missing, so read it with samsa connect snapshot.`;
+export const publishedSinceSlotProblem = (table: TableName): Problem =>
+  createProblem(
+    "changes-missing",
+    formatTableName(table),
+    `${formatTableName(table)} was added to the publication. If that was after the start of the replication slot, the changes in between are missing.`,
+  );
 
-export const missingPublicationWarning = (publication: string): string =>
-  `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist. Read the tables with samsa connect snapshot.`;
+export const missingPublicationProblem = (publication: string): Problem =>
+  createProblem(
+    "changes-missing",
+    "",
+    `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist.`,
+  );
 
 export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
   `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
@@ -147,47 +170,78 @@ export function unpublishableTableProblem(
   return `${user} does not own ${formatTableName(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quoteTableName(table)} OWNER TO ${quoteIdentifier(user)}`;
 }
 
-export const droppedTableWarning = (name: string): string =>
-  `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
+export const droppedTableProblem = (name: string): Problem =>
+  createProblem(
+    "table-dropped",
+    name,
+    `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`,
+  );
 
-export const redefinedPrimaryKeyWarning = (table: TableName): string =>
-  `${tableKeyChangedWarning(formatTableName(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
+export const redefinedPrimaryKeyProblem = (table: TableName): Problem =>
+  createProblem(
+    "keys-changed",
+    formatTableName(table),
+    `${tableKeyChangedWarning(formatTableName(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`,
+  );
 
-export const droppedPrimaryKeyWarning = (table: TableName): string =>
-  `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
+export const droppedPrimaryKeyProblem = (table: TableName): Problem =>
+  createProblem(
+    "keys-collide",
+    formatTableName(table),
+    `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`,
+  );
 
 export const interruptedSnapshotWarning = (name: string): string =>
   `The snapshot of ${name} begins again. The table has no key, so changes during the first attempt have no records. Copies get their result with the rows.`;
 
-export const droppedTablePartitionWarning = (table: TableName): string =>
-  `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
+export const droppedTablePartitionProblem = (table: TableName): Problem =>
+  createProblem(
+    "rows-not-deleted",
+    formatTableName(table),
+    `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`,
+  );
 
-export const truncatedPartitionWarning = (table: TableName): string =>
-  `A partition of ${formatTableName(table)} was truncated or rewritten. If a TRUNCATE named the partition, or if it was unlogged, copies differ until you read the table again with samsa connect snapshot.`;
+export function newPartitionFileProblem(table: TableName, { hasStatistics }: TablePartition): Problem {
+  const name = formatTableName(table);
+  return hasStatistics
+    ? createProblem("partition-rewritten", name, `A partition of ${name} was truncated or rewritten.`)
+    : createProblem("rows-not-deleted", name, `A partition of ${name} was truncated, and sinks keep its rows.`);
+}
 
-export const rewrittenTableWarning = (table: TableName): string =>
-  `${formatTableName(table)} was rewritten. If it was changed between SET UNLOGGED and SET LOGGED, copies differ until you read it again with samsa connect snapshot.`;
+export const temporaryNameProblem = (table: TableName, other: TableName): Problem =>
+  createProblem(
+    "changes-missing",
+    formatTableName(table),
+    `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ.`,
+  );
 
-export const changedAfterTruncateWarning = (table: TableName): string =>
-  `${formatTableName(table)} may have changed after its TRUNCATE. If that transaction has also truncated a partition or used SET UNLOGGED, copies differ until you read the table again with samsa connect snapshot.`;
+export const temporaryColumnProblem = (table: TableName, column: string): Problem =>
+  createProblem(
+    "rows-outdated",
+    formatTableName(table),
+    `${formatTableName(table)} was changed while another column was named ${column}, so copies may differ.`,
+  );
 
-export const truncatedNewPartitionWarning = (table: TableName, partition: TableName): string =>
-  `${formatTableName(partition)} was created and filled in one transaction. If that has also truncated it, copies differ until you read ${formatTableName(table)} again with samsa connect snapshot.`;
+export const invisibleCommitProblem = (table: TableName): Problem =>
+  createProblem(
+    "rows-outdated",
+    formatTableName(table),
+    `Generated or large values of ${formatTableName(table)} may be outdated or missing, because they were queried while their commit waited for a synchronous standby. Name only real standbys in synchronous_standby_names.`,
+  );
 
-export const temporaryNameWarning = (table: TableName, other: TableName): string =>
-  `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ until you read it again with samsa connect snapshot.`;
+export const alteredPublicationProblem = (name: string): Problem =>
+  createProblem(
+    "risky-setting",
+    name,
+    `The publication ${name} was altered. If it has left out operations for some time, copies differ.`,
+  );
 
-export const temporaryColumnWarning = (table: TableName, column: string): string =>
-  `${formatTableName(table)} was changed while another column was named ${column}, so copies may differ until you read it again with samsa connect snapshot.`;
-
-export const invisibleCommitWarning = (table: TableName): string =>
-  `Generated or large values of ${formatTableName(table)} may be outdated or missing, because they were queried while their commit waited for a synchronous standby. Name only real standbys in synchronous_standby_names, and read the table again with samsa connect snapshot.`;
-
-export const alteredPublicationWarning = (name: string): string =>
-  `The publication ${name} was altered. If it has left out operations for some time, copies differ until you read their tables again with samsa connect snapshot.`;
-
-export const partitionIdentityWarning = (table: TableName): string =>
-  `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL, and read the table again with samsa connect snapshot.`;
+export const partitionIdentityProblem = (table: TableName): Problem =>
+  createProblem(
+    "rows-not-deleted",
+    formatTableName(table),
+    `A partition of ${formatTableName(table)} has a replica identity that is not a key of the whole table, so copies can keep rows that are updated or deleted. Give the partitions REPLICA IDENTITY FULL.`,
+  );
 
 /** Operations that `skipped.operations` names are left out on purpose. */
 export function unpublishedOperationWarnings({ settings, publication }: PublicationContext): string[] {

@@ -13,7 +13,7 @@ export function createRedisMarks(redis: Redis, logger: Logger): TargetMarks {
   return {
     written: new Set(),
     describeLoss: () =>
-      "Redis was emptied, or has restarted or failed over, and may lack changes that the sink has written. If the topics still have all rows, stop the connector, delete the keys of its tables, reset its offsets, and resume it.",
+      "Redis was emptied, or has restarted or failed over, and may lack changes that the sink has written.",
     async advance(_target, writer, batches) {
       if (isForbidden) return batches === 0 ? readServerMark(redis) : {};
       try {

@@ -1,11 +1,15 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
-import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
+import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
 import type { MarkingSink } from "../../connector/target-mark.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
+import { rowSink } from "../../rows/row-sink.ts";
 import {
   hasMergedTables,
   mergedTablesReason,
@@ -13,7 +17,7 @@ import {
   sinkRecordToRowChange,
 } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../row-names/collisions.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
@@ -23,7 +27,6 @@ import {
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
-import { createWarnOnce } from "../warn-once.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
 import { hasRedisErrorCode, type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
@@ -66,29 +69,32 @@ type Context = SinkContext<typeof definitions>;
 const scannedKeys = 200;
 const responseMsMax = 10_000;
 
-export const redisSink = sink({
-  config: definitions,
-  doc: "Keeps rows in Redis, a key for each.",
-  async open(context): Promise<MarkingSink> {
-    const redis = await connect(context);
-    const writer = new RedisWriter(redis, context);
-    const marks = createRedisMarks(redis, context.logger);
-    return {
-      targetMarks: {
-        ...marks,
-        advance(target, name, batches) {
-          const advancing = marks.advance(target, name, batches);
-          return batches === 0 ? advancing : reportIfUnresponsive(redis, context, advancing);
+export const redisSink = rowSink(
+  { formatSetting: "key.format" },
+  {
+    config: definitions,
+    doc: "Keeps rows in Redis, a key for each.",
+    async open(context): Promise<MarkingSink> {
+      const redis = await connect(context);
+      const writer = new RedisWriter(redis, context);
+      const marks = createRedisMarks(redis, context.logger);
+      return {
+        targetMarks: {
+          ...marks,
+          advance(target, name, batches) {
+            const advancing = marks.advance(target, name, batches);
+            return batches === 0 ? advancing : reportIfUnresponsive(redis, context, advancing);
+          },
         },
-      },
-      write(records) {
-        marks.written.add("database");
-        return reportIfUnresponsive(redis, context, writer.write(records).catch(refuseStackOverflow));
-      },
-      close: () => redis.disconnect(),
-    };
+        write(records) {
+          marks.written.add("database");
+          return reportIfUnresponsive(redis, context, writer.write(records).catch(refuseStackOverflow));
+        },
+        close: () => redis.disconnect(),
+      };
+    },
   },
-});
+);
 
 /** The sink keeps waiting, because the commands of an abandoned connection could be executed after later ones. */
 function reportIfUnresponsive<Result>(redis: Redis, context: Context, writing: Promise<Result>): Promise<Result> {
@@ -135,7 +141,6 @@ class RedisWriter {
   readonly #isHash: boolean;
   readonly #replacesHashes: boolean;
   readonly #isPlaceholder: (value: unknown) => boolean;
-  readonly #warn: (text: string) => void;
   readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
   /** A cluster refuses transactions with the keys of several hash slots, even if one node has all of them. */
   #hasSeveralSlots = false;
@@ -146,7 +151,6 @@ class RedisWriter {
     this.#isHash = context.config["value.type"] === "hash";
     this.#replacesHashes = this.#isHash && context.config["hash.replace"];
     this.#isPlaceholder = placeholderPredicate(context.config["unavailable.value.placeholder"]);
-    this.#warn = createWarnOnce(context.logger);
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
@@ -200,8 +204,12 @@ class RedisWriter {
     const risk = "so two tasks can replace each other's rows whose keys have the same text";
     this.#report(
       this.#hasSeveralSlots
-        ? `Redis Cluster cannot watch keys of several hash slots, ${risk}. That is harmless with a single task.`
-        : `The Redis user may not use WATCH, ${risk}. Give it +@transaction.`,
+        ? createProblem(
+            "risky-setting",
+            "",
+            `Redis Cluster cannot watch keys of several hash slots, ${risk}. That is harmless with a single task.`,
+          )
+        : createProblem("risky-setting", "", `The Redis user may not use WATCH, ${risk}. Give it +@transaction.`),
     );
     return false;
   }
@@ -219,7 +227,11 @@ class RedisWriter {
     if (problem === undefined && (await unlessForbidden(this.#deleteRows(keys, change).then(() => true)))) return;
     problem ??= "the user may not scan, read or delete them";
     this.#report(
-      `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
+      createProblem(
+        "rows-not-deleted",
+        change.topic,
+        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
+      ),
     );
   }
 
@@ -234,7 +246,11 @@ class RedisWriter {
     }
     if (kept === undefined) return;
     this.#report(
-      `The table of ${change.topic} was truncated or is read again. Redis keeps keys such as ${kept.slice(0, 200)}, whose values are not rows with that key. Delete them unless they belong to another program.`,
+      createProblem(
+        "rows-not-deleted",
+        change.topic,
+        `The table of ${change.topic} was truncated or is read again. Redis keeps keys such as ${kept.slice(0, 200)}, whose values are not rows with that key. Delete them unless they belong to another program.`,
+      ),
     );
   }
 
@@ -262,12 +278,11 @@ class RedisWriter {
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
     if (other !== undefined && canTableNamesCollide(format, isMerged))
-      this.#report(tableNameCollisionText(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
+      this.#report(tableNameCollisionProblem(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
   }
 
-  #report(problem: string): void {
-    this.#warn(problem);
-    this.#context.reportProblem(problem);
+  #report(problem: Problem): void {
+    problemReporterOf(this.#context).raise(problem);
   }
 
   async #run(commands: readonly RedisCommand[]): Promise<unknown[]> {

@@ -3,6 +3,7 @@
  * to the other, the deletion can arrive last and remove the new row.
  */
 import type { Kafka } from "@samsa/client";
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { createDecoder, createValuePrinter, UnconvertibleValue } from "@samsa/values";
 import type { RowChange, TypedColumnValue } from "./row-change.ts";
 
@@ -23,14 +24,14 @@ export const hasUnnormalizedNumberKey = ({ key, record }: RowChange): boolean =>
   record.key.columns === undefined && [...(key?.values() ?? [])].some(isUnnormalizedNumber);
 
 /** `changes` are those with unnormalized keys. The consumer has the metadata of their topics. */
-export function reportUnorderedEqualKeys(
-  kafka: Kafka,
-  changes: readonly RowChange[],
-  report: (problem: string) => void,
-): void {
+export function reportUnorderedEqualKeys(kafka: Kafka, changes: readonly RowChange[], report: RaiseProblem): void {
   for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
     if ((kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? 0) > 1)
       report(
-        `The topic ${topic} has several partitions, and keys that the database treats as equal to others, as it does 1.0 and 1. If a row's key changes to an equal one, the copy can lose that row. Use a topic with one partition.`,
+        createProblem(
+          "risky-setting",
+          topic,
+          `The topic ${topic} has several partitions, and keys that the database treats as equal to others, as it does 1.0 and 1. If a row's key changes to an equal one, the copy can lose that row. Use a topic with one partition.`,
+        ),
       );
 }

@@ -1,8 +1,14 @@
 /** An object in PostgreSQL's `json` can have a name twice. A parsed document keeps only its last value. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { JsonScanner } from "@samsa/values";
 
-export const repeatedNamesWarning = (column: string, topic: string): string =>
-  `The column ${column} of ${topic} has JSON objects with a name twice. The target has only the last value of such a name.`;
+export const repeatedNamesProblem = (column: string, topic: string): Problem =>
+  createProblem(
+    "values-missing",
+    topic,
+    `The column ${column} of ${topic} has JSON objects with a name twice. The target has only the last value of such a name.`,
+  );
 
 /** The text must be valid JSON. */
 export const hasRepeatedName = (json: string): boolean => isInNextValue(new JsonScanner().reset(Buffer.from(json)));

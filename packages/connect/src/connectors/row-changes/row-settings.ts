@@ -1,4 +1,6 @@
 /** The settings that all sinks of rows have. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 
 export const rowSinkSettings = {
@@ -14,5 +16,9 @@ export const rowSinkSettings = {
   },
 } as const;
 
-export const missingToastValuesWarning = (table: string): string =>
-  `Some rows of ${table} lack large values that the source did not send, because an update left them unchanged. Rows that the source has deleted or given another key meanwhile, for example during a snapshot or before a restarted sink repeats records, are corrected by their next record. If rows with such null values remain, reset the source's offsets to read all rows again. REPLICA IDENTITY FULL always sends them.`;
+export const missingToastValuesProblem = (table: string): Problem =>
+  createProblem(
+    "values-missing",
+    table,
+    `Some rows of ${table} lack large values that the source did not send, because an update left them unchanged. Rows that the source has deleted or given another key meanwhile, for example during a snapshot or before a restarted sink repeats records, are corrected by their next record. If rows with such null values remain, reset the source's offsets to read all rows again. REPLICA IDENTITY FULL always sends them.`,
+  );

@@ -1,4 +1,6 @@
 /** The texts of decimals, dates and times that a record has as numbers, bytes or messages. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import {
   createDecoder,
   createValuePrinter,
@@ -107,8 +109,12 @@ export const isAmbiguousDecimal = (plain: unknown): boolean =>
 /** An object that is only decoded where it must be a decimal. */
 export const isAmountOrDecimal = (plain: unknown): boolean => isVariableDecimal(plain) && isAmount(plain);
 
-export const ambiguousDecimalsWarning = (column: string, place: string): string =>
-  `The column ${column} of ${place} has objects of scale and value without a type, which may be Debezium's decimals. They are decoded as base64 unless the value is a number and the column accepts objects. Write the records with a schema, or with decimal.handling.mode=string.`;
+export const ambiguousDecimalsProblem = (column: string, place: string): Problem =>
+  createProblem(
+    "risky-setting",
+    place,
+    `The column ${column} of ${place} has objects of scale and value without a type, which may be Debezium's decimals. They are decoded as base64 unless the value is a number and the column accepts objects. Write the records with a schema, or with decimal.handling.mode=string.`,
+  );
 
 /** Returns the value with bytes in place of base64, if its type, its origin or its target shows that it has decimals. */
 export function resolveAmbiguousDecimals(

@@ -15,7 +15,7 @@ async function reported(stored: DocumentFields | undefined, ...texts: readonly (
   const problems: string[] = [];
   await planRowWrites(changes, {
     ...{ isPlaceholder: () => false, keepsFields: false },
-    report: (problem) => problems.push(problem),
+    report: (problem) => problems.push(...problem.details),
     read: async (names) => names.map(() => stored),
   });
   return problems.join();
@@ -45,7 +45,7 @@ test("a key with a colon is reported if the stored row lacks one of its columns"
   const change = sinkRecordToRowChange({ key: data, value: data, headers: [] } as unknown as SinkRecord, true)!;
   const planning = planRowWrites(changesWithRowNames(change, change.key!, String), {
     ...{ isPlaceholder: () => false, keepsFields: false },
-    report: (problem) => assert.fail(problem),
+    report: assert.ifError,
     read: async () => [{ title: "other" }],
   });
   await assert.rejects(planning, /can replace each other/);
@@ -59,7 +59,7 @@ test("an unchanged large value is reported if the stored row lacks it, and fails
     const plan = (stored: DocumentFields) =>
       planRowWrites([...changes, ...changes], {
         ...{ isPlaceholder: (value) => value === "same", keepsFields },
-        report: (problem) => assert.fail(problem),
+        report: assert.ifError,
         read: async () => [stored],
       });
     await plan({ id: 1, text: "long" });
@@ -77,7 +77,7 @@ test("an unchanged large value without a stored row is reported unless its recor
     return planRowWrites(changesWithRowNames(change, change.key!, String), {
       keepsFields: false,
       isPlaceholder: (value) => value === "same",
-      report: (problem) => assert.fail(problem),
+      report: assert.ifError,
       read: async () => [],
     });
   };

@@ -6,15 +6,17 @@
  *
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { getOwnField, printJson } from "@samsa/values";
 import { unquoteJsonString } from "../../connector/quoted-keys.ts";
 import { hasSupersededHeader } from "../../connector/superseded-header.ts";
 import { requireWellFormedText } from "../../connector/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
-import { repeatedNamesWarning } from "../row-changes/repeated-names.ts";
+import { repeatedNamesProblem } from "../row-changes/repeated-names.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";
-import { missingToastValuesWarning } from "../row-changes/row-settings.ts";
-import { ambiguousDecimalsWarning, widenedFloat32 } from "../row-changes/typed-text.ts";
+import { missingToastValuesProblem } from "../row-changes/row-settings.ts";
+import { ambiguousDecimalsProblem, widenedFloat32 } from "../row-changes/typed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 
@@ -43,7 +45,7 @@ export const forbiddenDocument: DocumentFields = {};
 export interface RowDocumentStore {
   /** Whether a value stands for a large one that did not change. */
   isPlaceholder(value: unknown): boolean;
-  report(problem: string): void;
+  readonly report: RaiseProblem;
   /** A write leaves the fields alone that it does not name. */
   readonly keepsFields: boolean;
   /** Returns a document or undefined for each name. */
@@ -124,10 +126,20 @@ export async function planRowWrites(
       if (isUnreadable && !store.keepsFields && row?.unchanged.length)
         throw new Error(`${problem} A record needs their unchanged large values.`);
       if (escapedName !== undefined || nullColumnsOf(change).length > 0)
-        store.report(`${problem} So rows whose keys have the same text can replace each other.`);
+        store.report(
+          createProblem(
+            "risky-setting",
+            change.topic,
+            `${problem} So rows whose keys have the same text can replace each other.`,
+          ),
+        );
     } else if (hasNullCollision(earlier, change))
       store.report(
-        `Keys of ${change.topic} with null and the text null have the same name, so their rows replace each other. Use key columns that cannot be null.`,
+        createProblem(
+          "keys-collide",
+          change.topic,
+          `Keys of ${change.topic} with null and the text null have the same name, so their rows replace each other. Use key columns that cannot be null.`,
+        ),
       );
     if (row === undefined) {
       current.delete(name);
@@ -135,9 +147,9 @@ export async function planRowWrites(
     }
     const lacksValues = row.unchanged.some((column) => (getOwnField(earlier ?? {}, column) ?? null) === null);
     if (lacksValues && !isUnreadable && !hasSupersededHeader(change.record))
-      store.report(missingToastValuesWarning(change.topic));
-    for (const column of row.ambiguous) store.report(ambiguousDecimalsWarning(column, change.topic));
-    for (const column of row.withRepeatedNames) store.report(repeatedNamesWarning(column, change.topic));
+      store.report(missingToastValuesProblem(change.topic));
+    for (const column of row.ambiguous) store.report(ambiguousDecimalsProblem(column, change.topic));
+    for (const column of row.withRepeatedNames) store.report(repeatedNamesProblem(column, change.topic));
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, earlier?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.

@@ -6,8 +6,10 @@
  */
 
 import { type ObjectStore, ObjectStoreError, objectContentFromBytes, type StoredObject } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
 import { keepsOriginalFolder } from "../../compat/s3-folders.ts";
 import type { SinkContext, SinkRecord } from "../../connector/index.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import type { s3SettingDefinitions } from "./settings.ts";
 
 export interface ObjectSourcePartition {
@@ -73,8 +75,12 @@ export class S3ObjectKeys {
       // Expired credentials have other codes.
       if (!(error instanceof ObjectStoreError && error.message.includes("AccessDenied"))) throw error;
       this.#mayList = false;
-      this.#context.reportProblem(
-        `The sink may not list ${prefix}, so it can replace earlier objects unnoticed if a topic is recreated or loses records. Allow s3:ListBucket for its folder, and restart it.`,
+      problemReporterOf(this.#context).raise(
+        createProblem(
+          "risky-setting",
+          "",
+          `The sink may not list ${prefix}, so it can replace earlier objects unnoticed if a topic is recreated or loses records. Allow s3:ListBucket for its folder, and restart it.`,
+        ),
       );
     }
     return undefined;

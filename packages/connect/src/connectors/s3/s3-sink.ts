@@ -9,6 +9,7 @@
  * object is skipped.
  */
 import { hasParentSegment, type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
 import { messageWithCauses } from "../../connect-error.ts";
 import {
   type PartitionOffset,
@@ -20,6 +21,7 @@ import {
   sink,
 } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
+import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { type ObjectSourcePartition, type OpenedObjectStore, S3ObjectKeys } from "./object-names.ts";
 import { createS3ObjectFormat, type S3ObjectFormat } from "./object-rows.ts";
 import { s3SettingDefinitions, s3SettingRules } from "./settings.ts";
@@ -142,8 +144,12 @@ class S3Objects {
         if ((await this.#sizeOf(key)) !== undefined) continue;
         await this.#store.put(key, objectContentFromBytes(this.#formatOf(object.repeatedKey).contentOf(object.rows)));
       } catch (error) {
-        this.#context.reportProblem(
-          `The topic ${object.topic} was deleted, and its last records could not be stored: ${messageWithCauses(error)}`,
+        problemReporterOf(this.#context).raise(
+          createProblem(
+            "records-missed",
+            object.topic,
+            `The topic ${object.topic} was deleted, and its last records could not be stored: ${messageWithCauses(error)}`,
+          ),
         );
       }
     }
@@ -281,8 +287,12 @@ class S3Objects {
       if ((await this.#sizeOf(key)) === undefined) return;
       fate = "The store has refused to copy their former content.";
     }
-    this.#context.reportProblem(
-      `Existing objects in ${folderOf(key)} are replaced, because the offsets were reset or the topic has lost records. ${fate} Other earlier objects can have the same records.`,
+    problemReporterOf(this.#context).raise(
+      createProblem(
+        "records-repeated",
+        folderOf(key),
+        `Existing objects in ${folderOf(key)} are replaced, because the offsets were reset or the topic has lost records. ${fate} Other earlier objects can have the same records.`,
+      ),
     );
   }
 

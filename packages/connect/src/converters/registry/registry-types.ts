@@ -3,7 +3,6 @@ import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } f
 import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
 import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
-import { unusualKeyTypes } from "../../connector/types.ts";
 import { decimalScaleOf } from "../decimals.ts";
 
 const unknownSchema: Schema = { type: "string", optional: true };
@@ -126,7 +125,7 @@ function scalarSchemaOf(type: ScalarType): Schema {
     const { precision, scale } = type.kind === "decimal" ? type : { precision: 38, scale: 0 };
     const parameters = { scale: String(scale), "connect.decimal.precision": String(precision) };
     const schema = { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters } as const;
-    return type.kind === "decimal" && !unusualKeyTypes.has(logical) ? schema : { ...schema, logical };
+    return type.kind === "decimal" ? schema : { ...schema, logical };
   }
   if (type.encoding === "text") return { type: "string", logical };
   if (type.kind === "date") return dateSchema;
@@ -171,11 +170,8 @@ export function typeOfDecodedValues(type: AnnotatedType): Type {
       const isText = (branch: Type): boolean => branch.kind === "decimal" && branch.encoding === "text";
       return { ...type, branches: branches.filter((each) => !hasString || !isText(each.type)) };
     }
-    case "decimal": {
-      const decoded: Type = { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
-      if (type.base !== undefined || type.encoding === "number") unusualKeyTypes.add(decoded);
-      return decoded;
-    }
+    case "decimal":
+      return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
     case "numeric":
       return type.base ? type : { kind: "numeric", encoding: "text" };
     default:

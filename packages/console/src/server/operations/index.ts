@@ -1,6 +1,7 @@
 /** All operations, by the names that the page uses: `POST /api/listTopics`. */
 import type { UntypedApiOperation } from "../operation.ts";
 import { abortTransaction } from "./abort-transaction.ts";
+import { acknowledgeProblems } from "./acknowledge-problems.ts";
 import { addConnector } from "./add-connector.ts";
 import { addPartitions } from "./add-partitions.ts";
 import { addRules } from "./add-rules.ts";
@@ -71,6 +72,7 @@ import { topicTimes } from "./topic-times.ts";
 
 export const apiOperations = {
   abortTransaction,
+  acknowledgeProblems,
   addConnector,
   addPartitions,
   addRules,

@@ -8,24 +8,20 @@ import { defineApiOperation } from "../operation.ts";
 import { cacheRecentResult } from "../platform/shared-reading.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 
-export const readHealth = defineApiOperation({
-  access: "read",
-  input: Type.Object({}),
-  handle: cacheRecentResult(async (context) => {
-    const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
-    const all = checkHealth(state, workloads);
-    // A user's missing permission is no problem of the cluster.
-    const findings = all.filter(
-      ({ code, cause }) => code !== "check-failed" || !cause.includes("AUTHORIZATION_FAILED"),
-    );
-    return {
-      findings,
-      lacksPermissions: findings.length < all.length,
-      servers: state.brokers.flatMap(({ id: node, servers = [] }) => servers.map((server) => ({ ...server, node }))),
-      moves: balancerMoves(state, state.partitions),
-    };
-  }),
+export const readPlatformHealth = cacheRecentResult(async (context) => {
+  const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
+  const all = checkHealth(state, workloads);
+  // A user's missing permission is no problem of the cluster.
+  const findings = all.filter(({ code, cause }) => code !== "check-failed" || !cause.includes("AUTHORIZATION_FAILED"));
+  return {
+    findings,
+    lacksPermissions: findings.length < all.length,
+    servers: state.brokers.flatMap(({ id: node, servers = [] }) => servers.map((server) => ({ ...server, node }))),
+    moves: balancerMoves(state, state.partitions),
+  };
 });
+
+export const readHealth = defineApiOperation({ access: "read", input: Type.Object({}), handle: readPlatformHealth });
 
 /** Without failed connectors, which the overview lists itself, together with those that retry. */
 async function readWorkloads(context: ConsoleContext): Promise<ServerWorkloads> {
@@ -40,5 +36,14 @@ async function readWorkloads(context: ConsoleContext): Promise<ServerWorkloads> 
   ]);
   const failed = (queries ?? []).filter(({ state }) => state === "ERROR");
   const failedQueries = failed.map(({ id, failure }) => ({ id, reason: failure ?? "" }));
-  return { failedQueries, tables: tables ?? [], failedRequests };
+  const sources = [context.connect, queries && context.sql, tables && context.tables];
+  const listed = await Promise.all(
+    sources.map((source) => source?.problems?.list().catch(noteFailure("the problems"))),
+  );
+  const problems = listed
+    .flatMap((each) => each ?? [])
+    .filter(({ code, owner }) =>
+      owner.kind === "table" ? tables?.some(({ name }) => name === owner.name) : code !== "connector-retrying",
+    );
+  return { problems, failedQueries, tables: tables ?? [], failedRequests };
 }

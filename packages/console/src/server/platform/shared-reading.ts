@@ -7,9 +7,11 @@ const reuseMs = { min: 1500, max: 30_000 };
 
 type Reading<Result> = (context: ConsoleContext) => Promise<Result>;
 
-export function cacheRecentResult<Result>(read: Reading<Result>): Reading<Result> {
+export function cacheRecentResult<Result>(
+  read: Reading<Result>,
+): Reading<Result> & { forget(context: ConsoleContext): void } {
   const latest = new WeakMap<ConsoleContext, { readonly result: Promise<Result>; untilMs: number }>();
-  return (context) => {
+  const cached: Reading<Result> = (context) => {
     const { clock } = context;
     const startMs = clock.monotonicMs();
     const known = latest.get(context);
@@ -25,4 +27,5 @@ export function cacheRecentResult<Result>(read: Reading<Result>): Reading<Result
     );
     return reading.result;
   };
+  return Object.assign(cached, { forget: (context: ConsoleContext) => latest.delete(context) });
 }

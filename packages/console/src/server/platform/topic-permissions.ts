@@ -1,7 +1,7 @@
 /** Checks the user's permissions on topics, because the servers beside the brokers may have one login for all users. */
 import { type Admin, KafkaError } from "@samsa/client";
 
-type Operation = "DESCRIBE" | "READ" | "DELETE";
+type Operation = "DESCRIBE" | "READ" | "WRITE" | "DELETE";
 
 /** Returns those of the topics that exist, and on which the user has the permission. */
 export async function permittedTopics(

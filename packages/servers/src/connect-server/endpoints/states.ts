@@ -1,5 +1,6 @@
 /** What connectors and tasks do, how to pause, stop and restart them, and requests for snapshots. */
 import { ConnectError, type TargetState } from "@samsa/connect";
+import { problemsPath } from "@samsa/health/problems";
 import {
   acceptedResponse,
   type ConnectRestRequest,
@@ -11,6 +12,13 @@ import { buildConnectorInfo, buildConnectorStatus } from "./connector-responses.
 
 export const serveConnectorStates: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(buildConnectorStatus(worker, name)));
+  route("GET", problemsPath, async ({ worker }) => okResponse(worker.problems));
+
+  route("DELETE", `${problemsPath}/:name`, async (call) => {
+    const [[code], [subject]] = [call.query("code"), call.query("subject")];
+    return okResponse(await call.worker.acknowledge(call.name, { code, subject }));
+  });
+
   const target = (path: string, state: TargetState, response: typeof noContentResponse) =>
     route("PUT", `/connectors/:name/${path}`, async ({ worker, name }) => {
       await worker.setTarget(name, state);

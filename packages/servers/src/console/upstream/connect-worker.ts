@@ -1,4 +1,5 @@
 /** Lets the console list and change the connectors of a Connect worker, Samsa's or Kafka's. */
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import { KafkaError } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import {
@@ -11,6 +12,7 @@ import {
   oldestUnwrittenRecordAgeMs,
   type PluginSetting,
   pluginConfigPath,
+  type ServerAccess,
   serverUrl,
   WorkerResponseError,
 } from "@samsa/commands/connect-service";
@@ -69,14 +71,15 @@ export function createConsoleConnectClient(
   if (url === null)
     throw new StartError("The address of the Connect worker is invalid; expected a URL such as http://localhost:8083");
   const accessOf = createServerAccessResolver(url, tls);
-  if (!signsIn) return { connect: workerAt(new ConnectRestClient(url.origin, accessOf()), allowAllAuthorizer) };
+  if (!signsIn) return { connect: workerAt(url.origin, accessOf(), allowAllAuthorizer) };
   return {
-    connectFor: (user, kafka) =>
-      workerAt(new ConnectRestClient(url.origin, accessOf(user)), createConnectAuthorizer(user.name, kafka)),
+    connectFor: (user, kafka) => workerAt(url.origin, accessOf(user), createConnectAuthorizer(user.name, kafka)),
   };
 }
 
-function workerAt(service: ConnectRestClient, permissions: ConnectAuthorizer): ConnectWorker {
+function workerAt(url: string, access: ServerAccess, permissions: ConnectAuthorizer): ConnectWorker {
+  const service = new ConnectRestClient(url, access);
+  const problems = createProblemsClient(url, access);
   const connectorTopics = new ConnectorTopics(service);
   const permitted = async <Result>(permission: ConnectPermission, run: () => Promise<Result>): Promise<Result> => {
     try {
@@ -88,6 +91,10 @@ function workerAt(service: ConnectRestClient, permissions: ConnectAuthorizer): C
   };
   return {
     address: service.address,
+    problems: {
+      list: () => permitted("DESCRIBE", async () => redactSecretsForViewer(permissions, await problems.list())),
+      acknowledge: (name, filter) => permitted("ALTER", () => problems.acknowledge(name, filter)),
+    },
     list: () =>
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=info&expand=progress";

@@ -4,6 +4,7 @@
  * Invariant: a user who has signed in never gets more permissions than their own. If the server does not authenticate
  * them, statements have the server's permissions, so the user needs ALTER on the cluster, as for connectors.
  */
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
 import { StartError } from "@samsa/commands/calling";
@@ -48,10 +49,9 @@ export function createConsoleSqlClient({
   return {
     sqlFor(kafka, user) {
       const access = accessOf(user);
-      if (user === undefined) return sqlServerAt(new SqlRestClient(url.origin, access), async () => {});
+      if (user === undefined) return sqlServerAt([url.origin, access], async () => {});
       const hasOwnLogin = url.username === "" && access.login !== undefined;
-      const service = new SqlRestClient(url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {});
-      return sqlServerAt(service, async () => {
+      return sqlServerAt([url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {}], async () => {
         if (!hasOwnLogin || !(await requiresLogin(url, accessOf()))) await requireAlter(user.name, kafka);
       });
     },
@@ -80,7 +80,9 @@ async function requireAlter(userName: string, kafka: Kafka): Promise<void> {
   });
 }
 
-function sqlServerAt(service: SqlRestClient, authorize: () => Promise<void>): SqlServer {
+function sqlServerAt(connection: Parameters<typeof createProblemsClient>, authorize: () => Promise<void>): SqlServer {
+  const service = new SqlRestClient(...connection);
+  const problems = createProblemsClient(...connection);
   let serviceId: string | undefined;
   const show = async <Entities>(statements: string): Promise<Entities> => {
     await authorize();
@@ -88,6 +90,10 @@ function sqlServerAt(service: SqlRestClient, authorize: () => Promise<void>): Sq
   };
   return {
     address: service.address,
+    problems: {
+      list: () => authorize().then(problems.list),
+      acknowledge: (name, filter) => authorize().then(() => problems.acknowledge(name, filter)),
+    },
     async names() {
       const [streams, tables, { functions }] = await show<[SourceDescriptions, SourceDescriptions, FunctionNames]>(
         "DESCRIBE STREAMS; DESCRIBE TABLES; SHOW FUNCTIONS;",

@@ -1,4 +1,5 @@
 /** Lets the console show and rebuild the tables of topics. */
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
 import { CatalogResponseError, CatalogUnreachableError, TablesRestClient } from "@samsa/commands/tables-service";
@@ -27,6 +28,7 @@ export function createConsoleCatalogClient(
   const accessOf = createServerAccessResolver(url, tls);
   const catalogFor = (user?: SignedInUser): TablesCatalog => {
     const service = new TablesRestClient(url.origin, accessOf(user));
+    const problems = createProblemsClient(url.origin, accessOf(user));
     const ifRunning = async <Result>(request: () => Promise<Result>): Promise<Result | null> =>
       !isListening()
         ? null
@@ -39,6 +41,9 @@ export function createConsoleCatalogClient(
       address: address ?? service.address,
       read: (topic) => ifRunning(() => service.read(topic)),
       list: () => ifRunning(() => service.list()),
+      get problems() {
+        return isListening() ? problems : undefined;
+      },
       async rebuild(topic) {
         if ((await ifRunning(() => service.rebuild(topic))) === null)
           throw new StartError(`The catalog of tables at ${service.address} does not respond.`);

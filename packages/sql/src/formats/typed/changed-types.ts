@@ -9,7 +9,7 @@ import { joinFieldPath } from "./unread-fields.ts";
 /** How the data of each field is read, by the path of its column. */
 export type FieldMeanings = Map<string, string>;
 
-export const typeChangeWarning = (path: string, from: string, to: string): string =>
+const typeChangeWarning = (path: string, from: string, to: string): string =>
   `The field of ${path} has changed from ${from} to ${to}.`;
 
 export const isTypeChangeWarning = (warning: string): boolean => /^The field of .+ has changed from /s.test(warning);
@@ -38,17 +38,6 @@ export function createTypeChangeDetector(
 
 const jsonPathOf = (path: string): string => `${path} in JSON`;
 const untypedMeaning = (encoding: string): string => `a value without a type (read as ${encoding})`;
-
-/** For a text without a type that is both a number and base64. Returns the report if a type has declared base64. */
-export const recordAssumedDigits = (firstMeanings: FieldMeanings, path: string): readonly string[] =>
-  recordMeaning(firstMeanings, jsonPathOf(path), untypedMeaning("digits"));
-
-/** For records without types that are not read again: any of their numbers may have been such a text. */
-export function recordAssumedDigitsOfColumns(firstMeanings: FieldMeanings, columns: readonly StructField[]): void {
-  const { column: root } = rootColumnOf(columns, true);
-  for (const { path, column } of pairFieldsWithColumns(valueTypeOfSqlType(root), root, ""))
-    if (isNumericType(column)) recordAssumedDigits(firstMeanings, path);
-}
 
 const assumedEncodings: Partial<Record<SqlType["kind"], string>> = {
   BYTES: "base64",
@@ -94,14 +83,6 @@ export function rootColumnOf(columns: readonly StructField[], isWrapped: boolean
 }
 
 const numberMeaning = (unit: string): string => `a number (read as ${unit})`;
-const assumedMilliseconds = numberMeaning("milliseconds");
-
-/** For a number without a type, so that a later type with another unit is reported. False if there was such a type. */
-export function recordAssumedMilliseconds(firstMeanings: FieldMeanings | undefined, path: string): boolean {
-  const first = firstMeanings?.get(path);
-  if (first === undefined) firstMeanings?.set(path, assumedMilliseconds);
-  return first === undefined || first === assumedMilliseconds;
-}
 
 interface FieldOfColumn {
   readonly path: string;

@@ -39,13 +39,7 @@ export function createValueLossCheck(
   };
 }
 
-/** Only the header `samsa.types` says that a connector has written bytes in hexadecimal. */
-export function reportHexadecimal(plain: unknown, path: string, report: FormatReadOptions["report"]): void {
-  if (typeof plain === "string" && /^[\da-f]+$/.test(plain))
-    report?.(`${path} is read as base64, but its record names no encoding, and the value may be hexadecimal.`);
-}
-
-/** Reports strings whose meaning is uncertain. Undefined if there is no enum, and no string that is read as BYTES. */
+/** Reports strings whose meaning is uncertain. Undefined if there is no enum. */
 function createStringCheck(
   { type: written, encodedAs }: Pick<AnnotatedField, "type" | "encodedAs">,
   column: SqlType,
@@ -53,8 +47,6 @@ function createStringCheck(
   options: FormatReadOptions,
 ): ((plain: unknown) => void) | undefined {
   const { report } = options;
-  if (written.kind === "string" && column.kind === "BYTES" && options.check?.hasAllFields === true)
-    return (plain) => reportHexadecimal(plain, path, report);
   if (encodedAs === "enum" && column.kind === "VARCHAR")
     return (plain) => {
       if (typeof plain === "number")

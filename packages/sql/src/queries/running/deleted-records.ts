@@ -4,16 +4,19 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ProcessingError } from "../../graph/graph-context.ts";
 
 export const deletedRecordsError = ({ topic, partition, offset, nextOffset }: DeletedRecords): ProcessingError => ({
+  code: "records-missed",
   doing: `fetching ${topic}`,
   reason: `${topic}-${partition} no longer has offset ${offset}, so the query continues at ${nextOffset}. Its result may lack rows or keep outdated ones.`,
 });
 
 export const recreatedTopicError = (topic: string): ProcessingError => ({
+  code: "log-replaced",
   doing: `fetching ${topic}`,
   reason: `${topic} was deleted and created again, so the query reads it from its first record. Its result may lack rows or keep outdated ones.`,
 });
 
 export const lostOffsetsError = (topic: string): ProcessingError => ({
+  code: "offsets-lost",
   doing: `starting to read ${topic}`,
   reason:
     "The query has no committed offsets, so it starts over. If it has run before, they have expired or were deleted, and its result may have rows twice or lack some.",

@@ -3,6 +3,7 @@
  * EXPLAIN. Logging is rate-limited, since a topic may have a million invalid rows.
  */
 import type { Clock, Logger } from "@samsa/env";
+import { canAcknowledge, createProblem, type Problem, type ProblemFilter, problemKey } from "@samsa/health/problems";
 import type { ProcessingError, ProcessingLog } from "../../graph/graph-context.ts";
 import { escapeControlCharacters } from "../../values/readable-text.ts";
 
@@ -40,6 +41,8 @@ export class QueryErrorLog {
   /** By the attempted operation, so the number is bounded by the size of the query. */
   readonly #kinds = new Map<string, Kind>();
   #last: readonly RecordedQueryError[] = [];
+  /** By `problemKey`, each with its first reason. The subject is the attempted operation. */
+  readonly #problems = new Map<string, Problem>();
   #count = 0;
   #listener: ((warning: string) => void) | undefined;
 
@@ -66,15 +69,28 @@ export class QueryErrorLog {
     return [`${total} may have affected the result:`, ...lines].join("\n");
   }
 
+  get unacknowledged(): readonly Problem[] {
+    return [...this.#problems.values()];
+  }
+
+  /** Returns the problems that have ended. The errors stay for EXPLAIN. */
+  acknowledge(filter: ProblemFilter): Problem[] {
+    const ended = this.unacknowledged.filter((problem) => canAcknowledge(problem, filter));
+    for (const problem of ended) this.#problems.delete(problemKey(problem));
+    return ended;
+  }
+
   /** Also passes further log lines to `listener`, with the same rate limit. */
   listen(listener: (warning: string) => void): void {
     this.#listener = listener;
   }
 
-  readonly note: ProcessingLog = ({ doing, reason: whole }) => {
+  readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole }) => {
     const cut = whole.length > reasonLengthMax ? `${whole.slice(0, reasonLengthMax)}…` : whole;
     const reason = escapeControlCharacters(cut);
     this.#count++;
+    const key = problemKey({ code, subject: doing });
+    if (!this.#problems.has(key)) this.#problems.set(key, createProblem(code, doing, `While ${doing}: ${reason}`));
     this.#keep({ doing, reason });
     this.#log({ doing, reason });
   };

@@ -1,11 +1,11 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
+import { createProblem, mergeProblems, type Problem, problemIfAny, stalledMsMin } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import { runWithStateStorage } from "@samsa/streams/internals";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import type { FirstTypesListener } from "../../graph/graph-context.ts";
 import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
@@ -21,7 +21,6 @@ import {
   recreatedTopicError,
 } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
-import { findChangesSinceRecords, findChangesWithoutRecords } from "./earlier-types.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 
@@ -67,8 +66,8 @@ export class RunningQuery {
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
-  /** The offsets of the group when the query started. */
-  #committed: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[] = [];
+  /** When it was created, or its application was. */
+  #startingSinceMs: number;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -78,12 +77,10 @@ export class RunningQuery {
   constructor(query: PersistentQuery, target: DataSource, environment: QueryEnvironment, before: Promise<void>) {
     this.#query = query;
     this.target = target;
+    this.#startingSinceMs = environment.world.clock.monotonicMs();
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.graph = buildQueryTopology(query, target, this.problems.note, {
-      onFirstTypes: (source, meanings, position) => {
-        this.#reportChangedTypes(source, meanings, position).catch((error: unknown) => this.#warnOfFailedCheck(error));
-      },
       onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
     });
     this.#work = before.then(() => this.#start());
@@ -108,6 +105,17 @@ export class RunningQuery {
   /** Why the query is not running. */
   get failure(): QueryFailure | undefined {
     return this.#failure;
+  }
+
+  /** Those on this server, the worst first. */
+  listProblems(): Problem[] {
+    const isStalled =
+      this.state === "STARTING" && this.#environment.world.clock.monotonicMs() - this.#startingSinceMs >= stalledMsMin;
+    return mergeProblems([
+      ...problemIfAny("query-failed", "", [this.#failure?.reason]),
+      ...(isStalled ? [createProblem("query-stalled", "", "It has not processed records yet.")] : []),
+      ...this.problems.unacknowledged,
+    ]);
   }
 
   get query(): PersistentQuery {
@@ -189,44 +197,23 @@ export class RunningQuery {
     }
   }
 
-  async #fetchCommittedOffsets(group: string): Promise<void> {
+  async #reportLostOffsets(group: string): Promise<void> {
+    if (!this.expectsOffsets) return;
     const { admin } = this.#environment;
     const options = { timeoutMs: startTimeoutMs };
     try {
-      this.#committed = await admin.admin().groups.offsets(group, options);
-      if (!this.expectsOffsets) return;
+      const committed = await admin.admin().groups.offsets(group, options);
       const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
       for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {
-        if (this.#committed.some((each) => each.topic === topic)) continue;
+        if (committed.some((each) => each.topic === topic)) continue;
         if (await mayRepeatOrSkipRecords(admin, restarted, topic, options)) this.problems.note(lostOffsetsError(topic));
       }
     } catch (error) {
-      this.#warnOfFailedCheck(error);
+      if (!this.#isClosed)
+        this.#environment.logger.warn(
+          `${this.#query.id} could not check whether its offsets were lost: ${messageOf(error)}`,
+        );
     }
-  }
-
-  /** Runs beside the query, which does not wait for it. */
-  async #reportChangedTypes(...[source, meanings, position]: Parameters<FirstTypesListener>): Promise<void> {
-    const starts = source.kind === "STREAM" ? this.#query.starts?.get(source.topic) : undefined;
-    const rangeOf = ({ partition, offset: end }: typeof position) => {
-      const start = starts?.[partition] ?? 0;
-      return start < end ? [[partition, { start, end }] as const] : [];
-    };
-    const committed = this.#committed.filter(({ topic }) => topic === source.topic).flatMap(rangeOf);
-    // Another server may have read the partition since this one started.
-    const ranges = new Map([...committed, ...rangeOf(position)]);
-    if (ranges.size === 0) return;
-    const changes =
-      (await findChangesSinceRecords(this.#environment.admin, source, ranges, meanings)) ??
-      (committed.length === 0 ? [] : await findChangesWithoutRecords(source, this.#query.version, meanings));
-    for (const reason of changes) this.problems.note({ doing: `comparing the types of ${source.topic}`, reason });
-  }
-
-  #warnOfFailedCheck(error: unknown): void {
-    if (this.#isClosed) return;
-    this.#environment.logger.warn(
-      `${this.#query.id} could not check whether types have changed since its last run, or offsets were lost: ${messageOf(error)}`,
-    );
   }
 
   /** Rejects if the author lacks a permission. */
@@ -252,7 +239,7 @@ export class RunningQuery {
       await this.#fetchPartitionCounts();
       const options = this.#options();
       await this.#speedUp(options.applicationId);
-      await this.#fetchCommittedOffsets(options.applicationId);
+      await this.#reportLostOffsets(options.applicationId);
       const application = await runWithStateStorage(this.graph.builder, {
         ...options,
         isFromInPast: true,
@@ -264,6 +251,7 @@ export class RunningQuery {
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;
+      this.#startingSinceMs = this.#startedMs;
       if (this.#query.isPaused) application.pause();
       if (!this.#isClosed) void this.#sampleJoinedTables();
       application.running().then(
@@ -306,7 +294,7 @@ export class RunningQuery {
       stateDirectory,
       startTimeoutMs,
       onBadRecord: ({ message }) => {
-        this.problems.note({ doing: "processing a record", reason: message });
+        this.problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
         return "skip";
       },
       ...(endpoint === undefined ? {} : { endpoint }),

@@ -32,7 +32,8 @@ export interface QueryStatus extends Pick<RunningQuery, "state" | "failure" | "t
   readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
 }
 
-const hiddenReason = "The reason is only shown to users who may read the query's input, because it may quote a record.";
+export const hiddenReason =
+  "The reason is only shown to users who may read the query's input, because it may quote a record.";
 
 /** Returns the query's status, without the reasons of row errors if the user may not read its input. */
 export function queryStatusOf({ state }: Pick<IntrospectionContext, "state">, id: string): QueryStatus | undefined {

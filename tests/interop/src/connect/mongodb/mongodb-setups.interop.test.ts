@@ -631,23 +631,22 @@ test("the MongoDB source fails if restoring the database from a backup has undon
   await start("intact");
   await change("intact");
   await stop("intact");
-  for (const name of ["behind", "quiet"]) await mongo.client.db(name).createCollection("notes");
+  for (const name of ["behind"]) await mongo.client.db(name).createCollection("notes");
   const restore = await mongo.backUp();
-  await Promise.all([start("behind"), start("quiet")]);
+  await start("behind");
   await change("behind");
   const positions = async () => JSON.stringify(await worker.call("GET", "/connectors/behind/offsets"));
   const ofEvent = await positions();
   await insert("unwatched", 1);
   await eventuallyEquals(async () => (await positions()) === ofEvent, false);
-  await Promise.all([stop("behind"), stop("quiet")]);
+  await stop("behind");
   await restore();
   await insert("intact", 3);
-  await Promise.all(["intact", "behind", "quiet"].map(resume));
+  await Promise.all(["intact", "behind"].map(resume));
   await eventsOf("intact.intact.notes", 3);
   assert.equal(await statusOf(worker, "intact"), "RUNNING");
   await statusMatches(worker, "behind", /^FAILED .* last change event\. The server may have been replaced/);
-  await statusMatches(worker, "quiet", /^RUNNING .* restored from a backup/);
-  await remove("intact", "behind", "quiet");
+  await remove("intact", "behind");
 });
 
 test("the MongoDB source fails on a lost resume token or a recreated server, and refuses a standalone server", async (context) => {
@@ -703,17 +702,13 @@ test("after a reset of the offsets, the MongoDB source names a dropped collectio
   for (const name of names) await collection("many", name).insertOne({ _id: 1 });
   await add("many", "mongodb", { url: mongo.url("many") });
   for (const name of names) await eventsOf(`many.many.${name}`, 1);
-  for (const [mode, fact] of Object.entries({ initial: "are read again", no_data: "have earlier records" })) {
+  for (const [mode, fact] of Object.entries({ initial: "is read again", no_data: "has earlier records" })) {
     await stop("many");
     await collection("many", "old").drop();
     await worker.call("DELETE", "/connectors/many/offsets");
     await add("many", "mongodb", { url: mongo.url("many"), "snapshot.mode": mode });
     await resume("many");
-    await statusMatches(
-      worker,
-      "many",
-      new RegExp(`many.a, many.b, many.c, many.d ${fact}.*many.old has earlier`, "s"),
-    );
+    await statusMatches(worker, "many", new RegExp(`(?:many.[a-d] ${fact}.*){4}many.old has earlier`, "s"));
   }
   await remove("many");
 });

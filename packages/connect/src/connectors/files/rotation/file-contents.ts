@@ -4,31 +4,26 @@ import type { FileSystem } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
-import { type FilePosition, fileChunkBytes, fileStartPosition, TailedFile } from "../followed-file.ts";
-import { possibleOriginalNames, rotatedNameMatcher, stripCompressionSuffix } from "./rotated-names.ts";
-
-const emptyBytesBySuffix: Readonly<Record<string, number>> = { ".bz2": 14, ".xz": 32, ".zst": 13 };
+import { type FilePosition, fileChunkBytes, TailedFile } from "../followed-file.ts";
+import { isCompressedFileName, rotatedNameMatcher, stripCompressionSuffix } from "./rotated-names.ts";
 
 /**
- * Returns the position after the whole content. Returns undefined if the file is unreadable, half compressed, or
- * compressed in another format than gzip. `expectedBytes` saves decompressing a file with another length.
+ * Returns the position after the content, or after `bytesMax` of it. Returns undefined if the file is unreadable, half compressed, or
+ * compressed in another format than gzip.
  */
-export async function contentEndOf(
+async function contentEndOf(
   files: FileSystem,
   listed: ListedFile,
-  expectedBytes?: number,
+  bytesMax = Infinity,
 ): Promise<FilePosition | undefined> {
   const { filename, size } = listed;
   const suffix = filename.slice(stripCompressionSuffix(filename).length);
-  if (suffix !== "" && suffix !== ".gz") return size === emptyBytesBySuffix[suffix] ? fileStartPosition : undefined;
+  if (suffix !== "" && suffix !== ".gz") return undefined;
   let file: TailedFile | undefined;
   try {
     file = await TailedFile.open(files, listed);
-    if (suffix === "") return await file.verified({ position: size }, true);
-    const statedBytes = (await file.read(Math.max(0, size - 4), 4)).readUInt32LE();
-    return expectedBytes === undefined || statedBytes === expectedBytes % 2 ** 32
-      ? await gunzippedEndOf(file, size)
-      : undefined;
+    if (suffix === "") return await file.verified({ position: Math.min(size, bytesMax) }, true);
+    return await gunzippedEndOf(file, size, bytesMax);
   } catch {
     return undefined;
   } finally {
@@ -36,29 +31,50 @@ export async function contentEndOf(
   }
 }
 
-/** Whether a compressed rotation has exactly the bytes that were read of a file that is gone. */
-export async function isCompressedAsRead(
+/** Whether the file is empty, or one of the readings has it or its bytes. */
+export async function isContentKnown(
   files: FileSystem,
-  reading: FileReader,
-  listed: ReadonlyMap<string, ListedFile>,
+  file: ListedFile,
+  readings: readonly FileReader[],
 ): Promise<boolean> {
-  // A truncated file may have had more lines than its copy.
-  if (reading.isBehind || listed.get(reading.filename)?.id === reading.id) return false;
-  // The prefix is compared first, because thousands of files can be compressed at once.
-  const isRelated = rotatedNameMatcher([reading.origin]);
-  for (const [name, file] of listed) {
-    if (!isRelated(name) || !name.endsWith(".gz") || !possibleOriginalNames(name).includes(reading.origin)) continue;
-    // Only the time identifies a file without records.
-    if (file.modifiedMs < (reading.unreadSinceMs ?? 0)) continue;
-    const end = await contentEndOf(files, file, reading.position);
-    if (end?.position === reading.position && (await reading.hasBytesUpTo(end))) return true;
-  }
+  const end = await contentEndOf(files, file);
+  if (end === undefined || end.position === 0) return true;
+  for (const reading of readings) if (reading.id === file.id || (await reading.hasBytesUpTo(end))) return true;
   return false;
 }
 
-async function gunzippedEndOf(file: TailedFile, size: number): Promise<FilePosition | undefined> {
+/** Returns the name of a gzip file with unread lines: the one that a gone file has become, or a later rotation. */
+export async function findCompressedRest(
+  files: FileSystem,
+  reading: FileReader,
+  listed: ReadonlyMap<string, ListedFile>,
+): Promise<string | undefined> {
+  const { origin, position, modifiedMs = 0 } = reading;
+  // The prefix is compared first, because thousands of files can be compressed at once.
+  const isRelated = rotatedNameMatcher([origin]);
+  const rotations = [...listed.values()]
+    .filter(
+      (file) =>
+        isRelated(file.filename) && isCompressedFileName(file.filename, origin) && file.modifiedMs >= modifiedMs,
+    )
+    .sort((a, b) => a.modifiedMs - b.modifiedMs);
+  let hasPassedOwn = false;
+  for (const file of rotations) {
+    const end = await contentEndOf(files, file);
+    if (end === undefined) continue;
+    if (hasPassedOwn && end.position > 0) return reading.isRotated ? undefined : file.filename;
+    hasPassedOwn ||= await reading.hasBytesUpTo(end);
+    // The file may be an earlier rotation that was compressed late.
+    const start = position > 0 && end.position > position ? await contentEndOf(files, file, position) : undefined;
+    if (start !== undefined && (await reading.hasBytesUpTo(start))) return file.filename;
+  }
+  return undefined;
+}
+
+async function gunzippedEndOf(file: TailedFile, size: number, bytesMax: number): Promise<FilePosition | undefined> {
   const end = { position: 0, checksum: 0 };
-  const gunzip = createGunzip({ chunkSize: fileChunkBytes }).on("data", (bytes: Buffer) => {
+  const gunzip = createGunzip({ chunkSize: fileChunkBytes }).on("data", (chunk: Buffer) => {
+    const bytes = chunk.subarray(0, bytesMax - end.position);
     end.position += bytes.length;
     end.checksum = crc32c(bytes, end.checksum);
   });

@@ -3,40 +3,37 @@
  *
  * Invariant: the rest of a rotated file is read before the file that has its name now.
  */
+
+import { type Problem, problemIfAny } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { SourceProblemReporter } from "../../source-status.ts";
+import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { isAssignedToTask } from "../../task-split.ts";
-import { createWarnOnce } from "../../warn-once.ts";
 import { resolveFileFormat } from "../file-formats.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
-import { FileReader, type FileReaderOptions } from "../file-reader.ts";
+import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
 import { FileChanged, fileStartPosition } from "../followed-file.ts";
-import { isCompressedAsRead } from "./file-contents.ts";
+import { findCompressedRest, isContentKnown } from "./file-contents.ts";
 import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
-import { findLinkChanges, LinkTargetCheck } from "./link-targets.ts";
 import {
-  duplicateCopyWarning,
-  duplicateLinesWarning,
-  halfWrittenFileWarning,
-  linkedFileWarning,
-  lostLinesWarning,
-  unfinishedFileWarning,
-  unreadRestWarning,
-  unseenFilesWarning,
-  unwatchedRotationWarning,
+  duplicateCopyProblem,
+  duplicateLinesProblem,
+  halfWrittenFileProblem,
+  linkedFileProblem,
+  unfinishedFileProblem,
+  unreadRestProblem,
 } from "./lost-lines.ts";
 import { inReadingOrder } from "./reading-order.ts";
 import { hasSameNamingScheme, isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
-import { UnreadRotationCheck } from "./unread-rotations.ts";
-import { UnseenFileWatcher } from "./unseen-files.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
+/** While a rotated log has no successor, its folder is searched so often for later rotations. */
+const searchIntervalMs = 5000;
 
 type Context = Pick<
   SourceContext<never>,
-  "signal" | "logger" | "clock" | "files" | "allowedPath" | "task" | "offsetOf" | "offsets" | "name" | "report"
->;
+  "signal" | "logger" | "clock" | "files" | "allowedPath" | "task" | "offsetOf" | "offsets"
+> & { readonly problems: Pick<ProblemReporter, "raise" | "setCurrent"> };
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 type Files = Map<string, ListedFile>;
 
@@ -51,12 +48,9 @@ export class RotatingFileReaders {
   readonly #nameless = new Set<FileReader>();
   /** The readings whose files were replaced by shorter ones, which may not be complete yet. */
   readonly #replaced = new Map<string, FileReader>();
-  readonly #unseen: UnseenFileWatcher;
-  readonly #unread: UnreadRotationCheck;
-  readonly #status: SourceProblemReporter;
+  readonly #problems: Context["problems"];
   #noMatch: string | undefined;
-  /** When the files were last listed and followed. */
-  #followedMs = 0;
+  #nextSearchMs = 0;
   /** When the connector first looked for these files. Offsets store it. */
   #sinceMs: number;
 
@@ -65,17 +59,7 @@ export class RotatingFileReaders {
     this.#pattern = new FileGlob(setting, context.allowedPath, context.files);
     this.#options = options;
     this.#context = context;
-    this.#unseen = new UnseenFileWatcher({
-      ...context,
-      prefix: this.#pattern.folder,
-      // logrotate's renamecopy deletes its temporary file when the copy is complete.
-      isOwn: (filename) =>
-        this.#isOwn(filename) && !(filename.endsWith(".tmp") && this.#readings.has(filename.slice(0, -4))),
-      isFollowed: (from, to) =>
-        this.#pattern.includes(to) || (stripRotationSuffix(to) === from && this.#isFollowed(from)),
-    });
-    const owner = { task: context.task.part ?? "0" };
-    this.#status = new SourceProblemReporter(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
+    this.#problems = context.problems;
     this.#sinceMs = context.clock.nowMs();
     for (const { partition, offset } of context.offsets ?? []) {
       const { filename } = partition;
@@ -86,17 +70,9 @@ export class RotatingFileReaders {
       if (!this.#isOwn(name)) continue;
       const reading = this.#add(filename, offset);
       if (offset.isFormerBehind !== true) continue;
-      this.#status.addDifference(unfinishedFileWarning(filename));
+      this.#problems.raise(unfinishedFileProblem(filename));
       reading.isOffsetDue = true;
     }
-    this.#unread = new UnreadRotationCheck(this.#sinceMs, {
-      ...context,
-      pattern: this.#pattern,
-      readings: this.#readings,
-      isOwn: (filename) => this.#isOwn(filename),
-      addDifference: (text) => this.#status.addDifference(text),
-      readingOf: (filename) => this.#readings.get(filename) ?? this.#add(filename, undefined),
-    });
   }
 
   get behindBytes(): number {
@@ -106,23 +82,20 @@ export class RotatingFileReaders {
   /** Yields what is in the files now, and reports the problems. */
   async *available(): Batches {
     for await (const batch of this.#poll()) {
-      yield* this.#status.store();
       const isFormerBehind = [...this.#nameless].some(
         (each) => each.isBehind && each.filename === batch.partition?.filename,
       );
-      const checked = this.#unread.offsetOf(String(batch.offset?.origin ?? batch.partition?.filename));
       yield {
         ...batch,
-        offset: { ...batch.offset, ...checked, sinceMs: this.#sinceMs, ...(isFormerBehind && { isFormerBehind }) },
+        offset: { ...batch.offset, sinceMs: this.#sinceMs, ...(isFormerBehind && { isFormerBehind }) },
       };
     }
-    yield* this.#status.store();
-    const problems = [this.#noMatch, this.#all.find(({ problem }) => problem)?.problem];
-    this.#status.setProblems(problems.filter((problem) => problem !== undefined));
+    this.#problems.setCurrent(
+      problemIfAny("source-waiting", "", [this.#noMatch, ...this.#all.map(({ problem }) => problem)]),
+    );
   }
 
   async close(): Promise<void> {
-    this.#unseen.close();
     for (const reading of this.#all) await reading.close();
   }
 
@@ -130,39 +103,17 @@ export class RotatingFileReaders {
     return [...this.#nameless, ...this.#readings.values()];
   }
 
-  /** Whether a reading would notice a rotation under this name. */
-  #isFollowed(filename: string): boolean {
-    const reading = this.#readings.get(filename);
-    if (reading?.isUnused) return this.#all.some((each) => each.origin === filename && each.isInFolder);
-    return reading?.hasFile === true;
-  }
-
   async *#poll(): Batches {
     try {
-      const nowMs = this.#context.clock.nowMs();
       const files = await this.#list();
-      const before = this.#all;
-      const changes = findLinkChanges(files.values(), this.#readings);
       const displaced = await this.#displaced(files);
-      const present = displaced.filter(({ isInFolder }) => isInFolder);
       const moved = displaced.length > 0 ? await this.#follow(displaced, files) : [];
-      this.#followedMs = nowMs;
-      const links = new LinkTargetCheck(this.#pattern, this.#context.files, [...before, ...this.#all], this.#status);
-      for (const change of changes) await links.report(change);
-      await this.#unread.check({
-        nowMs,
-        files,
-        before,
-        displaced,
-        lost: present.filter(({ isMissing }) => isMissing),
-        isFreshCopy: (file) => isFreshCopy(file, files, this.#readings, this.#context).catch(() => false),
-        tryToRead: (file, origin) => this.#addWithoutOriginal(file, origin, files),
-      });
+      await this.#addWithoutOriginals(files);
+      for (const reading of this.#readings.values()) reading.noteUnreadTime();
       for (const reading of moved) yield reading.batchOf([]);
-      await this.#addNew(files, links);
+      await this.#addNew(files);
       await this.#findHalfWrittenFiles(files);
       yield* this.#read(files);
-      if (!this.#context.signal.aborted) this.#unread.confirm();
     } catch (error) {
       if (!(error instanceof FileChanged)) throw error;
     }
@@ -174,7 +125,6 @@ export class RotatingFileReaders {
   }
 
   #add(filename: string, offset: SourceBatch["offset"] | undefined): FileReader {
-    const addDifference = (text: string): void => this.#status.addDifference(text);
     // The pattern `audit.csv*` finds `audit.csv.1`, which has the format of `audit.csv`.
     const original = stripRotationSuffix(typeof offset?.origin === "string" ? offset.origin : filename);
     const { format } = this.#options;
@@ -182,13 +132,12 @@ export class RotatingFileReaders {
       ...this.#options,
       format: this.#pattern.includes(original) ? resolveFileFormat(format, original) : format,
     };
-    const reading = new FileReader(filename, offset, options, { ...this.#context, addDifference });
+    const reading = new FileReader(filename, offset, options, { ...this.#context, raise: this.#problems.raise });
     this.#readings.set(filename, reading);
     return reading;
   }
 
   async #list(): Promise<Files> {
-    await this.#unseen.watch(await this.#pattern.folderPath());
     const names = await this.#pattern.names();
     const own = names.filter((filename) => this.#isOwn(filename));
     for (const filename of own) {
@@ -200,16 +149,7 @@ export class RotatingFileReaders {
     const isFound = isGlobPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
     const path = await this.#context.allowedPath(this.#setting);
     this.#noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
-    this.#reportUnseenFiles(isGlobPattern(this.#setting) ? own : files.keys());
     return files;
-  }
-
-  #reportUnseenFiles(listed: Iterable<string>): void {
-    const open = this.#all.filter(({ isOpen }) => isOpen).map(({ filename }) => filename);
-    for (const filename of this.#unseen.takeUnseen(new Set([...listed, ...open]))) {
-      this.#context.logger.warn(`${filename} has changed, but no poll has found it`);
-      this.#status.addDifference(unseenFilesWarning);
-    }
   }
 
   /** Returns the readings whose files have changed their names or their contents. */
@@ -309,10 +249,10 @@ export class RotatingFileReaders {
 
   async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
     if (file.id !== reading.id && (await reading.hasRestOutside(file)))
-      this.#status.addDifference(unreadRestWarning(reading, "was replaced"));
+      this.#problems.raise(unreadRestProblem(reading, "was replaced"));
     if (!isOutdated || file.id === reading.id || reading.unreadSinceMs !== undefined) return;
     if (this.#all.some(({ id, isRotated, isFoundRotated }) => id === file.id && (isFoundRotated || !isRotated)))
-      this.#status.addDifference(duplicateCopyWarning(reading, file.filename));
+      this.#problems.raise(duplicateCopyProblem(reading, file.filename));
   }
 
   /** After several rotations between two polls, there are files that were never seen under the original name. */
@@ -342,13 +282,27 @@ export class RotatingFileReaders {
   }
 
   /** With logrotate's nocreate, a log can be created and rotated to a new name while no followed file moves. */
-  async #addWithoutOriginal(file: ListedFile, origin: string, files: Files): Promise<boolean> {
-    const reading = this.#all.find((each) => each.origin === origin && each.isInFolder);
-    const rotated = reading && files.get(reading.filename);
-    if (files.has(origin) || reading === undefined || rotated === undefined) return false;
-    const added = await this.#addRotatedAfter({ reading, file: rotated }, new Map([[file.filename, file]]));
-    if (added.length > 0) files.set(file.filename, file);
-    return added.length > 0;
+  async #addWithoutOriginals(files: Files): Promise<void> {
+    const { clock } = this.#context;
+    const orphans = this.#all.filter(({ origin, isInFolder }) => isInFolder && !files.has(origin));
+    if (orphans.length === 0 || clock.monotonicMs() < this.#nextSearchMs) return;
+    this.#nextSearchMs = clock.monotonicMs() + searchIntervalMs;
+    const names = await this.#pattern.namesInFolder().catch(() => []);
+    const unread = names.filter((name) => !this.#pattern.includes(name) && !this.#readings.get(name)?.isInFolder);
+    for (const [origin, family] of Map.groupBy(orphans, (each) => each.origin)) {
+      const reading = family.reduce((a, b) => ((a.modifiedMs ?? 0) < (b.modifiedMs ?? 0) ? b : a));
+      const newest = files.get(reading.filename);
+      if (newest === undefined) continue;
+      for (const file of (
+        await this.#pattern.list(unread.filter((name) => isRotatedFileName(name, origin)))
+      ).values()) {
+        // The file may still be copied, or be a temporary one.
+        if (file.modifiedMs <= newest.modifiedMs || Math.abs(clock.nowMs() - file.modifiedMs) < fileIdleMsMin) continue;
+        if (await isContentKnown(this.#context.files, file, family)) continue;
+        const added = await this.#addRotatedAfter({ reading, file: newest }, new Map([[file.filename, file]]));
+        if (added.length > 0) files.set(file.filename, file);
+      }
+    }
   }
 
   async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {
@@ -367,20 +321,15 @@ export class RotatingFileReaders {
     const renamed = await findRenamedFile(reading, others);
     // Another reading gets all of it.
     if (renamed !== undefined) await reading.close();
-    const unwatchedMs = this.#context.clock.nowMs() - this.#followedMs;
-    let difference: string | undefined;
-    if (reading.isOpen) difference = unwatchedRotationWarning(reading, files.has(filename), unwatchedMs);
-    else if (!isKnown) {
+    let problem: Problem | undefined;
+    if (!reading.isOpen && !isKnown) {
       this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
-      const isSuperseded = reading.isRotated && this.#isSuperseded(reading);
-      if (renamed === undefined) difference = lostLinesWarning(reading, files, isSuperseded, unwatchedMs);
-      else if (position > 0) difference = duplicateLinesWarning(reading, renamed.filename);
+      if (renamed === undefined) problem = await this.#findUnreadRest(reading, files);
+      else if (position > 0) problem = duplicateLinesProblem(reading, renamed.filename);
     }
-    if (difference !== undefined && !renamed && (await isCompressedAsRead(this.#context.files, reading, files)))
-      difference = undefined;
-    if (difference !== undefined) this.#status.addDifference(difference);
-    reading.isOffsetDue ||= difference !== undefined;
-    if (!reading.isOpen && (difference !== undefined || !mayReturn)) reading.setGone();
+    if (problem !== undefined) this.#problems.raise(problem);
+    reading.isOffsetDue ||= problem !== undefined;
+    if (!reading.isOpen && (problem !== undefined || !mayReturn)) reading.setGone();
     if (!files.has(filename)) return;
     if (position > 0 && !reading.isRotated) {
       this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
@@ -390,6 +339,16 @@ export class RotatingFileReaders {
     }
     this.#release(filename);
     this.#add(filename, undefined);
+  }
+
+  async #findUnreadRest(reading: FileReader, files: Files): Promise<Problem | undefined> {
+    const compressed = await findCompressedRest(this.#context.files, reading, files);
+    if (compressed !== undefined) return unreadRestProblem(reading, `was rotated and compressed to ${compressed}`);
+    if (!reading.isBehind) return undefined;
+    return unreadRestProblem(
+      reading,
+      files.has(reading.filename) ? "was replaced or truncated" : "was deleted or moved",
+    );
   }
 
   /** Whether the writer has begun another file under the original name. */
@@ -404,7 +363,7 @@ export class RotatingFileReaders {
       const file = files.get(filename);
       if (file !== undefined && file.size < former.position) continue;
       if (file !== undefined && file.id !== former.id && (await former.positionIn(file)) !== undefined)
-        this.#status.addDifference(halfWrittenFileWarning(former));
+        this.#problems.raise(halfWrittenFileProblem(former));
       this.#replaced.delete(filename);
     }
   }
@@ -416,7 +375,7 @@ export class RotatingFileReaders {
     this.#readings.delete(filename);
   }
 
-  async #addNew(files: Files, links: LinkTargetCheck): Promise<void> {
+  async #addNew(files: Files): Promise<void> {
     const ids = new Set([...this.#readings.values()].flatMap(({ id, isMissing }) => (isMissing ? [] : [id])));
     let foreign: ReadonlyMap<string | undefined, string> | undefined;
     for (const file of files.values()) {
@@ -427,8 +386,7 @@ export class RotatingFileReaders {
         continue;
       foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
       const link = id === undefined ? undefined : foreign.get(id);
-      if (link !== undefined) this.#status.addDifference(linkedFileWarning(filename, link));
-      if (!this.#readings.has(filename)) await links.report({ link: file, sinceMs: this.#sinceMs });
+      if (link !== undefined) this.#problems.raise(linkedFileProblem(filename, link));
       if (!(await this.#resumeNameless(file))) this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }

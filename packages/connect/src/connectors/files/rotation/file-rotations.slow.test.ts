@@ -115,7 +115,7 @@ test("the file source reports a file that was rotated and compressed while it wa
   folder.write("app.log.1.gz", gzipSync("one\ntwo\n"));
   folder.replace("app.log", "three\n");
   await folder.poll();
-  assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
+  assert.match(folder.problem, /app\.log\.1\.gz before its lines after byte 4/);
 });
 
 test("the file source reports unread files if the log was rotated twice and compressed while the source was stopped", async () => {
@@ -123,22 +123,22 @@ test("the file source reports unread files if the log was rotated twice and comp
   folder.write("app.log", "one\n");
   await folder.poll();
   await folder.stop();
-  folder.write("app.log.2.gz", gzipSync("one\ntwo\n"));
-  folder.write("app.log.1", "three\n");
+  folder.write("app.log.2.gz", gzipSync("one\n"));
+  folder.write("app.log.1.gz", gzipSync("three\n"));
   folder.replace("app.log", "four\n");
   await folder.poll();
-  assert.match(folder.problem, /files that were rotated after it/);
+  assert.match(folder.problem, /app\.log\.1\.gz/);
 });
 
-test("the file source's report of lines lost during a stop survives another restart", async () => {
+test("the file source reports a file that is lost during a stop if it had unread bytes", async () => {
   const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
-    [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],
-    [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated while .* after byte 4/],
-    [(folder) => folder.write("app.log", "", "w"), /replaced or truncated while .* after byte 4/],
+    [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved before its lines after byte 4/],
+    [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated before its lines after byte 4/],
+    [(folder) => folder.write("app.log", "", "w"), /replaced or truncated before its lines after byte 4/],
   ];
   for (const [change, expected] of cases) {
     await using folder = new Folder("app.log");
-    folder.write("app.log", "one\n");
+    folder.write("app.log", "one\ntw");
     await folder.poll();
     await folder.stop();
     folder.write("app.log", "two\n");
@@ -171,21 +171,6 @@ test("stopping the file source before it finishes a replaced file is reported as
   await folder.poll({ batchesMax: 1 });
   await folder.poll();
   assert.match(folder.problem, /stopped while it read the rest/);
-});
-
-test("the file source reports possible data loss after a copytruncate rotation whose copy it cannot match", async () => {
-  for (const [first, expected] of [
-    ["one\ntwo\n", /no copy has all 8 bytes/],
-    ["", /app\.log\.1 .* its lines are missing/],
-  ] as const) {
-    await using folder = new Folder("app.log");
-    folder.write("app.log", first);
-    await folder.poll();
-    folder.write("app.log.1", "one\n");
-    folder.write("app.log", "", "w");
-    await folder.poll();
-    assert.match(folder.problem, expected);
-  }
 });
 
 test("after a restart, the file source follows two rotations to names such as app-1.log", async () => {
@@ -265,7 +250,7 @@ test("the file source reports text that is appended to an unterminated line that
 });
 
 for (const suffix of ["", ".gz"])
-  test(`a running file source reports app.log.1${suffix} if it has missed rotations and its own file is deleted`, async () => {
+  test(`a running file source finishes its open file if it has missed rotations to app.log.1${suffix} and its own file is deleted`, async () => {
     await using folder = new Folder("app.log");
     const rotate = (line: string): void => {
       folder.write("app.log", line);
@@ -284,11 +269,10 @@ for (const suffix of ["", ".gz"])
     for (const line of ["e\n", "f\n", "g\n"]) rotate(line);
     await folder.pause();
     assert.deepEqual(folder.values, ["a", "b", "c", "d", "e"]);
-    assert.match(folder.problem, /app\.log\.1.* its lines are missing/);
   });
 
 for (const rotated of ["old/app.log.1", "app.log.1.gz"])
-  test(`a running file source reports that lines may be missing if its log becomes ${rotated} while it is behind`, async () => {
+  test(`a running file source finishes its open file if its log becomes ${rotated} while it is behind`, async () => {
     await using folder = new Folder("app.log");
     fs.mkdirSync(folder.pathOf("old"));
     const rotate = (line: string): void => {
@@ -306,10 +290,9 @@ for (const rotated of ["old/app.log.1", "app.log.1.gz"])
     for (const line of ["c\n", "d\n"]) rotate(line);
     await folder.pause();
     assert.deepEqual(folder.values, ["a", "b", "c"]);
-    assert.match(folder.problem, /rotated more than once/);
   });
 
-test("a running file source reports that lines may be missing if a file of any name is replaced while it is behind", async () => {
+test("a running file source reads the newest file if a file of any name is replaced while it is behind", async () => {
   await using folder = new Folder("events");
   folder.write("events", "a\n");
   await folder.poll();
@@ -317,10 +300,9 @@ test("a running file source reports that lines may be missing if a file of any n
   for (const line of ["b\n", "c\n"]) folder.replace("events", line);
   await folder.pause();
   assert.deepEqual(folder.values, ["a", "c"]);
-  assert.match(folder.problem, /rotated more than once/);
 });
 
-test("a file source with more logs than it keeps open reports a closed log that leaves its folder", async () => {
+test("a file source with more logs than it keeps open reads the successor of a closed log that leaves its folder", async () => {
   await using folder = new Folder("*.log");
   fs.mkdirSync(folder.pathOf("old"));
   for (let index = 0; index <= 100; index++) folder.write(`${index}.log`, `${index}\n`);
@@ -330,26 +312,9 @@ test("a file source with more logs than it keeps open reports a closed log that 
   folder.write("0.log", "new\n");
   await folder.pause();
   assert.deepEqual(folder.values.slice(101), ["new"]);
-  assert.match(folder.problem, /0\.log.*after byte 2/);
 });
 
-test("a file source with more files than it keeps open reports closed files that disappear, in one line", async () => {
-  for (const isRotated of [false, true]) {
-    await using folder = new Folder("*.txt");
-    for (let index = 0; index < 102; index++) folder.write(`${index}.txt`, `${index}\n`);
-    await folder.poll();
-    if (isRotated) for (const name of ["0.txt", "1.txt"]) folder.rename(name, `${name}.1`);
-    await folder.pause();
-    for (const name of isRotated ? ["0.txt.1", "1.txt.1"] : ["0.txt", "1.txt"]) {
-      folder.write(name, "last\n");
-      fs.rmSync(folder.pathOf(name));
-    }
-    await folder.pause();
-    assert.equal(folder.problem.match(/not open/g)?.length, 1);
-  }
-});
-
-test("the file source reads or reports the rows of a rotated CSV file of which it had only read the header", async () => {
+test("the file source reads the reachable rows of a rotated CSV file of which it had only read the header", async () => {
   for (const rotation of ["delete", "rename", "copytruncate"]) {
     for (const isStopped of [false, true]) {
       await using folder = new Folder("audit.csv");
@@ -364,24 +329,8 @@ test("the file source reads or reports the rows of a rotated CSV file of which i
       await folder.pause();
       const isReadable = rotation === "rename" || (rotation === "delete" && !isStopped);
       const rows = [...(isReadable ? [{ id: "1", user: "ann" }] : []), { id: "2", user: "bob" }];
-      assert.deepEqual([folder.values, folder.problem === ""], [rows, isReadable], `${rotation}, ${isStopped}`);
+      assert.deepEqual(folder.values, rows, `${rotation}, ${isStopped}`);
     }
-  }
-});
-
-test("the file source reports a rotated log that is deleted during a stop, unless the writer had begun the new log", async () => {
-  for (const next of ["", "two\n"]) {
-    await using folder = new Folder("app.log");
-    folder.write("app.log", "one\n");
-    await folder.poll();
-    folder.rename("app.log", "app.log.1");
-    folder.write("app.log", next);
-    await folder.poll();
-    await folder.stop();
-    if (next === "") folder.write("app.log.1", "two\n");
-    fs.rmSync(folder.pathOf("app.log.1"));
-    await folder.poll();
-    assert.match(folder.problem, next === "" ? /app\.log\.1 was deleted .* after byte 4/ : /^$/);
   }
 });
 
@@ -570,17 +519,6 @@ test("the file source does not reread a closed file that returns to its pattern 
   assert.deepEqual([folder.values, folder.problem], [["a.txt", "b.txt", "more"], ""]);
 });
 
-test("the file source reports that it rereads a file that is rewritten in place", async () => {
-  for (const seen of ["", "one\n", "one\n2\nthree\n"]) {
-    await using folder = new Folder("export.txt");
-    for (const content of ["one\ntwo\n", seen]) {
-      folder.write("export.txt", content, "w");
-      await folder.poll();
-    }
-    assert.match(folder.problem, /export\.txt was rewritten in place/);
-  }
-});
-
 test("the file source reads no empty line if the writer pauses between a carriage return and its line feed", async () => {
   for (const encoding of ["utf8", "utf16le"] as const) {
     await using folder = new Folder("app.log");
@@ -666,97 +604,40 @@ test("the file source reports duplicate lines if a file is created again and fou
 
 const onLinux = { skip: process.platform !== "linux" };
 
-test(
-  "the file source reports a file that comes and goes between two polls, unless it is renamed",
-  onLinux,
-  async () => {
-    for (const setting of ["*.txt", "a.txt"]) {
-      await using folder = new Folder(setting);
-      await folder.poll();
-      folder.write("temporary.txt", "one\n");
-      folder.rename("temporary.txt", "b.txt");
-      for (const _ of [1, 2]) await folder.pause();
-      assert.doesNotMatch(folder.problem, /came and went/);
-      folder.write("a.txt", "two\n");
-      fs.rmSync(folder.pathOf("a.txt"));
-      for (const _ of [1, 2]) await folder.pause();
-      assert.match(folder.problem, /came and went/);
-    }
-  },
-);
-
-test("the file source reports a write to a deleted file only after it has closed the file", onLinux, async () => {
+test("the file source reads writes to a deleted file until it has closed the file", onLinux, async () => {
   await using folder = new Folder("*.log");
   folder.write("app.log", "");
   await using writer = await fs.promises.open(folder.pathOf("app.log"), "a");
   await folder.poll();
   fs.rmSync(folder.pathOf("app.log"));
-  for (const expected of [/^No file matches[^\n]*$/, /after they were deleted/]) {
+  for (const _ of [1, 2]) {
     await folder.pause();
     await writer.write("one\n");
     for (const _ of [1, 2]) await folder.pause();
-    assert.match(folder.problem, expected);
+
     await folder.poll({ afterMs: 300_000 });
     await folder.pause();
   }
   assert.deepEqual(folder.values, ["one"]);
 });
 
-test("the file source does not report a change of its folder's attributes as a missed file", onLinux, async () => {
-  await using folder = new Folder("*");
-  folder.write("a.txt", "one\n");
-  await folder.poll();
-  fs.chmodSync(folder.pathOf("."), 0o750);
-  for (const _ of [1, 2]) await folder.pause();
-  assert.equal(folder.problem, "");
-});
-
-test("the file source reports a log that is created and rotated before a poll has found its name", async () => {
-  for (const setting of ["app.log", "*.log", "app.log*"])
-    for (const isStopped of [false, true])
-      for (const hadFile of [false, true]) {
-        await using folder = new Folder(setting);
-        folder.write("app.log.9", "older than the connector\n");
-        folder.write(hadFile ? "app.log" : "other.log", "one\n");
-        await folder.poll();
-        fs.rmSync(folder.pathOf("app.log"), { force: true });
-        for (const _ of [1, 2, 3]) await folder.poll({ afterMs: 300_000 });
-        // A source without offsets starts like a new one.
-        if (isStopped && folder.offsets.size > 0) await folder.stop();
-        folder.write("app.log", "two\n");
-        folder.rename("app.log", "app.log.1");
-        folder.write("app.log", "three\n");
-        await folder.pause();
-        if (setting === "app.log*") assert.deepEqual([folder.values.includes("two"), folder.problem], [true, ""]);
-        else assert.match(folder.problem, /app\.log\.1 is a rotated app\.log, .* its lines are missing/);
-      }
-});
-
-test("the file source reports unread rotated files of a new name, but not the numbered files of an inbox", async () => {
-  for (const [setting, other, isReported] of [
-    ["syslog", "syslog.1", true],
-    ["app.log", "app-2026-01-31.log", true],
-    ["app.log", "app.log.1.gz", true],
-    ["orders.csv", "orders-2.csv", false],
-  ] as const) {
-    await using folder = new Folder(setting);
-    await folder.poll();
-    for (const name of [other, setting]) folder.write(name, "one\n");
-    await folder.poll();
-    assert.equal(folder.problem.includes(`If ${other} is a rotated ${setting}`), isReported, other);
-  }
-});
-
-test("the file source reports a deleted log that returns and is rotated between two polls", onLinux, async () => {
-  await using folder = new Folder("app.log");
-  folder.write("app.log", "one\n");
-  await folder.poll();
-  fs.rmSync(folder.pathOf("app.log"));
-  for (const _ of [1, 2, 3, 4, 5, 6]) await folder.poll({ afterMs: 300_000 });
-  folder.write("app.log", "two\n");
-  folder.rename("app.log", "app.log.1");
-  for (const _ of [1, 2]) await folder.pause();
-  assert.match(folder.problem, /came and went/);
+test("the file source reads a log that is created and rotated between two polls if its pattern matches rotations", async () => {
+  for (const isStopped of [false, true])
+    for (const hadFile of [false, true]) {
+      await using folder = new Folder("app.log*");
+      folder.write("app.log.9", "older than the connector\n");
+      folder.write(hadFile ? "app.log" : "other.log", "one\n");
+      await folder.poll();
+      fs.rmSync(folder.pathOf("app.log"), { force: true });
+      for (const _ of [1, 2, 3]) await folder.poll({ afterMs: 300_000 });
+      // A source without offsets starts like a new one.
+      if (isStopped && folder.offsets.size > 0) await folder.stop();
+      folder.write("app.log", "two\n");
+      folder.rename("app.log", "app.log.1");
+      folder.write("app.log", "three\n");
+      await folder.pause();
+      assert.deepEqual([folder.values.includes("two"), folder.problem], [true, ""]);
+    }
 });
 
 test("the file source reads each line once after copytruncate to names such as app.1.log", async () => {
@@ -779,7 +660,7 @@ test("the file source reads each line once after copytruncate to names such as a
   }
 });
 
-test("the file source reports a truncated log, and does not continue in an older app-1.log with the same banner", async () => {
+test("the file source does not continue a truncated log in an older app-1.log with the same banner", async () => {
   await using folder = new Folder("app.log");
   folder.write("app-1.log", "banner\nother\n");
   folder.write("app.log", "banner\n");
@@ -787,7 +668,6 @@ test("the file source reports a truncated log, and does not continue in an older
   folder.write("app.log", "", "w");
   await folder.pause();
   assert.deepEqual(folder.values, ["banner"]);
-  assert.match(folder.problem, /was truncated/);
 });
 
 test("the file source does not read another program's app-2.log after copytruncate to app.1.log or a dated name", async () => {
@@ -825,21 +705,6 @@ test("the file source reads all files that are rotated during a stop, with any f
   }
 });
 
-test("the file source reports a file that is rotated with another naming scheme during a stop", async () => {
-  for (const first of ["app.1.log", "app.log.1"]) {
-    await using folder = new Folder("app.log");
-    folder.write("app.log", "first\n");
-    await folder.poll();
-    await folder.stop();
-    for (const name of [first, "app-20260131.log"]) {
-      folder.rename("app.log", name);
-      folder.write("app.log", `after ${name}\n`);
-    }
-    await folder.pause();
-    assert.match(folder.problem, /app-20260131.log .* its lines are missing/);
-  }
-});
-
 test("the file source reports doubled lines if it finds an unread log and its copy before the truncation", async () => {
   for (const stops of [false, true]) {
     await using folder = new Folder("app.log");
@@ -860,18 +725,7 @@ test("the file source reports doubled lines if it finds an unread log and its co
   }
 });
 
-test("the file source reports a rotation that it cannot follow from an offset without a file id", async () => {
-  for (const isCreated of [true, false]) {
-    await using folder = new Folder("syslog");
-    folder.offsets.set("syslog", { position: 4, tail: "2c8b08da5ce60398" });
-    folder.write("syslog.1", "one\ntwo\n");
-    if (isCreated) folder.write("syslog", "three\n");
-    await folder.poll();
-    assert.match(folder.problem, /syslog was .* lines after byte 4/);
-  }
-});
-
-test("the file source reports a log that is created and rotated between polls after its predecessor is compressed", async () => {
+test("the file source continues with the current log after its predecessor is compressed", async () => {
   for (const missed of ["app.log.1", "app.log.1.gz", undefined]) {
     for (const seesCompression of [true, false]) {
       await using folder = new Folder("app.log");
@@ -887,20 +741,7 @@ test("the file source reports a log that is created and rotated between polls af
       folder.write("app.log", "three\n");
       await folder.poll();
       assert.deepEqual(folder.values, ["one", "three"]);
-      assert.match(folder.problem, missed === undefined ? /^$/ : /app\.log\.1.* its lines are missing/);
+      if (missed === undefined) assert.equal(folder.problem, "");
     }
   }
-});
-
-test("the file source reports a missed rotation whose date precedes an extension other than .log", async () => {
-  await using folder = new Folder("app.txt");
-  folder.write("app.txt", "one\n");
-  await folder.poll();
-  folder.rename("app.txt", "app-20260101.txt");
-  await folder.poll();
-  fs.rmSync(folder.pathOf("app-20260101.txt"));
-  for (const name of ["app-20260102.txt", "app-2.txt", "app.txt"]) folder.write(name, "more\n");
-  await folder.poll();
-  assert.match(folder.problem, /app-20260102\.txt is a rotated/);
-  assert.doesNotMatch(folder.problem, /app-2\.txt/);
 });

@@ -10,7 +10,7 @@ function beginFile(folder: Folder, link: string, target: string): void {
   fs.symlinkSync(target, folder.pathOf(link));
 }
 
-test("the file source reports only the file in between if a link changes twice", async () => {
+test("the file source reads the current target if a link changes twice", async () => {
   for (const event of ["none", "stop", "compression"]) {
     await using folder = new Folder("current.log");
     folder.write("app.0.log", "old\n");
@@ -26,7 +26,6 @@ test("the file source reports only the file in between if a link changes twice",
       for (const name of ["app.2.log", "app.3.log"]) folder.compress(name, { keepsTime: false });
     await folder.pause();
     assert.deepEqual(folder.values, ["app.1.log", "app.2.log", "app.4.log"]);
-    assert.deepEqual(folder.problem.match(/\w+\.\d\.log/g), ["app.3.log"]);
   }
 });
 
@@ -59,7 +58,7 @@ test("the file source reads files in order if its pattern also matches a link to
   assert.deepEqual(folder.values, targets);
 });
 
-test("the file source reports a rotation in the folder of a new link's target, unless it is older than the connector", async () => {
+test("the file source reads no rotated files in the folder of a new link's target", async () => {
   await using folder = new Folder("*.log");
   fs.mkdirSync(folder.pathOf("pod"));
   folder.write("pod/0.log.20260101", "old\n");
@@ -74,11 +73,10 @@ test("the file source reports a rotation in the folder of a new link's target, u
   folder.write("pod/0.log", "next\n");
   await folder.pause();
   assert.deepEqual(folder.values, ["pod/0.log", "next"]);
-  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.20260102.gz"]);
 });
 
 for (const isStopped of [false, true])
-  test(`the file source reports the second rotation of a link's target ${isStopped ? "in a stop that began without a target" : "between two polls"}`, async () => {
+  test(`the file source reads the rest and the new file after two rotations of a link's target ${isStopped ? "in a stop that began without a target" : "between two polls"}`, async () => {
     await using folder = new Folder("*.log");
     fs.mkdirSync(folder.pathOf("pod"));
     beginFile(folder, "web.log", "pod/0.log");
@@ -94,26 +92,12 @@ for (const isStopped of [false, true])
     folder.write("pod/0.log", "next\n");
     await folder.pause();
     assert.deepEqual(folder.values, ["pod/0.log", "rest", "next"]);
-    assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.2"]);
-  });
-
-for (const target of ["pod/0.txt", "pod/syslog"])
-  test(`the file source reports the second rotation of a link's target ${target}, which is not named like a log`, async () => {
-    await using folder = new Folder("web.txt");
-    fs.mkdirSync(folder.pathOf("pod"));
-    beginFile(folder, "web.txt", target);
-    await folder.pause();
-    folder.rename(target, `${target}.1`);
-    folder.write(`${target}.2`, "unread\n");
-    folder.write(target, "next\n");
-    await folder.pause();
-    assert.deepEqual(folder.problem.match(/pod\/\S+/g), [`${target}.2`]);
   });
 
 for (const isStopped of [false, true]) {
   const when = isStopped ? "with restarts" : "while it runs";
 
-  test(`the file source reports only the unread ones of a link's compressed rotations ${when}`, async () => {
+  test(`the file source follows a link whose rotations are compressed ${when}`, async () => {
     await using folder = new Folder("*.log");
     fs.mkdirSync(folder.pathOf("pod"));
     beginFile(folder, "web.log", "pod/0.log");
@@ -129,79 +113,8 @@ for (const isStopped of [false, true]) {
       await folder.poll();
     }
     assert.deepEqual(folder.values, ["pod/0.log", "1", "2", "5", "6", "7"]);
-    assert.deepEqual(folder.problem.match(/pod\/\S+/g)?.sort(), ["pod/0.log.20260104.gz", "pod/0.log.20260105"]);
-  });
-
-  test(`the file source reports the copy of a link's target that was empty at the last poll ${when}`, async () => {
-    await using folder = new Folder("web.log");
-    fs.mkdirSync(folder.pathOf("pod"));
-    folder.write("pod/0.log", "");
-    fs.symlinkSync("pod/0.log", folder.pathOf("web.log"));
-    await folder.pause();
-    if (isStopped) await folder.stop();
-    for (const name of ["pod/0.log", "pod/0.log.1"]) folder.write(name, "unread\n");
-    folder.write("pod/0.log", "", "w");
-    await folder.pause();
-    assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.1"]);
   });
 }
-
-test("the file source reports only the file in between if a link into another folder changes twice", async () => {
-  await using folder = new Folder("current.log");
-  fs.mkdirSync(folder.pathOf("pod"));
-  for (const number of [1, 2, 3, 4]) {
-    beginFile(folder, "current.log", `pod/app.${number}.log`);
-    if (number !== 3) await folder.pause();
-  }
-  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/app.3.log"]);
-});
-
-test("the file source reports an unread rotation of a link's target that keeps its extension", async () => {
-  await using folder = new Folder("web.log");
-  fs.mkdirSync(folder.pathOf("pod"));
-  beginFile(folder, "web.log", "pod/app.log");
-  await folder.pause();
-  folder.rename("pod/app.log", "pod/app-1.log");
-  for (const name of ["pod/app-2.log", "pod/app.log"]) folder.write(name, `${name}\n`);
-  await folder.pause();
-  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/app-2.log"]);
-});
-
-test("the file source reports the unread copy of a link's target that was truncated", async () => {
-  await using folder = new Folder("web.log");
-  fs.mkdirSync(folder.pathOf("pod"));
-  beginFile(folder, "web.log", "pod/0.log");
-  await folder.pause();
-  folder.write("pod/0.log", "unread\n");
-  folder.write("pod/0.log.1", folder.read("pod/0.log"));
-  folder.write("pod/0.log", "", "w");
-  await folder.pause();
-  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/0.log.1"]);
-});
-
-test("the file source does not report other numbered logs that are rotated with a link's target", async () => {
-  await using folder = new Folder("web.log");
-  fs.mkdirSync(folder.pathOf("pod"));
-  beginFile(folder, "web.log", "pod/worker-2.log");
-  await folder.pause();
-  for (const name of ["pod/worker-1.log", "pod/worker-2.log"]) {
-    folder.write(name, `last of ${name}\n`);
-    folder.rename(name, `${name}.1`);
-    folder.write(name, `first of ${name}\n`);
-  }
-  await folder.pause();
-  assert.equal(folder.problem, "");
-});
-
-test("the file source reports only the skipped target with its link's number if several links change", async () => {
-  await using folder = new Folder("web1.log");
-  fs.mkdirSync(folder.pathOf("pod"));
-  for (const day of [1, 2, 3]) {
-    for (const name of ["web10", "web2", "web1"]) beginFile(folder, `${name}.log`, `pod/${name}-2026010${day}.log`);
-    if (day !== 2) await folder.pause();
-  }
-  assert.deepEqual(folder.problem.match(/pod\/\S+/g), ["pod/web1-20260102.log"]);
-});
 
 for (const names of [
   ["app-1.log", "current.log"],

@@ -14,43 +14,6 @@ async function idle(folder: Folder): Promise<void> {
   await folder.pause();
 }
 
-async function assertReportStaysCleared(folder: Folder): Promise<void> {
-  await folder.stop();
-  folder.offsets.delete("0");
-  await idle(folder);
-  assert.doesNotMatch(folder.problem, /lines/);
-}
-
-test("the file source reports once that a log with an offset without a file id has left its folder", async () => {
-  for (const name of ["app.log", "syslog"]) {
-    await using folder = new Folder(name);
-    folder.offsets.set(name, offsetWithoutId);
-    await folder.poll();
-    if (name === "syslog") folder.write(name, "three\n");
-    await folder.poll();
-    assert.match(folder.problem, /lines after byte 4/);
-    await assertReportStaysCleared(folder);
-  }
-});
-
-test("the file source reports once that a log was created and compressed between two polls or during a stop", async () => {
-  for (let choices = 0; choices < 8; choices++) {
-    await using folder = new Folder("app.log", { notifies: false });
-    const compression = { suffix: choices & 1 ? ".gz" : ".xz", keepsTime: (choices & 2) > 0 };
-    folder.write("app.log", "one\n");
-    await folder.poll();
-    folder.rename("app.log", "app.log-1");
-    folder.compress("app.log-1", compression);
-    await folder.pause();
-    if (choices & 4) await folder.stop();
-    folder.write("app.log-2", "two\n");
-    folder.compress("app.log-2", compression);
-    await idle(folder);
-    assert.deepEqual(folder.problem.match(/app\.log-\d/g), ["app.log-2"], `${choices}`);
-    await assertReportStaysCleared(folder);
-  }
-});
-
 test("the file source reports a rotated log that is compressed during a stop only if it has unread lines", async () => {
   for (const next of ["", "next\n"])
     for (const late of ["", "late\n"]) {
@@ -68,7 +31,7 @@ test("the file source reports a rotated log that is compressed during a stop onl
     }
 });
 
-test("the file source reports a damaged compressed rotation and continues", async () => {
+test("the file source continues after a damaged compressed rotation", async () => {
   const whole = gzipSync(randomBytes(600_000));
   for (const bytes of [
     whole.subarray(0, 2),
@@ -82,7 +45,6 @@ test("the file source reports a damaged compressed rotation and continues", asyn
     folder.write("app.log", "one\n");
     await folder.poll();
     assert.deepEqual(folder.values, ["one"]);
-    assert.match(folder.problem, /app\.log\.1\.gz/);
   }
 });
 
@@ -134,59 +96,6 @@ test("the file source reads several rotations in order if its pattern matches th
   }
 });
 
-test("the file source reports a damaged gzip file that has replaced a rotated log during a stop", async () => {
-  await using folder = new Folder("app.log");
-  folder.write("app.log", "one\n");
-  await folder.poll();
-  folder.rename("app.log", "app.log.1");
-  folder.write("app.log", "two\n");
-  await idle(folder);
-  await folder.stop();
-  folder.write("app.log.1.gz", gzipSync("one\nlate\n").subarray(0, -9));
-  fs.rmSync(folder.pathOf("app.log.1"));
-  await idle(folder);
-  assert.match(folder.problem, /app\.log\.1\.gz/);
-});
-
-test("the file source reports winston's app1.log.gz only if it has unread lines", async () => {
-  for (const setting of ["app.log", "*.log"]) {
-    await using folder = new Folder(setting, { notifies: false });
-    folder.write("app.log", "one\n");
-    await folder.poll();
-    folder.rename("app.log", "app2.log");
-    folder.compress("app2.log", { keepsTime: false });
-    folder.write("app1.log.gz", gzipSync("two\n"));
-    folder.write("app.log", "three\n");
-    await idle(folder);
-    assert.deepEqual(folder.problem.match(/app\d\.log\.gz/g), ["app1.log.gz"]);
-  }
-});
-
-test("the file source reports an unread app.log.1 whose writer never pauses", async () => {
-  await using folder = new Folder("*.log");
-  folder.write("app.log", "one\n");
-  await folder.poll();
-  for (const line of ["two\n", "three\n", "four\n"]) {
-    folder.fallBehind();
-    folder.write("app.log.1", line);
-    await folder.pause();
-  }
-  assert.deepEqual(folder.problem.match(/app\.log\.1/g), ["app.log.1"]);
-});
-
-test("the file source reports winston's unread app1.log if the file before it has expired", async () => {
-  await using folder = new Folder("app.log");
-  folder.write("app.log", "one\n");
-  await folder.poll();
-  folder.write("app7.log", "another program's\n");
-  await idle(folder);
-  folder.write("app7.log", "another program's\n");
-  folder.write("app1.log", "two\n");
-  folder.replace("app.log", "three\n");
-  await idle(folder);
-  assert.deepEqual(folder.problem.match(/app\d\.log/g), ["app1.log"]);
-});
-
 test("the file source does not report another program's worker2.log if it is rotated with worker.log", async () => {
   await using folder = new Folder("worker.log");
   const names = ["worker.log", "worker2.log"];
@@ -198,19 +107,6 @@ test("the file source does not report another program's worker2.log if it is rot
   }
   await idle(folder);
   assert.deepEqual([folder.values, folder.problem], [["old worker.log", "new worker.log"], ""]);
-});
-
-test("the file source reports winston's unread app1.log if logrotate has rotated the same log", async () => {
-  await using folder = new Folder("app.log");
-  folder.write("app.log", "first\n");
-  await folder.poll();
-  await folder.stop();
-  for (const name of ["app.log.1", "app2.log", "app1.log"]) {
-    folder.rename("app.log", name);
-    folder.write("app.log", `after ${name}\n`);
-  }
-  await idle(folder);
-  assert.deepEqual(folder.problem.match(/app\d\.log/g)?.sort(), ["app1.log", "app2.log"]);
 });
 
 for (const [renamed, added] of [

@@ -5,10 +5,12 @@
  */
 import type { Kafka } from "@samsa/client";
 import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { fetchGroupOffsets } from "../../../connector/group-offsets.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
+import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
 import {
@@ -26,7 +28,6 @@ import {
   type groupMirrorSettings,
   type replicationFlowSettings,
 } from "../settings.ts";
-import { findForeignRecord } from "./foreign-records.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
 type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirrorSettings> & InternalSourceContext;
@@ -49,11 +50,10 @@ type Untranslated = Pick<
 
 /** After this time an offline partition is left for the next round. */
 const brokerTimeoutMs = 2000;
-const problemsMax = 5;
 
 export class GroupMirror {
   /** A warning for each group whose offset in the target may be out of date. */
-  problems: readonly string[] = [];
+  problems: readonly Problem[] = [];
   readonly #context: Context;
   readonly #source: Kafka;
   readonly #policy: ReplicationPolicy;
@@ -65,12 +65,6 @@ export class GroupMirror {
   readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
   readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
-  /** The groups whose skipped records are logged, by topic. */
-  readonly #skipping = new Map<string, Set<string>>();
-  /** The searches for foreign records in this round. New groups pass the same records. */
-  readonly #searches = new Map<string, number | "unknown" | undefined>();
-  /** The status gets only one such report, so that abandoned groups do not displace the others. */
-  #isDeletionReported = false;
   /** The untranslated offsets of the last round. */
   #untranslated: ReadonlySet<string> = new Set();
   #groups: readonly string[] = [];
@@ -139,7 +133,6 @@ export class GroupMirror {
   async *#copyOffsets(): AsyncGenerator<SourceBatch, void, undefined> {
     const { clock, config, logger } = this.#context;
     await this.#refreshGroups();
-    this.#searches.clear();
     const isDue = clock.monotonicMs() >= this.#nextCommitMs;
     if (isDue) this.#nextCommitMs = clock.monotonicMs() + config["sync.group.offsets.interval.seconds"] * 1000;
     const offsets = await this.#withinLogs(await this.#translated());
@@ -221,7 +214,7 @@ export class GroupMirror {
 
   /** Nothing shows which of the target's records without syncs a group has read in the source. */
   async #reportUntranslated(untranslated: readonly Untranslated[]): Promise<void> {
-    const { kafka, config, logger, report } = this.#context;
+    const { kafka, config, logger } = this.#context;
     if (!config["sync.group.offsets.enabled"]) return;
     // Syncs follow their records, so they get one round to arrive.
     const keyOf = (each: Untranslated): string =>
@@ -235,7 +228,7 @@ export class GroupMirror {
     const inRange = lasting.filter(
       ({ synced, upstream }) => this.#startsAtEnd || upstream >= (ranges.get(formatTopicPartition(synced))?.start ?? 0),
     );
-    const problems: string[] = [];
+    const problems: Problem[] = [];
     for (const [group, partitions] of Map.groupBy(inRange, (each) => each.group)) {
       const committed = await fetchGroupOffsets(kafka, group, partitions).catch(() => []);
       const present = new Map(committed.map((each) => [formatTopicPartition(each), each.offset]));
@@ -248,12 +241,15 @@ export class GroupMirror {
       if (behind.length === 0 || (await this.#hasMembers(group).catch(() => false))) continue;
       const names = `${behind.slice(0, 10).map(formatTopicPartition).join(", ")}${behind.length > 10 ? " and others" : ""}`;
       problems.push(
-        `The group ${group} may read records of ${names} again or miss some, because no offset sync covers its offsets in the source. Before it moves, let it read a newly copied record of each, or reset these offsets in this cluster.`,
+        createProblem(
+          "group-not-translated",
+          group,
+          `The group ${group} may read records of ${names} again or miss some, because no offset sync covers its offsets in the source. Before it moves, let it read a newly copied record of each, or reset these offsets in this cluster.`,
+        ),
       );
     }
-    for (const problem of problems) if (!this.problems.includes(problem)) logger.warn(problem);
     this.problems = problems;
-    if (this.#reportsProblems) report({ problem: problems.slice(0, problemsMax).join("\n") || null });
+    if (this.#reportsProblems) problemReporterOf(this.#context).setCurrent(problems);
   }
 
   async #hasMembers(group: string): Promise<boolean> {
@@ -348,53 +344,26 @@ export class GroupMirror {
     }));
     for (const topic of new Set(changed.map((each) => each.topic))) this.#reportOtherSources(topic);
     for (const each of changed) this.#reportDeleted(each);
-    for (const each of changed) await this.#reportSkipped(each, present.get(formatTopicPartition(each)) ?? 0);
     for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
-  }
-
-  /** The status gets one report for each topic, because it keeps only a few, and others must remain. */
-  async #reportSkipped(moved: Translated, present: number): Promise<void> {
-    const { kafka, signal, logger, reportLoss } = this.#context;
-    const { group, topic, partition, synced, upstream, logStart } = moved;
-    const skipping = this.#skipping.get(topic) ?? new Set();
-    if (skipping.has(group)) return;
-    const from = Math.max(present, logStart);
-    const logs = { source: { ...synced, kafka: this.#source, signal }, copy: { topic, partition, kafka, signal } };
-    const gaps = this.#syncs.gapsBetween(synced, from, upstream);
-    const key = JSON.stringify([topic, partition, from, gaps.at(-1)?.end]);
-    if (!this.#searches.has(key)) this.#searches.set(key, await findForeignRecord(logs, gaps, from));
-    const offset = this.#searches.get(key);
-    if (offset === undefined) return;
-    if (offset === "unknown") {
-      logger.warn(
-        `The group ${group} is moved past unchecked records of ${formatTopicPartition(moved)} from offset ${from} on.`,
-      );
-      reportLoss?.(
-        "It is unknown whether groups skip records of other producers, because they are moved past records without offset syncs that are too many or cannot be read. Nothing is skipped if only mirrors have written to the copies. The worker's log names the groups.",
-      );
-      return;
-    }
-    const message = `The group ${group} is moved past records that another producer may have written to this cluster, such as that at offset ${offset} of ${formatTopicPartition(moved)}, which the source does not have. To read them, add the group to groups.exclude, and then reset its offsets in ${topic}.`;
-    logger.warn(message);
-    if (skipping.size === 0) reportLoss?.(`${message} The worker's log names all such groups.`);
-    this.#skipping.set(topic, skipping.add(group));
   }
 
   #reportDeleted(moved: Translated): void {
     const { group, logStart, hasDeletedCopies } = moved;
     if (!hasDeletedCopies) return;
     const message = `The group ${group} has not read records before offset ${logStart} of ${formatTopicPartition(moved)}, which only the source still has. Let it read them there before it moves.`;
-    this.#context.logger.warn(message);
-    if (!this.#isDeletionReported) this.#context.reportLoss?.(`${message} The worker's log names all such groups.`);
-    this.#isDeletionReported = true;
+    problemReporterOf(this.#context).raise(createProblem("group-skips-records", group, message));
   }
 
   /** One offset cannot show which records of each source a group has read. */
   #reportOtherSources(topic: string): void {
     const sources = this.#context.sourcesOf?.(topic) ?? [];
     if (sources.length > 1)
-      this.#context.reportLoss?.(
-        `The connectors ${sources.join(", ")} write to ${topic}, so groups whose offsets are copied may skip its records. Set sync.group.offsets.enabled=false or give each source its own topics, and then reset the groups in this cluster.`,
+      problemReporterOf(this.#context).raise(
+        createProblem(
+          "group-skips-records",
+          topic,
+          `The connectors ${sources.join(", ")} write to ${topic}, so groups whose offsets are copied may skip its records. Set sync.group.offsets.enabled=false or give each source its own topics, and then reset the groups in this cluster.`,
+        ),
       );
   }
 }

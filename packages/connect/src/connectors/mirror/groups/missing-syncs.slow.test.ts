@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, before, type TestContext, test } from "node:test";
 import type { Kafka } from "@samsa/client";
-import { ReplacedLogDetector } from "@samsa/client/internals";
 import { startNode } from "samsa";
 import { waitUntil } from "../../../testing/open-worker.ts";
 import { type MirrorTestClusters, openMirrorTestClusters } from "../../../testing/two-clusters.ts";
@@ -53,11 +52,6 @@ function statusMatches(name: string, expected: RegExp): Promise<void> {
   return waitUntil(kafka, () => expected.test(worker.storage.statuses.tasks(name).get(0)?.trace ?? ""));
 }
 
-test("a group that is moved past a foreign record among copies without syncs is reported", async (context) => {
-  await translate(context, "mixed", "abXcd", 4);
-  await statusMatches("mixed", /group mixed .* offset 2 of A.mixed-0/);
-});
-
 test("a group before all syncs is reported until it has passed the copies of earlier producers", async (context) => {
   await translate(context, "slow", "abcd", 2);
   await statusMatches("slow", /group slow may read records of A.slow-0 again/);
@@ -86,29 +80,12 @@ test("a mirror that starts at the end is RUNNING with stored offsets, and report
   assert.equal(target.worker.storage.offsets.of("late").length, 1);
   await write(source, "late", "c");
   await commit("late", 3);
-  await statusMatches("late", /group late .* offset 1 of late-0/);
+  await waitUntil(target.kafka, async () => (await target.kafka.admin().groups.offsets("late")).length > 0);
   await target.worker.setTarget("late", "PAUSED");
   await target.reaches("late", "PAUSED", 0);
   await write(source, "later", "a");
   await target.worker.setTarget("late", "STARTED");
   await statusMatches("late", /earlier records of later-0 are not copied/);
-});
-
-test("a changed batch of a source without fetch sessions is reported in the status", async (context) => {
-  const { findErrors } = ReplacedLogDetector.prototype;
-  function withoutSession(this: ReplacedLogDetector, ...[response, session]: Parameters<typeof findErrors>) {
-    return findErrors.call(this, { ...response, sessionId: 0 }, session);
-  }
-  context.mock.method(ReplacedLogDetector.prototype, "findErrors", withoutSession);
-  await write(clusters.source, "changed", "ab");
-  await clusters.mirror("changed", { topics: "changed" }, "STOPPED");
-  const { worker } = clusters.target;
-  const partition = { cluster: "changed", partition: 0, topic: "changed" };
-  await worker.offsets.change(worker.connector("changed"), "source", [
-    { partition, offset: { offset: 0, batch_crc: "1@0" } },
-  ]);
-  await worker.setTarget("changed", "STARTED");
-  await statusMatches("changed", /a batch has changed/);
 });
 
 test("a group that passes only a transaction marker gets a checkpoint, which outlasts its syncs", async (context) => {

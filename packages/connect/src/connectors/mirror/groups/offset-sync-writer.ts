@@ -3,7 +3,6 @@
  * groups can be translated exactly.
  */
 import type { Producer } from "@samsa/client";
-import { formatTopicPartition } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceRecord } from "../../../connector/index.ts";
@@ -23,8 +22,6 @@ interface OffsetRecord {
 
 export class OffsetSyncWriter {
   readonly #options: OffsetSyncWriterOptions;
-  /** The partitions that have a sync in the current transaction. */
-  readonly #inTransaction = new Set<string>();
 
   constructor(options: OffsetSyncWriterOptions) {
     this.#options = options;
@@ -62,18 +59,12 @@ export class OffsetSyncWriter {
     return watched;
   }
 
-  endTransaction(location: OffsetSyncPartition): void {
-    this.#inTransaction.delete(formatTopicPartition(location));
-  }
-
   async close(): Promise<void> {
     await this.#options.producer.close().catch(this.#failed);
   }
 
   #write(sync: Parameters<typeof encodeOffsetSync>[0]): void {
-    const name = formatTopicPartition(sync);
-    const { key, value } = encodeOffsetSync({ ...sync, hasNoMarker: this.#inTransaction.has(name) });
-    this.#inTransaction.add(name);
+    const { key, value } = encodeOffsetSync(sync);
     this.#options.producer.send(this.#options.topic, { key, value, partition: 0 }).catch(this.#failed);
   }
 

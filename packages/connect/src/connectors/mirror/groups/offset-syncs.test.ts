@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { decodeOffsetSync, encodeOffsetSync } from "../mirror-records.ts";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
 test("translated group offsets skip no record, and repeat no record within a contiguous range", () => {
@@ -82,27 +81,4 @@ test("offset syncs of records that are copied again replace the earlier ones, al
     [15, 24, 25, 95].map((offset) => syncs.translate(synced, offset)),
     [16, 26, 27, 97],
   );
-});
-
-test("a group passes the gaps before and between offset syncs that have room for more than a marker", () => {
-  const synced = { topic: "t", partition: 0, targetTopicId: "a" };
-  const syncs = new OffsetSyncStore();
-  for (const [run, first] of [1, 12, 25].entries())
-    syncs.add({ ...synced, since: run * 10, upstream: run * 10 + 9, downstream: first + 9 });
-  const ends = (from: number, upstream: number) => syncs.gapsBetween(synced, from, upstream).map(({ end }) => end);
-  assert.deepEqual([ends(0, 19), ends(0, 20), ends(24, 99), ends(25, 99)], [[1], [1, 25], [25], []]);
-});
-
-test("a single offset between two syncs of one transaction is a gap, also after the syncs are thinned out", () => {
-  const synced = { topic: "t", partition: 0, targetTopicId: "a" };
-  for (const syncs of [new OffsetSyncStore(), new OffsetSyncStore(10)]) {
-    for (let run = 0; run < 200; run++) {
-      const sync = { ...synced, since: run, upstream: run, downstream: run * 2, hasNoMarker: run === 3 };
-      syncs.add(decodeOffsetSync(encodeOffsetSync(sync)));
-    }
-    assert.deepEqual(
-      syncs.gapsBetween(synced, 0, 200).map(({ start }) => start),
-      [5],
-    );
-  }
 });

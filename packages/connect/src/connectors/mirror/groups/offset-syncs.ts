@@ -11,20 +11,6 @@ interface Run {
   upstream: number;
   downstream: number;
   readonly since: number;
-  /** Set if the offsets before the run have room for more than the expected transaction marker. */
-  gap?: SyncGap;
-}
-
-/** Offsets of the target that no sync explains: aborted records, copies whose syncs are lost, or others' records. */
-export interface SyncGap {
-  /** The offset after the previous run, or 0. */
-  readonly start: number;
-  /** The first offset of the next run. */
-  readonly end: number;
-  /** The source's offset of the record at `end`. */
-  readonly upstream: number;
-  /** Whether it may have any number of copies, because their syncs are compacted, thinned out or MirrorMaker 2's. */
-  readonly isSparse: boolean;
 }
 
 interface PartitionRuns {
@@ -66,15 +52,7 @@ export class OffsetSyncStore {
       last.downstream = downstream;
       return;
     }
-    const isSparse = last === undefined || targetTopicId === undefined;
-    const gap = {
-      start: (last?.downstream ?? -1) + 1,
-      end: downstream - (upstream - since),
-      upstream: since,
-      isSparse,
-    };
-    const hasGap = gap.end - gap.start > (last === undefined || sync.hasNoMarker ? 0 : 1);
-    known.runs.push(hasGap ? { upstream, downstream, since, gap } : { upstream, downstream, since });
+    known.runs.push({ upstream, downstream, since });
     if (++this.#runCount > this.#runsMax + this.#partitions.size * (newestRuns + 1)) this.#thinOut();
   }
 
@@ -109,18 +87,6 @@ export class OffsetSyncStore {
     return this.translate(partition, Number.POSITIVE_INFINITY);
   }
 
-  /** Returns the gaps that a group passes on its way from the target's offset `from` to the source's offset `upstream`. */
-  gapsBetween(partition: OffsetSyncPartition, from: number, upstream: number): SyncGap[] {
-    const runs = this.#runsOf(partition);
-    const gaps: SyncGap[] = [];
-    for (let index = Math.min(findRunFrom(runs, upstream), runs.length - 1); index >= 0; index--) {
-      const { gap, since, downstream } = runs[index] as Run;
-      if (downstream <= from) break;
-      if (gap !== undefined && since <= upstream && gap.end > from) gaps.push(gap);
-    }
-    return gaps.reverse();
-  }
-
   /** Records are copied again if the target has lost them, so their earlier offsets may belong to others now. */
   #dropFrom(runs: Run[], upstream: number): void {
     this.#runCount -= runs.splice(runs.findLastIndex(({ since }) => since < upstream) + 1).length;
@@ -142,16 +108,8 @@ export class OffsetSyncStore {
       this.#runCount = 0;
       for (const known of this.#partitions.values()) {
         let keptUpstream = Number.NEGATIVE_INFINITY;
-        let dropped: SyncGap | undefined;
-        known.runs = known.runs.filter((run, index, { length }) => {
-          const { upstream, downstream, since } = run;
-          if (upstream - keptUpstream < this.#spacing && index < length - newestRuns) {
-            dropped ??= run.gap;
-            return false;
-          }
-          if (dropped !== undefined)
-            run.gap = { start: dropped.start, end: downstream - (upstream - since), upstream: since, isSparse: true };
-          dropped = undefined;
+        known.runs = known.runs.filter(({ upstream }, index, { length }) => {
+          if (upstream - keptUpstream < this.#spacing && index < length - newestRuns) return false;
           keptUpstream = upstream;
           return true;
         });

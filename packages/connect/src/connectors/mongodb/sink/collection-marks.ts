@@ -19,7 +19,7 @@ export function createCollectionMarks(database: Db, stateCollection: string): Ta
   return {
     written: new Set(),
     describeLoss: (collection) =>
-      `The collection ${collection} was dropped, replaced or restored, and may lack changes that the sink has written. If the topics still have all rows, stop the connector, delete the collection's documents, reset the offsets, and resume it.`,
+      `The collection ${collection} was dropped, replaced or restored, and may lack changes that the sink has written.`,
     async advance(collection, writer, added) {
       const [identity, batches] = await Promise.all([identify(database, collection), count(collection, writer, added)]);
       return { ...identity, batches };

@@ -15,7 +15,7 @@ async function isReported(...keys: (readonly [value: unknown, type: string])[]):
     document: new Map(),
   }));
   const problems: string[] = [];
-  const tracker = new IdTypeTracker("state", (problem) => problems.push(problem));
+  const tracker = new IdTypeTracker("state", (problem) => problems.push(...problem.details));
   await tracker.check(
     { database, collection: "a" } as unknown as MongoWriteTarget,
     writes as unknown as DocumentWrite[],

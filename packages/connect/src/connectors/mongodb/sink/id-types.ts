@@ -3,14 +3,20 @@
  *
  * The type comes from the record, which can lose or change it while its key stays the same.
  */
+
+import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import type { Type } from "@samsa/values";
 import type { Document } from "mongodb";
 import type { Row } from "../../row-changes/row-change.ts";
 import { type MongoWriteTarget, runWriteCommand } from "./collection-writes.ts";
 import type { DocumentWrite } from "./row-documents.ts";
 
-const changedIdTypeWarning = (collection: string): string =>
-  `The _id of rows in the collection ${collection} has another BSON type than before, since types.header or the type of a key column has changed. So it may have rows twice and keep deleted ones. Delete its documents and topics, and reset the source's offsets.`;
+const changedIdTypeProblem = (collection: string): Problem =>
+  createProblem(
+    "keys-changed",
+    collection,
+    `The _id of rows in the collection ${collection} has another BSON type than before, since types.header or the type of a key column has changed. So it may have rows twice and keep deleted ones. Delete its documents and topics, and reset the source's offsets.`,
+  );
 
 const uuidText = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
@@ -40,11 +46,11 @@ function describeKey(key: Row): { readonly shape: string; readonly conversions: 
 
 export class IdTypeTracker {
   readonly #stateCollection: string;
-  readonly #report: (problem: string) => void;
+  readonly #report: RaiseProblem;
   /** The last conversions, by shape and collection. */
   readonly #known = new Map<string, string>();
 
-  constructor(stateCollection: string, report: (problem: string) => void) {
+  constructor(stateCollection: string, report: RaiseProblem) {
     this.#stateCollection = stateCollection;
     this.#report = report;
   }
@@ -61,7 +67,7 @@ export class IdTypeTracker {
         const stored = await database.collection<typeof query & Document>(this.#stateCollection).findOne(query);
         const isChanged = (this.#known.get(name) ?? stored?.idTypes?.[shape] ?? conversions) !== conversions;
         if (isChanged && (hasWritten || (await database.collection(collection).countDocuments({}, { limit: 1 })) > 0))
-          this.#report(changedIdTypeWarning(collection));
+          this.#report(changedIdTypeProblem(collection));
         const update = { $set: { [`idTypes.${shape}`]: conversions } };
         await runWriteCommand(database, { findAndModify: this.#stateCollection, query, update });
         this.#known.set(name, conversions);

@@ -1,17 +1,20 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `mongodb-sink`: a collection for each table, and a document for each row. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { Db } from "mongodb";
-import {
-  type ConnectorContext,
-  type SettingError,
-  type SinkConnector,
-  type SinkContext,
-  type SinkRecord,
-  sink,
+import type {
+  ConnectorContext,
+  SettingError,
+  SinkConnector,
+  SinkContext,
+  SinkRecord,
 } from "../../../connector/index.ts";
 import type { MarkingSink, TargetMarks } from "../../../connector/target-mark.ts";
 import { listTopicPartitions } from "../../../connector/topic-records.ts";
+import { problemReporterOf } from "../../../problems/problem-reporter.ts";
+import { rowSink } from "../../../rows/row-sink.ts";
 import { reportUnorderedEqualKeys } from "../../row-changes/equal-keys.ts";
 import {
   hasMergedTables,
@@ -19,11 +22,10 @@ import {
   type RowChange,
   sinkRecordToRowChange,
 } from "../../row-changes/row-change.ts";
-import { missingToastValuesWarning, rowSinkSettings } from "../../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionText } from "../../row-names/collisions.ts";
+import { missingToastValuesProblem, rowSinkSettings } from "../../row-changes/row-settings.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../../row-names/collisions.ts";
 import { expandTableNameFormat } from "../../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
-import { createWarnOnce } from "../../warn-once.ts";
 import {
   connectToMongo,
   databaseOfMongoUrl,
@@ -72,33 +74,36 @@ const topicsCollection = "samsa_connect_topics";
 const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
   connectToMongo(config.url, { ca: config["ssl.truststore.certificates"] }, signal);
 
-export const mongodbSink: SinkConnector<typeof definitions> = sink({
-  config: definitions,
-  doc: "Keeps rows and documents in MongoDB, a collection for each table.",
-  async check(context): Promise<SettingError[]> {
-    await using connection = await connect(context);
-    const name = databaseOfMongoUrl(context.config.url) ?? "";
-    try {
-      // It matches nothing, but needs the privilege to write.
-      const deletes = [{ q: { _id: { $in: [] } }, limit: 1 }];
-      await connection.client.db(name).command({ delete: topicsCollection, deletes });
-      return [];
-    } catch (error) {
-      if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
-      const grant = await grantRoleCommand(connection, "readWrite", name);
-      return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
-    }
+export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
+  { formatSetting: "collection.format", usesKeyTypes: true },
+  {
+    config: definitions,
+    doc: "Keeps rows and documents in MongoDB, a collection for each table.",
+    async check(context): Promise<SettingError[]> {
+      await using connection = await connect(context);
+      const name = databaseOfMongoUrl(context.config.url) ?? "";
+      try {
+        // It matches nothing, but needs the privilege to write.
+        const deletes = [{ q: { _id: { $in: [] } }, limit: 1 }];
+        await connection.client.db(name).command({ delete: topicsCollection, deletes });
+        return [];
+      } catch (error) {
+        if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
+        const grant = await grantRoleCommand(connection, "readWrite", name);
+        return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
+      }
+    },
+    async open(context): Promise<MarkingSink> {
+      const connection = await connect(context);
+      const writer = new MongoWriter(connection, context);
+      return {
+        targetMarks: writer.marks,
+        write: (records) => writer.write(records),
+        close: async () => await connection[Symbol.asyncDispose](),
+      };
+    },
   },
-  async open(context): Promise<MarkingSink> {
-    const connection = await connect(context);
-    const writer = new MongoWriter(connection, context);
-    return {
-      targetMarks: writer.marks,
-      write: (records) => writer.write(records),
-      close: async () => await connection[Symbol.asyncDispose](),
-    };
-  },
-});
+);
 
 class MongoWriter {
   readonly marks: TargetMarks;
@@ -106,7 +111,6 @@ class MongoWriter {
   readonly #database: Db;
   readonly #context: Context;
   readonly #documents: RowToDocumentConverter;
-  readonly #warn: (text: string) => void;
   readonly #claimed = new Set<string>();
   readonly #idTypes = new IdTypeTracker(topicsCollection, (problem) => this.#report(problem));
 
@@ -116,12 +120,10 @@ class MongoWriter {
     this.#database = connection.client.db(databaseOfMongoUrl(config.url));
     this.marks = createCollectionMarks(this.#database, topicsCollection);
     this.#context = context;
-    this.#warn = createWarnOnce(context.logger);
     this.#documents = new RowToDocumentConverter(connection.driver, {
       writesDates: config["time.handling.mode"].toLowerCase() === "date",
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       report: (problem) => this.#report(problem),
-      warn: this.#warn,
     });
   }
 
@@ -144,7 +146,7 @@ class MongoWriter {
   }
 
   async #writeRows(collection: string, changes: readonly RowChange[]): Promise<void> {
-    const onMissingValues = () => this.#report(missingToastValuesWarning(`the collection ${collection}`));
+    const onMissingValues = () => this.#report(missingToastValuesProblem(collection));
     const target = { driver: this.#connection.driver, database: this.#database, collection, onMissingValues };
     const writes = changes.map((change) => this.#documents.writeOf(change));
     const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
@@ -161,7 +163,7 @@ class MongoWriter {
       ...{ query: { _id: collection }, update: { $addToSet: { topics: topic } }, upsert: true, new: true },
     });
     if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
-      this.#report(tableNameCollisionText(`the collection ${collection}`, value.topics, "collection.format"));
+      this.#report(tableNameCollisionProblem(`the collection ${collection}`, value.topics, "collection.format"));
     this.#claimed.add(`${topic} ${collection}`);
     return value.topics;
   }
@@ -170,7 +172,11 @@ class MongoWriter {
     const problem = await this.#findProblem(collection, change);
     if (problem !== undefined)
       return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
+        createProblem(
+          "rows-not-deleted",
+          collection,
+          `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
+        ),
       );
     const response = await runWriteCommand(this.#database, { delete: collection, deletes: [{ q: {}, limit: 0 }] });
     for (const { errmsg } of response.writeErrors ?? []) throw new Error(errmsg);
@@ -187,8 +193,7 @@ class MongoWriter {
     return other && `the topic ${other} writes to it, too`;
   }
 
-  #report(problem: string): void {
-    this.#warn(problem);
-    this.#context.reportProblem(problem);
+  #report(problem: Problem): void {
+    problemReporterOf(this.#context).raise(problem);
   }
 }

@@ -8,7 +8,7 @@ import { sinkRecordToRowChange } from "../../row-changes/row-change.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
 function convert(value: Data, writesDates = true, key: Data = { value: "k" }) {
-  const [problems, warnings] = [new Set<string>(), new Set<string>()];
+  const problems = new Set<string>();
   const position = { topic: "orders", originalTopic: "orders", topicId: "id", partition: 0, offset: 0 };
   const record: SinkRecord = { ...position, key, value, headers: [], timestampMs: 0 };
   const change = sinkRecordToRowChange(record, true);
@@ -16,10 +16,9 @@ function convert(value: Data, writesDates = true, key: Data = { value: "k" }) {
   const { document } = new RowToDocumentConverter(driver, {
     writesDates,
     isPlaceholder: () => false,
-    report: (problem) => void problems.add(problem),
-    warn: (text) => void warnings.add(text),
+    report: (problem) => void problems.add(problem.details.join()),
   }).writeOf(change);
-  return { document, problems, warnings };
+  return { document, problems };
 }
 
 function rowOfTimes(value: Readonly<Record<string, string>>): Data {
@@ -29,9 +28,8 @@ function rowOfTimes(value: Readonly<Record<string, string>>): Data {
 
 test("the MongoDB sink reports the cut times of all columns in one line of its status, and logs each column", () => {
   const time = "2020-01-01T00:00:00.123456Z";
-  const { problems, warnings } = convert(rowOfTimes({ placed: time, paid: time }));
-  assert.equal(problems.size, 1);
-  assert.match([...warnings].join(), /placed of orders.*paid of orders/);
+  const { problems } = convert(rowOfTimes({ placed: time, paid: time }));
+  assert.match([...problems].join(), /placed of orders.*paid of orders/);
 });
 
 test("the MongoDB sink keeps or reports the nanoseconds of a ZonedTimestamp", () => {

@@ -1,5 +1,6 @@
 /** Turns the change of a row into the write of a document. */
 import { messageOf } from "@samsa/env";
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import {
   createDecoder,
   createValuePrinter,
@@ -44,9 +45,7 @@ export interface DocumentWrite {
 export interface RowDocumentOptions {
   readonly writesDates: boolean;
   isPlaceholder(value: unknown): boolean;
-  report(problem: string): void;
-  /** Logs each text once. */
-  warn(text: string): void;
+  readonly report: RaiseProblem;
 }
 
 interface Column {
@@ -261,10 +260,12 @@ export class RowToDocumentConverter {
     const timeMs = Number((BigInt(value) - rest) / perMs) * (type.kind === "date" ? dayMs : 1);
     if (Math.abs(timeMs) > dateMsMax || (isKey && rest !== 0n)) return undefined;
     if (rest !== 0n) {
-      this.#options.warn(`Times in ${name} of ${topic} are cut to milliseconds.`);
-      // One text covers all columns, so that they do not displace other reports.
       this.#options.report(
-        "Times are cut to milliseconds, the precision of MongoDB's dates. The worker's log names the columns. time.handling.mode=string keeps all digits.",
+        createProblem(
+          "precision-lost",
+          topic,
+          `Times are cut to milliseconds in ${name} of ${topic}. time.handling.mode=string keeps all digits.`,
+        ),
       );
     }
     return toBsonDate(timeMs);

@@ -8,6 +8,7 @@
  * document is current; known collections and differences are yielded before the position that passes their event.
  */
 import { messageOf } from "@samsa/env";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import {
   ConfigurationRefused,
   type SourceBatch,
@@ -15,12 +16,11 @@ import {
   type SourceRecord,
 } from "../../../connector/index.ts";
 import { isTopicCompacted, topicHasRecords } from "../../../connector/topic-records.ts";
-import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
+import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
+import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { sharedTopicWarnings } from "../../debezium/table-names.ts";
-import { SourceProblemReporter } from "../../source-status.ts";
-import { createWarnOnce } from "../../warn-once.ts";
+import { sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
 import { MongoRecordBuilder } from "./change-records.ts";
@@ -39,7 +39,7 @@ import {
   type ListedCollection,
   MongoReplicaSet,
 } from "./replica-set.ts";
-import { BackupRestoreDetector, unverifiedSnapshotWarning } from "./restore-check.ts";
+import { BackupRestoreDetector } from "./restore-check.ts";
 import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
@@ -60,7 +60,6 @@ interface KnownCollection {
 
 /** Without records the position is stored this often, so that it stays within the oplog. */
 const idleOffsetIntervalMs = 10_000;
-const listedNamesMax = 20;
 
 const operations: ReadonlyMap<string, string> = new Map([
   ["insert", "c"],
@@ -83,7 +82,7 @@ export class CollectionReader {
   readonly #server: MongoReplicaSet;
   readonly #records: MongoRecordBuilder;
   readonly #partition: { readonly server_id: string };
-  readonly #status: SourceProblemReporter;
+  readonly #problems: ProblemReporter;
   readonly #restores: BackupRestoreDetector;
   readonly #isCaptured: (namespace: MongoNamespace) => boolean;
   readonly #skipped: ReadonlySet<string>;
@@ -110,12 +109,7 @@ export class CollectionReader {
     this.#records = new MongoRecordBuilder(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
     this.#prefix = prefix;
     this.#partition = { server_id: prefix };
-    const isFirst = context.offsetOf(this.#partition) === undefined;
-    this.#status = new SourceProblemReporter(context, {
-      owner: this.#partition,
-      warn: createWarnOnce(context.logger),
-      isFirst,
-    });
+    this.#problems = problemReporterOf(context);
     this.#restores = new BackupRestoreDetector(this.#server, context.offsetOf(this.#partition));
     this.#isCaptured = capturedCollectionFilter(config);
     this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
@@ -142,7 +136,6 @@ export class CollectionReader {
       throw this.#lost(
         "The oplog no longer has the connector's last change event. The server may have been replaced or restored.",
       );
-    if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotWarning);
   }
 
   /** Returns a time that is not before the listing. */
@@ -166,32 +159,40 @@ export class CollectionReader {
     const hasList = this.#context.config["collection.include.list"].length > 0;
     const unreadable = listed.filter(({ uuid }) => uuid === undefined).map(formatMongoNamespace);
     this.#isEmptyReported = listed.length === 0 && hasList;
-    this.#status.setProblems(
+    this.#problems.setCurrent(
       this.#isEmptyReported
-        ? ["No collection matches collection.include.list yet. Its names have the form DATABASE.COLLECTION."]
-        : unreadable.map(unreadableMessage),
+        ? [
+            createProblem(
+              "source-waiting",
+              "",
+              "No collection matches collection.include.list yet. Its names have the form DATABASE.COLLECTION.",
+            ),
+          ]
+        : unreadable.map(unreadableProblem),
     );
     return this.#server.lastWriteTime();
   }
 
   async #reportDroppedCollections(): Promise<void> {
-    const warnings = await droppedTableWarnings(this.#context, {
+    const warnings = await droppedTableProblems(this.#context, {
       noun: "collection",
       prefix: this.#prefix,
       tables: [...this.#listed.keys()],
       isRead: (db, coll) => !db.includes(".") && this.#isCaptured({ db, coll }),
     });
-    for (const text of warnings) this.#status.addDifference(text);
+    for (const problem of warnings) this.#problems.raise(problem);
   }
 
   /** Without a snapshot, nothing replaces the changes before a reset of the offsets, or while a collection was excluded. */
   async #reportEarlierRecords(): Promise<void> {
-    const names = await this.#findUnknownWithRecords();
-    if (names.length === 0) return;
-    const subject = names.length === 1 ? `topic of ${names[0]} has` : `topics of ${listOf(names)} have`;
-    this.#status.addDifference(
-      `The ${subject} earlier records, so copies may lack the changes that were not read. To read all documents again, set snapshot.mode=initial and reset the offsets.`,
-    );
+    for (const name of await this.#findUnknownWithRecords())
+      this.#problems.raise(
+        createProblem(
+          "records-missed",
+          name,
+          `The topic of ${name} has earlier records, so copies may lack the changes that were not read. To read all documents again, set snapshot.mode=initial and reset the offsets.`,
+        ),
+      );
   }
 
   async #findUnknownWithRecords(): Promise<string[]> {
@@ -227,8 +228,7 @@ export class CollectionReader {
     const repeated = this.#takesSnapshots ? await this.#findUnknownWithRecords() : [];
     const kept: string[] = [];
     for (const name of repeated) if (!(await this.#canTruncate(namespaceOf(name)))) kept.push(name);
-    const subject = kept.length === 1 ? `collection ${kept[0]} is` : `collections ${listOf(kept)} are`;
-    if (kept.length > 0) this.#status.addDifference(keptDocumentsMessage(`The ${subject} read again`));
+    for (const name of kept) this.#problems.raise(keptDocumentsProblem(name, "is read again"));
     for (const [name, collection] of this.#listed) {
       const known = this.#known.get(name);
       if (!this.#takesSnapshots || (known !== undefined && known.isUnfinished !== true)) continue;
@@ -268,7 +268,7 @@ export class CollectionReader {
     else if (type === "create" && namespace !== undefined) {
       yield* this.#flush();
       if (uuid === undefined || textOf("nsType") === "timeseries")
-        this.#status.setProblems([unreadableMessage(formatMongoNamespace(namespace))]);
+        this.#problems.setCurrent([unreadableProblem(formatMongoNamespace(namespace))]);
       else this.#created(formatMongoNamespace(namespace), uuid);
     } else if (type === "drop" || type === "rename") {
       const target = this.#capturedNamespace(event, "to");
@@ -319,8 +319,12 @@ export class CollectionReader {
     await this.#removed(namespace, time, "was replaced by a renamed collection");
     if (this.#takesSnapshots) return yield* this.#snapshot(namespace, uuid);
     this.#setKnown(name, { uuid });
-    this.#status.addDifference(
-      `A collection was renamed to ${name}. Its existing documents are not written, because snapshots are disabled.`,
+    this.#problems.raise(
+      createProblem(
+        "records-missed",
+        name,
+        `A collection was renamed to ${name}. Its existing documents are not written, because snapshots are disabled.`,
+      ),
     );
   }
 
@@ -329,7 +333,7 @@ export class CollectionReader {
     const [name, topic] = [formatMongoNamespace(namespace), this.#records.topicOf(namespace)];
     if (!this.#known.has(name) && !(await tableTopicsHaveRecords(this.#context, topic))) return;
     if (await this.#canTruncate(namespace)) this.#pending.push(this.#records.truncate(namespace, time));
-    else this.#status.addDifference(keptDocumentsMessage(`The collection ${name} ${cause}`));
+    else this.#problems.raise(keptDocumentsProblem(name, cause));
   }
 
   /** A compacted topic refuses records without a key. */
@@ -346,7 +350,6 @@ export class CollectionReader {
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
     yield* this.#flush();
     this.#setKnown(name, { uuid, isUnfinished: true });
-    await this.#restores.addSnapshot();
     for await (const documents of this.#server.documents(namespace)) {
       for (const each of documents) this.#pending.push(this.#records.ofSnapshot(namespace, this.#position.time, each));
       yield* this.#flush();
@@ -359,15 +362,14 @@ export class CollectionReader {
     if (known === undefined) this.#known.delete(name);
     else this.#known.set(name, known);
     this.#isKnownStored = false;
-    if (this.#isEmptyReported) this.#status.setProblems([]);
+    if (this.#isEmptyReported) this.#problems.setCurrent([]);
     this.#isEmptyReported = false;
   }
 
   *#flush(): Generator<SourceBatch> {
     if (!this.#isKnownStored)
-      for (const text of sharedTopicWarnings(this.#prefix, this.#known.keys(), "collections"))
-        this.#status.addDifference(text);
-    yield* this.#status.store();
+      for (const problem of sharedTopicProblems(this.#prefix, this.#known.keys(), "collections"))
+        this.#problems.raise(problem);
     if (!this.#isKnownStored) yield* this.#stored.store(new Map(this.#known));
     this.#isKnownStored = true;
     const records = this.#pending;
@@ -391,12 +393,16 @@ export class CollectionReader {
   }
 }
 
-const unreadableMessage = (name: string): string =>
-  `${name} is not read, because views and time series have no change events. Add it to collection.exclude.list.`;
+const unreadableProblem = (name: string): Problem =>
+  createProblem(
+    "changes-not-logged",
+    name,
+    `${name} is not read, because views and time series have no change events. Add it to collection.exclude.list.`,
+  );
 
-const keptDocumentsMessage = (fact: string): string =>
-  `${fact}, so copies may keep documents that no longer exist. With skipped.operations=none, a topic that is not compacted gets a truncate record.`;
-
-/** A line for each collection would displace the other lines of the status. */
-const listOf = (names: readonly string[]): string =>
-  names.toSorted().slice(0, listedNamesMax).join(", ") + (names.length > listedNamesMax ? " and others" : "");
+const keptDocumentsProblem = (name: string, event: string): Problem =>
+  createProblem(
+    "rows-not-deleted",
+    name,
+    `The collection ${name} ${event}, so copies may keep documents that no longer exist. With skipped.operations=none, a topic that is not compacted gets a truncate record.`,
+  );

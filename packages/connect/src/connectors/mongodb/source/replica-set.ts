@@ -67,11 +67,6 @@ export class MongoReplicaSet {
     return { t, i };
   }
 
-  /** It differs after each restart of the primary, and after a failover. */
-  async processId(): Promise<string> {
-    return String((await this.#connection.client.db("admin").command({ hello: 1 })).topologyVersion.processId);
-  }
-
   /** A resume token would not do: the server reports a missing one only at the next event, if ever. */
   async hasEventAt(database: string, time: OplogTime): Promise<boolean> {
     const { Timestamp, BSON } = this.#connection.driver;

@@ -1,44 +1,30 @@
 /**
  * Notices a server that was restored from a backup. It accepts a position without an event even if it has never reached it.
  *
- * So the offset also has the time of the last change event, which a server without that change lacks. No event covers the
- * documents of a later snapshot, so until the next event the offset names the server's process, which a restore replaces.
+ * So the offset also has the time of the last change event, which a server without that change lacks.
  */
 import type { SourceOffset } from "../../../connector/index.ts";
 import type { OplogTime } from "./position.ts";
 import { isChangeStreamHistoryLost, type MongoReplicaSet } from "./replica-set.ts";
 
-export const unverifiedSnapshotWarning =
-  "The primary has restarted or changed, and there was no change event since the last snapshot. If it was restored from a backup, copies may differ from it: reset the offsets.";
-
 export class BackupRestoreDetector {
   readonly #server: MongoReplicaSet;
   #event: { readonly db: string; readonly time: OplogTime } | undefined;
-  #snapshotProcess: string | undefined;
 
   constructor(server: MongoReplicaSet, offset: SourceOffset | undefined) {
-    const { event_db: db, event_sec: t, event_ord: i, snapshot_process: process } = offset ?? {};
+    const { event_db: db, event_sec: t, event_ord: i } = offset ?? {};
     this.#server = server;
     if (typeof db === "string" && typeof t === "number" && typeof i === "number") this.#event = { db, time: { t, i } };
-    if (typeof process === "string") this.#snapshotProcess = process;
   }
 
   /** The fields to add to the offset. */
   get offset(): SourceOffset {
     const event = this.#event;
-    return {
-      ...(event && { event_db: event.db, event_sec: event.time.t, event_ord: event.time.i }),
-      ...(this.#snapshotProcess === undefined ? {} : { snapshot_process: this.#snapshotProcess }),
-    };
+    return event ? { event_db: event.db, event_sec: event.time.t, event_ord: event.time.i } : {};
   }
 
   addEvent(db: string, time: OplogTime): void {
     this.#event = { db, time };
-    this.#snapshotProcess = undefined;
-  }
-
-  async addSnapshot(): Promise<void> {
-    this.#snapshotProcess = await this.#server.processId();
   }
 
   /** The user may lack the privilege for a database that is no longer captured. */
@@ -51,12 +37,5 @@ export class BackupRestoreDetector {
       if (isChangeStreamHistoryLost(error)) return false;
       throw error;
     }
-  }
-
-  /** Returns true only once for a snapshot. */
-  async takeUnverifiedSnapshot(): Promise<boolean> {
-    if (this.#snapshotProcess === undefined || this.#snapshotProcess === (await this.#server.processId())) return false;
-    this.#snapshotProcess = undefined;
-    return true;
   }
 }

@@ -2,6 +2,8 @@
  * Distinguishes a binlog from the one after RESET MASTER, or from that of a recreated server. Both count their GTIDs
  * and files from 1 again, so an old position can be valid in them. The time at which a file was created differs.
  */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { hasGtidsMissingFrom, serverUuidsOfGtidSet } from "../gtids.ts";
@@ -23,7 +25,7 @@ export async function verifyBinlogIdentity(
   database: MysqlDatabase,
   open: BinlogStreamOpener,
   read: ReadBinlog,
-  addDifference: (text: string) => void,
+  raise: RaiseProblem,
 ): Promise<BinlogIdentity> {
   if (database.flavor === "mysql") return verifyOnMysql(database, open, read);
   const stored = read.identity;
@@ -35,8 +37,12 @@ export async function verifyBinlogIdentity(
   const current = { serverId, file, createdMs: await createdMsOf(open, file), cluster };
   // A cluster that is bootstrapped from its own data can also get a new UUID, so this is not refused.
   if (stored?.cluster !== undefined && stored.cluster !== cluster)
-    addDifference(
-      `The Galera cluster ${cluster} has replaced ${stored.cluster}. Unless it has the same transactions, changes are missing. ${resetOffsetsHint}`,
+    raise(
+      createProblem(
+        "changes-missing",
+        "",
+        `The Galera cluster ${cluster} has replaced ${stored.cluster}. Unless it has the same transactions, changes are missing.`,
+      ),
     );
   // A replica has its own files, and its GTIDs name the server that wrote them.
   if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;

@@ -12,7 +12,10 @@ const nullableType =
 const columnAttribute = String.raw`#|(DEFAULT )?NULL|(UN)?SIGNED|ZEROFILL|BINARY|UNIQUE( KEY)?|CHECK|INVISIBLE|FIRST|(AFTER|COMMENT|CHARSET|CHARACTER SET|COLLATE) \S+`;
 const tableOption = String.raw`(DEFAULT )?(ALGORITHM|LOCK|COMMENT|AUTO_INCREMENT|ROW_FORMAT|KEY_BLOCK_SIZE|STATS_\w+|CHARSET|CHARACTER SET|COLLATE)( =)? [^\s=]+`;
 
+/** Whether the new type keeps the values shows in the catalog. AS makes a column generated, and KEY changes the key. */
+const redefinition = String.raw`( (?!(AS|PRIMARY|KEY|SERIAL|PARTITION)\b)\S+)+`;
 const harmlessActions = [
+  String.raw`MODIFY${redefinition}|CHANGE( COLUMN)? \S+${redefinition}`,
   String.raw`ADD( COLUMN)?( IF NOT EXISTS)? \S+ (${nullableType})( (${columnAttribute}))*`,
   String.raw`ADD (INDEX|KEY|FULLTEXT|SPATIAL|VECTOR INDEX|(CONSTRAINT( \S+)? )?(UNIQUE|FOREIGN KEY|CHECK)) .+`,
   String.raw`DROP( COLUMN| INDEX| KEY| FOREIGN KEY| CHECK| CONSTRAINT)?( IF EXISTS)? \S+`,

@@ -20,6 +20,7 @@ test("the usual actions of ALTER TABLE count as keeping all rows", () => {
     "NOWAIT DROP COLUMN IF EXISTS a, DROP b, ALTER c SET DEFAULT -1.5, ALTER COLUMN d DROP DEFAULT",
     "AUTO_INCREMENT=7 COMMENT 'a\\'b' DEFAULT CHARSET=utf8mb4 COLLATE utf8mb4_bin, ROW_FORMAT=DYNAMIC, FORCE",
     "ADD PARTITION (PARTITION p VALUES LESS THAN (TO_DAYS('2027-01-01')), PARTITION q VALUES LESS THAN MAXVALUE)",
+    "MODIFY a bigint NOT NULL DEFAULT 0, CHANGE COLUMN `b` `b` enum('x', 'y') AFTER a",
     "OPTIMIZE PARTITION p, q",
     "DISABLE KEYS */",
   ])
@@ -30,7 +31,13 @@ test("any other action of ALTER TABLE counts as changing rows, also behind a har
   for (const action of [
     ...["ADD a int NOT NULL", "ADD a int DEFAULT 7", "ADD a serial", "ADD a timestamp", "ADD a int AS (id)"],
     ...["ADD a int KEY", "ADD PRIMARY KEY (a)", "ADD CONSTRAINT PRIMARY KEY (a)", "DROP PRIMARY KEY"],
-    ...["MODIFY a int", "CHANGE a b int", "RENAME COLUMN a TO b", "CONVERT TO CHARACTER SET utf8mb4"],
+    ...[
+      "MODIFY a int AS (b)",
+      "MODIFY a int PRIMARY KEY",
+      "CHANGE a b int",
+      "RENAME COLUMN a TO b",
+      "CONVERT TO CHARACTER SET utf8mb4",
+    ],
     ...["ENGINE = InnoDB", "COMMENT 'a' ENGINE BLACKHOLE", "UNION = (a)", "SEQUENCE = 1", "DROP SYSTEM VERSIONING"],
     ...["DROP PARTITION p", "TRUNCATE PARTITION p, q", "REPAIR PARTITION p", "IMPORT TABLESPACE", "FUTURE ACTION"],
     "REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))",

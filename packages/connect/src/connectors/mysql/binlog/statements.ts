@@ -173,12 +173,18 @@ function alteration(tokens: Tokens): BinlogStatement {
   const actions = tokens.remainingWords();
   // mysqldump writes these around the rows of each table. They rebuild no table.
   if (/^(?:DIS|EN)ABLE KEYS$/.test(actions.join(" "))) return harmless;
-  let [isRenamed, hasCascade] = [false, false];
+  let [isRenamed, hasCascade, renamesColumn] = [false, false, false];
   const columns = { ADD: [] as string[], DROP: [] as string[] };
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
     if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumn());
+    else if (word === "CHANGE") {
+      tokens.skip("COLUMN");
+      tokens.skip("IF", "EXISTS");
+      const [from, to] = [tokens.text(), tokens.text()];
+      renamesColumn ||= from !== to;
+    }
     // A partition can be exchanged with a table, or converted from or to one.
     else if (word === "TABLE") tables.push(tokens.table());
     else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
@@ -188,7 +194,13 @@ function alteration(tokens: Tokens): BinlogStatement {
     }
   }
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
-  return { type: "alter", tables, keepsRows: !isIgnoring && hasOnlyHarmlessActions(actions), hasCascade, columns };
+  return {
+    type: "alter",
+    tables,
+    keepsRows: !isIgnoring && !renamesColumn && hasOnlyHarmlessActions(actions),
+    hasCascade,
+    columns,
+  };
 }
 
 function writing(verb: string, tokens: Tokens): BinlogStatement {

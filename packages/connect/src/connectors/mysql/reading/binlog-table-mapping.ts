@@ -29,9 +29,7 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
   const current = await readCatalogColumns(database, table);
   const roles = rolesOf(columns, current, currentColumnRoles(listed?.roles ?? {}, stored), stored);
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
-  const unusual = new Set(current.filter((each) => each.isUnusualKey).map((each) => each.name));
-  const marked = columns.map((each) => ({ ...each, isUnusualKey: unusual.has(each.name) }));
-  return buildMysqlTableMapping(table, marked, roles, reading.shapeSettings);
+  return buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
 }
 
 /** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */

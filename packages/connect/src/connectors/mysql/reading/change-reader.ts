@@ -4,6 +4,8 @@
  * Invariants: each change is written once and in the order of the commits; an offset in a transaction indicates how
  * many of its rows are written; a change that cannot be written stops the connector before the position moves past it.
  */
+
+import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
 import type {
   CommittedTransaction,
@@ -105,7 +107,7 @@ export class BinlogChangeReader {
     this.#postponed = { requests: [...others, request], dueMs: this.#reading.context.clock.monotonicMs() + postponeMs };
   }
 
-  /** Notes their engines, which a statement need not name. Afterwards the catalog has the results of the statements. */
+  /** Notes their engines and column types, which a statement need not name. Afterwards the catalog has the results of the statements. */
   async *checkRedefinedTables(): SourceBatches {
     const reading = this.#reading;
     if (this.#redefined.size === 0) return;
@@ -113,8 +115,10 @@ export class BinlogChangeReader {
       // MySQL's binlog has a statement before its catalog has the result. A query waits for that commit, even if it fails.
       if (reading.database.flavor === "mysql") await reading.database.access(table).catch(() => {});
       for (const listed of await readCatalogTables(reading.database, table)) reading.noteEngine(listed);
+      reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
     }
     this.#redefined.clear();
+    yield* reading.storeTables();
     yield reading.batch();
   }
 
@@ -164,14 +168,22 @@ export class BinlogChangeReader {
     const [start, end] = [this.#unverifiedStart, this.#transactions.position];
     this.#unverifiedStart = undefined;
     if (start !== undefined && (start.file !== end.file || start.pos < reading.position.pos || start.pos >= end.pos))
-      reading.status.addDifference(
-        `The offset is within a transaction of another server, and lacks its GTID. Unless that is ${gtid}, the first rows of ${gtid} are missing. ${resetOffsetsHint}`,
+      reading.problems.raise(
+        createProblem(
+          "changes-missing",
+          "",
+          `The offset is within a transaction of another server, and lacks its GTID. Unless that is ${gtid}, the first rows of ${gtid} are missing.`,
+        ),
       );
     const { gtidOfRows = gtid } = reading.position;
     if (gtidOfRows === gtid) return;
     reading.position = { ...reading.position, ...betweenTransactions };
-    reading.status.addDifference(
-      `A part of the transaction ${gtidOfRows} is written, but the server continues with another one. If a failover has lost it, copies have changes that the tables lack. Otherwise that part is written again. ${resetOffsetsHint}`,
+    reading.problems.raise(
+      createProblem(
+        "changes-missing",
+        "",
+        `A part of the transaction ${gtidOfRows} is written, but the server continues with another one. If a failover has lost it, copies have changes that the tables lack. Otherwise that part is written again.`,
+      ),
     );
   }
 
@@ -248,8 +260,12 @@ export class BinlogChangeReader {
     const reading = this.#reading;
     if (hasUndecodedName(statement)) {
       this.haveTablesChanged = true;
-      return reading.status.addDifference(
-        `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4. ${resetOffsetsHint}`,
+      return reading.problems.raise(
+        createProblem(
+          "changes-missing",
+          "",
+          `A statement in ${transactionOf(at)} has a name that is not UTF-8. If it has changed the rows of a table that is read, that change is missing, and its session needs SET NAMES utf8mb4.`,
+        ),
       );
     }
     switch (statement.type) {
@@ -272,8 +288,12 @@ export class BinlogChangeReader {
         for (const table of this.#readAmong([statement.table])) {
           await this.#truncate(table, at);
           if (statement.mayBeTemporary && !this.#skipsTruncations)
-            reading.status.addDifference(
-              `${fullTableName(table)} has a truncate record from a session with temporary tables. If one of them had that name, sinks have lost the table's rows: read it again with samsa connect snapshot.`,
+            reading.problems.raise(
+              createProblem(
+                "rows-outdated",
+                fullTableName(table),
+                `${fullTableName(table)} has a truncate record from a session with temporary tables. If one of them had that name, sinks have lost the table's rows.`,
+              ),
             );
         }
         return;
@@ -305,8 +325,12 @@ export class BinlogChangeReader {
   #noteSavepoint(type: "savepoint" | "rollbackTo", name: string): void {
     if (type === "savepoint") this.#savepoints.set(name, this.#savepoints.has(name));
     else if (this.#savepoints.get(name))
-      this.#reading.status.addDifference(
-        `A transaction has set the savepoint ${name} twice and rolled back to it. If a trigger or function has set it, topics can have changes that were rolled back: rename that savepoint, and read the tables again with samsa connect snapshot.`,
+      this.#reading.problems.raise(
+        createProblem(
+          "risky-setting",
+          "savepoints",
+          `A transaction has set the savepoint ${name} twice and rolled back to it. If a trigger or function has set it, topics can have changes that were rolled back: rename that savepoint.`,
+        ),
       );
   }
 
@@ -320,7 +344,7 @@ export class BinlogChangeReader {
   }
 
   async #alter(table: TableName, { keepsRows, hasCascade, columns }: TableAlteration): Promise<void> {
-    const { database, status, droppedColumns, tables } = this.#reading;
+    const { database, problems, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
     // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
@@ -333,8 +357,12 @@ export class BinlogChangeReader {
     if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
     else droppedColumns.delete(name);
     if (keepsRows && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table))) return;
-    status.addDifference(
-      `A DDL statement may have added, changed or removed rows of ${name} without row events. Read the table again with samsa connect snapshot. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
+    problems.raise(
+      createProblem(
+        "changes-missing",
+        name,
+        `A DDL statement may have added, changed or removed rows of ${name} without row events. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
+      ),
     );
   }
 
@@ -365,8 +393,12 @@ export class BinlogChangeReader {
 
   #reportDropped(name: string): void {
     if (!this.#hasRows(name)) return;
-    this.#reading.status.addDifference(
-      `${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`,
+    this.#reading.problems.raise(
+      createProblem(
+        "table-dropped",
+        name,
+        `${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`,
+      ),
     );
   }
 
@@ -377,16 +409,24 @@ export class BinlogChangeReader {
     const name = fullTableName(table);
     const fact = `RENAME has replaced ${name} by another table`;
     if (!config["snapshot.on.alter"] || !isSnapshotEnabled(config))
-      return reading.status.addDifference(
-        `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetOffsetsHint}`,
+      return reading.problems.raise(
+        createProblem(
+          "changes-missing",
+          name,
+          `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again.`,
+        ),
       );
     reading.tables.set(name, {});
     reading.finish(name);
     const { unfinished, begun } = reading.position;
     reading.position = { ...reading.position, unfinished: [...unfinished, name], begun: [...begun, name] };
     if (!this.#skipsTruncations) return this.#truncate(table, at);
-    reading.status.addDifference(
-      `${fact}, which is read again. Keys that only the earlier table had get no deletions. With skipped.operations=none, a truncate record deletes them in sinks.`,
+    reading.problems.raise(
+      createProblem(
+        "rows-not-deleted",
+        name,
+        `${fact}, which is read again. Keys that only the earlier table had get no deletions. With skipped.operations=none, a truncate record deletes them in sinks.`,
+      ),
     );
   }
 
@@ -405,8 +445,12 @@ export class BinlogChangeReader {
   async #truncate(table: TableName, at: TransactionEvent): Promise<void> {
     const reading = this.#reading;
     if (this.#skipsTruncations)
-      return reading.status.addDifference(
-        `${fullTableName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+      return reading.problems.raise(
+        createProblem(
+          "rows-not-deleted",
+          fullTableName(table),
+          `${fullTableName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+        ),
       );
     const columns = await readCatalogColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
@@ -415,7 +459,7 @@ export class BinlogChangeReader {
 
   /** A statement on any table can change one that is read, through triggers, functions, views or foreign keys. */
   async #reportLoggedWrite({ tables, isTemporary }: LoggedWrite, at: TransactionEvent): Promise<void> {
-    const { isRead, database, status, tables: known } = this.#reading;
+    const { isRead, database, problems, tables: known } = this.#reading;
     const names = this.#stored(tables);
     // The names can be those of aliases, columns and temporary tables.
     const mayExist = async (name: TableName): Promise<boolean> => (await database.access(name)) !== "missing";
@@ -429,14 +473,22 @@ export class BinlogChangeReader {
     }
     const table = names.find((name) => !this.#areStatementsIgnored(name));
     if (table === undefined) return;
-    status.addDifference(
-      `Statements on ${fullTableName(table)} are logged without their rows. If they cannot change a table that is read, add their table to statement.ignore.list. Otherwise changes may be missing, and their session needs binlog_format=ROW. ${resetOffsetsHint}`,
+    problems.raise(
+      createProblem(
+        "changes-missing",
+        fullTableName(table),
+        `Statements on ${fullTableName(table)} are logged without their rows. If they cannot change a table that is read, add their table to statement.ignore.list. Otherwise changes may be missing, and their session needs binlog_format=ROW.`,
+      ),
     );
   }
 
   #reportPossibleLoss(subject: string, at: TransactionEvent): void {
-    this.#reading.status.addDifference(
-      `${subject} is logged without its rows in ${at.gtid === "" ? transactionOf(at) : `the transaction ${at.gtid}`}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetOffsetsHint}`,
+    this.#reading.problems.raise(
+      createProblem(
+        "changes-missing",
+        "",
+        `${subject} is logged without its rows in ${at.gtid === "" ? transactionOf(at) : `the transaction ${at.gtid}`}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW.`,
+      ),
     );
   }
 }

@@ -1,9 +1,10 @@
 /** Reports earlier records of tables that the next ones do not replace. */
 
-import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
+import { createProblem } from "@samsa/health/problems";
+import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import {
-  differentDebeziumKeysWarning,
-  earlierRecordsWarning,
+  differentDebeziumKeysProblem,
+  earlierRecordsProblem,
   tableTopicsHaveRecords,
 } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
@@ -14,7 +15,7 @@ import type { MysqlSourceRun } from "./source-run.ts";
 
 /** For a start without offsets. */
 export async function reportEarlierRecords(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
-  const dropped = await droppedTableWarnings(reading.context, {
+  const dropped = await droppedTableProblems(reading.context, {
     noun: "table",
     prefix: reading.shapeSettings.prefix,
     schemas: (await reading.database.query("SELECT SCHEMA_NAME FROM information_schema.SCHEMATA")).map((row) =>
@@ -23,13 +24,10 @@ export async function reportEarlierRecords(reading: MysqlSourceRun, tables: read
     tables: (await readCatalogTables(reading.database)).map(fullTableName),
     isRead: (database, table) => reading.isRead({ database, table }),
   });
-  for (const text of dropped) reading.status.addDifference(text);
+  for (const problem of dropped) reading.problems.raise(problem);
   for (const table of tables) {
     if (!(await keepsEarlierRows(reading, table))) continue;
-    reading.status.addDifference(
-      earlierRecordsWarning(fullTableName(table), isSnapshotEnabled(reading.context.config)),
-    );
-    return;
+    reading.problems.raise(earlierRecordsProblem(fullTableName(table), isSnapshotEnabled(reading.context.config)));
   }
 }
 
@@ -37,8 +35,12 @@ export async function reportReturnedTables(reading: MysqlSourceRun, tables: read
   for (const table of tables) {
     const name = fullTableName(table);
     if (reading.excludedTables.delete(name) && (await keepsEarlierRows(reading, table)))
-      reading.status.addDifference(
-        `${name} was not read for some time. Copies keep the rows that were deleted then, until you read it again with samsa connect snapshot.`,
+      reading.problems.raise(
+        createProblem(
+          "rows-not-deleted",
+          name,
+          `${name} was not read for some time. Copies keep the rows that were deleted then.`,
+        ),
       );
   }
 }
@@ -47,7 +49,7 @@ export async function reportDifferentDebeziumKeys(reading: MysqlSourceRun): Prom
   const entries: string[] = [];
   for (const index of await readUniquePrefixIndexes(reading.database))
     if (reading.isRead(index) && !(await hasKey(reading, index))) entries.push(`${fullTableName(index)}:${index.key}`);
-  if (entries.length > 0) reading.status.addDifference(differentDebeziumKeysWarning(entries));
+  if (entries.length > 0) reading.problems.raise(differentDebeziumKeysProblem(entries));
 }
 
 /** A snapshot does not show deletions, but that of a table without a key begins with a truncate record. */

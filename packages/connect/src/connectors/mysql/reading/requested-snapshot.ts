@@ -6,8 +6,10 @@
  *
  * The request is completed after the last row, so a restart begins the snapshot again.
  */
+
+import { createProblem } from "@samsa/health/problems";
 import type { SnapshotRequest } from "../../../connector/index.ts";
-import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
 import { MysqlDatabase } from "../database.ts";
 import { buildMysqlTableMapping } from "../records/table-mapping.ts";
@@ -26,7 +28,7 @@ export async function* writeRequestedSnapshot(
   changes: BinlogChangeReader,
   request: SnapshotRequest,
 ): SourceBatches {
-  const { context, records, status } = reading;
+  const { context, records, problems } = reading;
   const name = request.table;
   await reading.database.reconnect();
   const table = (await readCatalogTables(reading.database)).find(
@@ -45,7 +47,7 @@ export async function* writeRequestedSnapshot(
     return changes.postpone(request);
   }
   if (table === undefined || start === undefined || (await database.access(table)) !== "readable") {
-    status.addDifference(droppedSnapshotRequestWarning(name));
+    problems.raise(droppedSnapshotRequestProblem(name));
     return yield request.completion;
   }
   await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
@@ -55,9 +57,11 @@ export async function* writeRequestedSnapshot(
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
   reading.noteKey(shape);
+  reading.columnTypes.note(name, columns);
+  problems.beginSnapshot(name);
   reportInexactSnapshot(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
-  if (plan?.warning !== undefined) status.addDifference(plan.warning);
+  if (plan?.warning !== undefined) problems.raise(createProblem("rows-not-deleted", name, plan.warning));
   if (plan?.truncates ?? true) records.addTruncate(shape, origin);
   // Only a unique key identifies which row a change has outdated.
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
@@ -76,6 +80,7 @@ export async function* writeRequestedSnapshot(
   await reading.database.query("SET lock_wait_timeout = DEFAULT");
   yield reading.batch();
   yield* reading.storeTables();
+  problems.endSnapshot(name, { hasTruncated: plan?.truncates ?? true });
   yield request.completion;
   context.logger.info(`The rows of ${name} are read`, { rows });
 }

@@ -3,6 +3,8 @@
  *
  * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
+
+import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
@@ -14,6 +16,7 @@ import {
   currentColumnRoles,
   fullTableName,
   readCascadeTargetTables,
+  readCatalogColumns,
   readCatalogTables,
   readCharacterSets,
   unloggedDatabaseProblems,
@@ -62,18 +65,17 @@ export async function* readSnapshotAndBinlog(
   if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
     reading.position = { ...reading.position, gtids: "" };
   if (context.config["include.schema.changes"])
-    reading.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
+    context.logger.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
   if (stored?.isForeign && isOffsetWrittenByDebezium(offset)) await reportDifferentDebeziumKeys(reading);
-  let reported: string | undefined;
+  let isFirst = true;
   for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
-    const hasTables = reading.tables.size > 0 || (reported === undefined && !reading.hasStoredTables);
-    const problems = hasTables
-      ? cascadeProblems(reading).concat(engineProblems(reading), reading.hiddenFiltersProblem ?? [])
-      : [noTables];
-    if (problems.join() !== reported) reading.status.setProblems(problems);
-    reported = problems.join();
-    yield* reading.status.store();
+    const hasTables = reading.tables.size > 0 || (isFirst && !reading.hasStoredTables);
+    isFirst = false;
+    const unlogged = [...cascadeProblems(reading), ...engineProblems(reading), reading.hiddenFiltersProblem];
+    reading.problems.setCurrent(
+      hasTables ? problemIfAny("changes-not-logged", "", unlogged) : [createProblem("source-waiting", "", noTables)],
+    );
     yield batch;
   }
 }
@@ -92,9 +94,7 @@ async function* readRowsAndChanges(
   const checkBinlog = async (): Promise<void> => {
     // Without changes, the user may lack the privilege to read the binlog.
     if (isSnapshotOnly) return;
-    const identity = await verifyBinlogIdentity(database, open, reading.position, (text) =>
-      reading.status.addDifference(text),
-    );
+    const identity = await verifyBinlogIdentity(database, open, reading.position, reading.problems.raise);
     reading.position = { ...reading.position, identity };
   };
   await checkBinlog();
@@ -170,6 +170,8 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   for (const table of tables) {
     const stored = reading.tables.get(fullTableName(table));
     reading.tables.set(fullTableName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
+    if (!reading.columnTypes.has(fullTableName(table)))
+      reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
   }
   yield* reading.storeTables();
 }
@@ -226,12 +228,13 @@ async function* commit(reading: MysqlSourceRun): SourceBatches {
 }
 
 async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
-  const { database, isRead, cascadingTables, status } = reading;
+  const { database, isRead, cascadingTables, problems } = reading;
   for (const table of await readCascadeTargetTables(database, isRead)) cascadingTables.add(fullTableName(table));
   reading.untrustedEngines.clear();
   for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
-  for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
+  for (const message of unlogged ?? [])
+    problems.raise(createProblem("changes-missing", "", message));
   if (unlogged === undefined)
     reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }

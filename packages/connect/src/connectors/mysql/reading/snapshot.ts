@@ -1,4 +1,6 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
+
+import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog.ts";
@@ -38,11 +40,14 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   const columns = await readCatalogColumns(database, table);
   const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
+  reading.columnTypes.note(name, columns);
+  reading.problems.beginSnapshot(name);
   const origin = snapshotChangeOrigin(reading, start);
   const { begun } = reading.position;
   // Without a key, a sink cannot detect that it already has a row.
-  if (shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic))))
-    records.addTruncate(shape, origin);
+  const hasTruncated =
+    shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic)));
+  if (hasTruncated) records.addTruncate(shape, origin);
   reportInexactSnapshot(reading, table, shape, start);
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
   let rows = 0;
@@ -53,6 +58,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
     yield reading.batch();
     context.signal.throwIfAborted();
   }
+  reading.problems.endSnapshot(name, { hasTruncated });
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 
@@ -62,22 +68,30 @@ export function snapshotChangeOrigin({ context }: MysqlSourceRun, { file, pos }:
 }
 
 export function reportInexactSnapshot(
-  { status, context }: MysqlSourceRun,
+  { problems, context }: MysqlSourceRun,
   table: CatalogTable,
   shape: MysqlTableMapping,
   start: SnapshotBinlogPosition,
 ): void {
   const name = fullTableName(table);
   if (start.warning !== undefined && context.config["snapshot.mode"] !== "initial_only")
-    status.addDifference(start.warning);
+    problems.raise(createProblem("changes-missing", name, start.warning));
   // Changes that a snapshot already has are harmless only with a key.
   if (shape.keySchema !== undefined) return;
   if (!table.isTransactional)
-    status.addDifference(
-      `${name} has neither transactions nor a key, so rows that have changed during its snapshot are duplicated. Add a primary key and reset the offsets.`,
+    problems.raise(
+      createProblem(
+        "rows-not-deleted",
+        name,
+        `${name} has neither transactions nor a key, so rows that have changed during its snapshot are duplicated. Add a primary key and reset the offsets.`,
+      ),
     );
   else if (!start.isExact)
-    status.addDifference(
-      `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are duplicated. Grant RELOAD, allow locks in snapshot.locking.mode, and request another snapshot.`,
+    problems.raise(
+      createProblem(
+        "rows-not-deleted",
+        name,
+        `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are duplicated. Grant RELOAD, allow locks in snapshot.locking.mode, and request another snapshot.`,
+      ),
     );
 }

@@ -1,15 +1,16 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
+
+import { createProblem } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import {
   ignoredKeyColumnCheck,
   parseMessageKeyColumns,
-  sharedTopicWarnings,
+  sharedTopicProblems,
   tableNameMatcher,
 } from "../../debezium/table-names.ts";
-import { SourceProblemReporter } from "../../source-status.ts";
-import { createWarnOnce } from "../../warn-once.ts";
 import type { TableName } from "../binlog/statements.ts";
 import { type CatalogTable, fullTableName, isDefinitionHidden, type SpecialColumnRoles } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
@@ -18,6 +19,7 @@ import { MysqlRecordBuilder } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
 import type { MysqlTableMapping, TableMappingSettings } from "../records/table-mapping.ts";
 import { capturedTableFilter, type mysqlSettingDefinitions, trustedEngineFilter } from "../settings.ts";
+import { ColumnTypeHistory } from "./column-types.ts";
 
 export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
 export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
@@ -46,9 +48,8 @@ export class MysqlSourceRun {
   readonly droppedColumns: Map<string, readonly string[]>;
   /** The tables that were read until the settings excluded them. */
   readonly excludedTables: Map<string, true>;
-  readonly status: SourceProblemReporter;
-  /** Logs each text once. */
-  readonly warn: (text: string) => void;
+  readonly problems: ProblemReporter;
+  readonly columnTypes: ColumnTypeHistory;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
@@ -65,13 +66,9 @@ export class MysqlSourceRun {
     this.context = context;
     this.database = database;
     this.position = position;
-    this.warn = createWarnOnce(context.logger);
-    const owner = { server: prefix };
-    this.status = new SourceProblemReporter(context, {
-      owner,
-      warn: this.warn,
-      isFirst: context.offsetOf(owner) === undefined,
-    });
+    this.problems = problemReporterOf(context);
+    this.columnTypes = new ColumnTypeHistory(context, prefix);
+    const { raise } = this.problems;
     this.isRead = capturedTableFilter(config);
     this.#hasTrustedEngine = trustedEngineFilter(config);
     this.shapeSettings = {
@@ -82,11 +79,10 @@ export class MysqlSourceRun {
       namesTypes: config["column.propagate.source.type"] !== "",
       isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
       keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
-      warn: (message) => this.status.addDifference(message),
+      raise,
     };
     const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
-    const addDifference = (text: string): void => this.status.addDifference(text);
     const settings = {
       version,
       flavor: database.flavor,
@@ -94,7 +90,7 @@ export class MysqlSourceRun {
       hasTombstones,
       skipped,
       batchRecordsMax,
-      addDifference,
+      raise,
     };
     this.records = new MysqlRecordBuilder(settings, () => clock.nowMs());
     this.#known = new SnapshottedTables(context, prefix);
@@ -113,15 +109,21 @@ export class MysqlSourceRun {
   noteKey(shape: MysqlTableMapping): void {
     const name = fullTableName(shape);
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
-    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(tableKeyChangedWarning(name));
+    if ((this.#keys.get(name) ?? key).join() !== key.join())
+      this.problems.raise(createProblem("keys-changed", name, tableKeyChangedWarning(name)));
     this.#keys.set(name, key);
-    for (const text of this.#ignoredKeyColumnWarnings(name, shape.columns)) this.status.addDifference(text);
+    for (const text of this.#ignoredKeyColumnWarnings(name, shape.columns))
+      this.problems.raise(createProblem("keys-collide", name, text));
   }
 
   async noteHiddenDefinition(table: TableName): Promise<void> {
     if (!(await isDefinitionHidden(this.database, table))) return;
-    this.status.addDifference(
-      `The user lacks SELECT on the whole table ${fullTableName(table)}, so its topic can lack rows, changes and columns. Grant it, and read the table again with samsa connect snapshot.`,
+    this.problems.raise(
+      createProblem(
+        "changes-missing",
+        fullTableName(table),
+        `The user lacks SELECT on the whole table ${fullTableName(table)}, so its topic can lack rows, changes and columns. Grant it.`,
+      ),
     );
   }
 
@@ -141,11 +143,12 @@ export class MysqlSourceRun {
       new Map([...columns].filter(([name]) => this.tables.has(name)));
     const hasDropped = this.droppedColumns.size > 0 || this.#knownDropped.tables !== undefined;
     const hasExcluded = this.excludedTables.size > 0 || this.#knownExcluded.tables !== undefined;
-    for (const text of sharedTopicWarnings(this.shapeSettings.prefix, this.tables.keys()))
-      this.status.addDifference(text);
+    for (const problem of sharedTopicProblems(this.shapeSettings.prefix, this.tables.keys()))
+      this.problems.raise(problem);
     return [
       ...(hasExcluded ? this.#knownExcluded.store(new Map(this.excludedTables)) : []),
       ...this.#known.store(new Map(this.tables)),
+      ...this.columnTypes.store(this.tables),
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),
     ];

@@ -1,4 +1,6 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/value-bytes.ts";
@@ -15,7 +17,7 @@ export interface MysqlRecordSettings {
   /** The values of `op` that get no record. */
   readonly skipped: ReadonlySet<string>;
   readonly batchRecordsMax: number;
-  addDifference(text: string): void;
+  readonly raise: RaiseProblem;
 }
 
 export interface ChangeOrigin {
@@ -167,7 +169,14 @@ function written(
     const value = row[name];
     const read = value === null || value === undefined ? null : codec.read(value);
     const difference = isPlaceholder(read) ? storedPlaceholderDifference : codec.differenceOf?.(read, value);
-    if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
+    if (difference !== undefined)
+      settings.raise(
+        createProblem(
+          "values-changed",
+          `${database}.${table}`,
+          `Values of ${database}.${table}.${name} ${difference}.`,
+        ),
+      );
     setField(result, name, read);
   }
   return result;

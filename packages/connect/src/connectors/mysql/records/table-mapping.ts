@@ -1,6 +1,8 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
-import { withLogicalColumnType, withUnusualKeyType } from "../../../connector/types.ts";
+import { withLogicalColumnType } from "../../../connector/types.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,
@@ -20,8 +22,6 @@ export interface MysqlColumn {
   readonly isNullable: boolean;
   /** Only known for columns of the catalog. */
   readonly isUcs2?: boolean;
-  /** The snapshots of the first release omitted it from keys, or gave it another form. */
-  readonly isUnusualKey?: boolean;
   /** The position in the primary key, from 0 on; -1 if it is not part of it. */
   readonly keyPosition: number;
 }
@@ -54,7 +54,7 @@ export interface TableMappingSettings {
   isIncluded(column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
-  warn(message: string): void;
+  readonly raise: RaiseProblem;
 }
 
 const ownFields: readonly SchemaField[] = [
@@ -72,7 +72,7 @@ export function buildMysqlTableMapping(
   { database, table }: TableName,
   all: readonly MysqlColumn[],
   roles: SpecialColumnRoles,
-  { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: TableMappingSettings,
+  { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, raise }: TableMappingSettings,
 ): MysqlTableMapping {
   const name = `${database}.${table}`;
   const topic = sanitizeTopicName(`${prefix}.${name}`);
@@ -89,11 +89,16 @@ export function buildMysqlTableMapping(
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
-      const field = { ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name };
-      fields.push(column.isUnusualKey && keys.includes(column.name) ? withUnusualKeyType(field) : field);
+      fields.push({ ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name });
       types.push([column.name, codec.sqlType]);
     } else if (isWritten)
-      warn(`The column ${name}.${column.name} is left out, because its type ${type.text} is not supported.`);
+      raise(
+        createProblem(
+          "column-omitted",
+          name,
+          `The column ${name}.${column.name} is left out, because its type ${type.text} is not supported.`,
+        ),
+      );
     return { name: column.name, codec };
   });
   const present = keys.filter((key) => fields.some(({ field }) => field === key));

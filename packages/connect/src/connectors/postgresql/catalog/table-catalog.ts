@@ -21,8 +21,8 @@ export interface CatalogRelation extends TableName {
   readonly attachment: string | null;
   /** The transaction that has created it in its schema, or moved it there. */
   readonly placement: string | null;
-  /** A TRUNCATE that keeps its file rebuilds its indexes. From PostgreSQL 14 on, it is then announced again. */
-  readonly isAnnouncedAfterTruncate: boolean;
+  /** From PostgreSQL 14 on, TRUNCATE deletes them until the next ANALYZE, and VACUUM FULL does not. */
+  readonly hasStatistics: boolean;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
   /** Its replica identity has a virtual column, or only stored generated ones. Null before PostgreSQL 18, which checks that. */
@@ -81,7 +81,7 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export const quoteTableName = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
 export const quoteIdentifier = quoted;
 
-// No query of this file but `isTableEmpty` and `queryRowIfReadable` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
+// No query of this file but `isTableEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
 
 /** The columns of an index `i`, without those of INCLUDE. */
 const indexKey = "(i.indkey::int2[])[0:i.indnkeyatts - 1]";
@@ -127,7 +127,7 @@ export async function listTables(database: PostgresDatabase): Promise<PostgresTa
             (SELECT d.xmin::text FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
                 AND d.refclassid = 'pg_namespace'::regclass LIMIT 1) AS placement,
             c.relreplident = 'f' AS "isFull", ${generatedIdentity} AS "generatedIdentity",
-            c.relhasindex AND current_setting('server_version_num')::int >= 140000 AS "isAnnouncedAfterTruncate",
+            c.reltuples >= 0 AS "hasStatistics",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND c.relreplident = 'd' AS "hasPrimaryKey",
@@ -245,7 +245,7 @@ const lockNotAvailable = "55P03";
 const unreadableCodes: ReadonlySet<unknown> = new Set(["42501", "42P01", "3F000", "42703"]);
 
 /** Returns the first row of a query, or undefined if its table cannot be read. */
-export async function queryRowIfReadable(
+async function queryRowIfReadable(
   database: PostgresDatabase,
   query: string,
   parameters: readonly string[],

@@ -4,6 +4,8 @@
  * Invariants: changes come once, in the order of their transactions; a batch ends when `pending` is full; the
  * position never passes a change that is not in a batch before it, or part of a table's snapshot.
  */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import type { SourceRecord } from "../../../connector/index.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { ReplicationMessage } from "../connections/replication-stream.ts";
@@ -11,22 +13,19 @@ import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
 import type { PartialTransaction, PostgresSourcePosition } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import type { EnumLabels } from "./enum-labels.ts";
-import type { NewPartitionChecks } from "./new-partition-checks.ts";
 import type { PendingChangeBuffer } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
-import type { TruncateChecks } from "./truncate-checks.ts";
 
 export interface WalChangeReaderOptions {
   readonly shapes: TableMappings;
   readonly pending: PendingChangeBuffer;
-  readonly truncateChecks: TruncateChecks;
-  readonly newPartitionChecks: NewPartitionChecks;
   readonly labels: EnumLabels;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
+isSurveyDue(): boolean;
   untilVisible(transactionId: number): Promise<unknown>;
-  noteTruncate(tableId: number, transactionId: number): void;
-  addDifference(text: string): void;
+  noteTruncate(tableId: number): void;
+  readonly raise: RaiseProblem;
 }
 
 interface Transaction {
@@ -64,33 +63,20 @@ export class WalChangeReader {
   }
 
   async *read(received: readonly ReplicationMessage[]): AsyncGenerator<ChangeBatch> {
-    const { pending, shapes, truncateChecks, newPartitionChecks, untilVisible } = this.#options;
+    const { pending, shapes, untilVisible } = this.#options;
     for (const { message, lsn } of received) {
       if (message === undefined) {
         if (this.#transaction === undefined) this.#passed(lsn);
         continue;
       }
       if (message.type === "begin" && shapes.hasRenamed) await shapes.applyNames(message.commitLsn);
-      if (message.type === "commit" && truncateChecks.isDue) {
-        if (truncateChecks.needsSurvey) yield* this.#batches({ needsSurvey: true });
-        await truncateChecks.noteCommit();
-      }
-      if (message.type === "commit" && newPartitionChecks.isDue) await newPartitionChecks.noteCommit();
       if (message.type === "relation") {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
-        for (const checks of [truncateChecks, newPartitionChecks])
-          checks.noteAnnouncement(message.relation.id, this.#transaction?.transactionId ?? 0);
       } else this.#take(message, lsn);
       if (pending.isFull) yield* this.#batches();
     }
     yield* this.#batches();
-  }
-
-  /** Repeats the checks of tables that were locked. */
-  async retryChecks(): Promise<void> {
-    await this.#options.truncateChecks.retryLocked();
-    await this.#options.newPartitionChecks.retryLocked();
   }
 
   /** The position behind the last batch. */
@@ -98,11 +84,11 @@ export class WalChangeReader {
     return { ...this.#yielded, unfinished: this.#options.unfinished() };
   }
 
-  /** The position does not pass a label before a survey has stored it. */
-  async *#batches(last: Pick<ChangeBatch, "needsSurvey"> = {}): AsyncGenerator<ChangeBatch> {
-    if (this.#options.labels.hasUnknown)
+  /** The position does not pass a label or a TRUNCATE before a survey has stored it. */
+  async *#batches(): AsyncGenerator<ChangeBatch> {
+    if (this.#options.isSurveyDue())
       yield { records: [], position: this.position, newestChangeMs: undefined, needsSurvey: true };
-    yield { ...(await this.#batch()), ...last };
+    yield await this.#batch();
   }
 
   async #batch(): Promise<ChangeBatch> {
@@ -136,8 +122,6 @@ export class WalChangeReader {
 
   #passed(lsn: bigint): void {
     if (lsn > this.#lsn) this.#lsn = lsn;
-    this.#options.truncateChecks.notePosition(lsn);
-    this.#options.newPartitionChecks.notePosition(lsn);
   }
 
   #current(): Transaction {
@@ -156,8 +140,6 @@ export class WalChangeReader {
     const shape = this.#options.shapes.ofRelation(change.relationId, "change");
     const isWritten = this.#isResumed(transaction, lsn);
     if (shape === undefined) return;
-    this.#options.truncateChecks.noteChange(shape, change, transaction.transactionId);
-    this.#options.newPartitionChecks.noteChange(shape, change);
     this.#options.labels.noteChange(shape, change, transaction.transactionId);
     if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
     else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
@@ -165,7 +147,7 @@ export class WalChangeReader {
 
   /** Positions do not count it. It is written again unless a later change was written, which does no harm. */
   #truncate(relationId: number, lsn: bigint): void {
-    const { shapes, pending, truncateChecks, writesTruncates, noteTruncate, addDifference } = this.#options;
+    const { shapes, pending, writesTruncates, noteTruncate, raise } = this.#options;
     const transaction = this.#current();
     const shape = shapes.ofRelation(relationId, "truncate");
     const resumed = this.#resumed;
@@ -175,16 +157,19 @@ export class WalChangeReader {
         ? resumed.commitLsn === transaction.commitLsn && transaction.changes < resumed.changes
         : lsn < resumed.lsn);
     if (shape === undefined) return;
-    noteTruncate(shape.tableId, transaction.transactionId);
-    if (writesTruncates && shape.tableId === relationId) truncateChecks.begin(relationId, transaction.transactionId);
+    noteTruncate(shape.tableId);
     if (isWritten) return;
     const name = formatTableName(shape);
     if (!writesTruncates)
-      addDifference(
-        `${name} was truncated, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+      raise(
+        createProblem(
+          "rows-not-deleted",
+          name,
+          `${name} was truncated, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+        ),
       );
     else if (shape.tableId !== relationId)
-      addDifference(`A partition of ${name} was truncated, and sinks keep its rows.`);
+      raise(createProblem("rows-not-deleted", name, `A partition of ${name} was truncated, and sinks keep its rows.`));
     else pending.add(shape, { type: "truncate" }, this.#origin(transaction, lsn));
   }
 

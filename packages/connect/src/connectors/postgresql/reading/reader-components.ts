@@ -1,9 +1,8 @@
 /** Builds the parts that turn rows and changes into records from the connector's settings. */
 import type { SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
+import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
-import { SourceProblemReporter } from "../../source-status.ts";
-import { createWarnOnce } from "../../warn-once.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import type { PostgresSourcePosition } from "../position.ts";
 import { PostgresRecordBuilder } from "../records/change-records.ts";
@@ -17,16 +16,14 @@ import {
   topicPrefixOf,
 } from "../settings.ts";
 import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
-import { invisibleCommitWarning } from "../table-problems.ts";
+import { invisibleCommitProblem } from "../table-problems.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
 import { WalChangeReader } from "./change-reader.ts";
-import { NewPartitionChecks } from "./new-partition-checks.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { TableDiscovery } from "./table-discovery.ts";
 import { TableMappings } from "./table-mappings.ts";
 import { TablesInSnapshot } from "./tables-in-snapshot.ts";
-import { TruncateChecks } from "./truncate-checks.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
 const lockTimeoutInSnapshotMs = 10_000;
@@ -34,7 +31,7 @@ const lockTimeoutInSnapshotMs = 10_000;
 export interface PostgresReaderComponents {
   readonly loading: TablesInSnapshot;
   readonly survey: TableDiscovery;
-  readonly status: SourceProblemReporter;
+  readonly problems: ProblemReporter;
   readonly shapes: TableMappings;
   readonly records: PostgresRecordBuilder;
   readonly changes: WalChangeReader;
@@ -42,8 +39,6 @@ export interface PostgresReaderComponents {
 
 interface PartsOptions {
   readonly position: PostgresSourcePosition;
-  /** There was no position before. */
-  readonly isFirst: boolean;
   readonly address: PostgresAddress;
   readonly version: string;
   readonly moneyScale: number;
@@ -52,21 +47,20 @@ interface PartsOptions {
 export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
-  { position, isFirst, address, version, moneyScale }: PartsOptions,
+  { position, address, version, moneyScale }: PartsOptions,
 ): PostgresReaderComponents {
-  const { config, name, clock, logger, sleep } = context;
+  const { config, name, clock, sleep } = context;
   const prefix = topicPrefixOf(config, name);
-  const warn = createWarnOnce(logger);
   const loading = new TablesInSnapshot(position.unfinished);
-  const status = new SourceProblemReporter(context, { owner: { server: prefix }, warn, isFirst });
-  const addDifference = (text: string): void => status.addDifference(text);
-  const survey = new TableDiscovery(context, { database, publication, loading, status, user });
+  const problems = problemReporterOf(context);
+  const { raise } = problems;
+  const survey = new TableDiscovery(context, { database, publication, loading, problems, user });
   const shapes = new TableMappings({
     database,
     settings: shapeSettings(config, prefix, moneyScale),
     survey,
     isRead: capturedTableFilter(config),
-    addDifference,
+    raise,
   });
   const records = new PostgresRecordBuilder(
     {
@@ -76,7 +70,7 @@ export function createPostgresReaderComponents(
       hasTombstones: config["tombstones.on.delete"],
       placeholder: config["unavailable.value.placeholder"],
       hasTypesHeader: context.hasTypesHeader === true,
-      addDifference,
+      raise,
     },
     () => clock.nowMs(),
   );
@@ -88,7 +82,7 @@ export function createPostgresReaderComponents(
     batchSize: config["max.batch.size"],
     async reselect(rows, transactionIds) {
       if (!(await waitUntilTransactionsVisible(database, transactionIds, sleep)))
-        addDifference(invisibleCommitWarning(rows.shape));
+        raise(invisibleCommitProblem(rows.shape));
       const lockTimeoutMs = loading.has(rows.shape) ? lockTimeoutInSnapshotMs : 0;
       // Unlike the row of a change, the row that has a key now may be one that the publication hides.
       const table = rows.isByKey ? survey.readable.find(({ id }) => id === rows.shape.tableId) : undefined;
@@ -100,16 +94,14 @@ export function createPostgresReaderComponents(
   const changes = new WalChangeReader(position, {
     shapes,
     pending,
-    labels: survey.labels,
-    addDifference,
-    truncateChecks: new TruncateChecks({ database, survey, status, untilVisible }),
-    newPartitionChecks: new NewPartitionChecks({ database, survey, status, untilVisible }),
+    labels: survey.labels, isSurveyDue: () => survey.isSurveyDue,
+    raise,
     writesTruncates: !skipped.has("t"),
-    noteTruncate: (tableId, transactionId) => survey.noteTruncate(tableId, transactionId),
+    noteTruncate: (tableId) => survey.noteTruncate(tableId),
     unfinished: () => loading.unfinished,
     untilVisible,
   });
-  return { loading, survey, status, shapes, records, changes };
+  return { loading, survey, problems, shapes, records, changes };
 }
 
 function shapeSettings(config: PostgresSettings, prefix: string, moneyScale: number): TableMappingSettings {

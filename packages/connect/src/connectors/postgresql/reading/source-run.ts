@@ -18,14 +18,14 @@ import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSo
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
 import {
-  migrationWarnings,
+  migrationProblems,
   prepareInitialPosition,
   type ReplicationContext,
   readDatabaseIdentity,
   resolveStoredPosition,
 } from "../replication/start-position.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
-import { missingPublicationWarning } from "../table-problems.ts";
+import { missingPublicationProblem } from "../table-problems.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -100,14 +100,14 @@ export class PostgresSourceRun {
     const { position, warnings } =
       stored === undefined
         ? await prepareInitialPosition(context, this.#replication)
-        : { position: stored, warnings: await migrationWarnings(context, this.#replication, offset) };
+        : { position: stored, warnings: await migrationProblems(context, this.#replication, offset) };
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
       const moneyScale = await readMoneyScale(this.#options.address, context.name);
-      const options = { ...this.#options, position, isFirst, moneyScale };
+      const options = { ...this.#options, position, moneyScale };
       const parts = createPostgresReaderComponents(context, this.#replication, options);
-      for (const warning of warnings) parts.status.addDifference(warning);
+      for (const warning of warnings) parts.problems.raise(warning);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {
@@ -124,7 +124,7 @@ export class PostgresSourceRun {
     const stop = () => items.fail(signal.reason);
     signal.addEventListener("abort", stop);
     if (signal.aborted) stop();
-    const onMissingPublication = () => parts.status.addDifference(missingPublicationWarning(publication.name));
+    const onMissingPublication = () => parts.problems.raise(missingPublicationProblem(publication.name));
     const start = {
       slot: slot.name,
       publication: publication.name,
@@ -149,23 +149,20 @@ export class PostgresSourceRun {
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
-    const { changes, survey, status } = running;
+    const { changes, survey } = running;
     if (item.type === "survey") await this.#measureLag(running);
     const hasNewTable =
       item.type === "changes" &&
       item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
     if (item.type === "survey" || hasNewTable) yield* this.#survey(running);
-    if (item.type === "survey") await changes.retryChecks();
     if (item.type === "rows") {
       const records = item.entries.flatMap((entry) => recordsOf(entry, running));
-      yield* status.store();
       yield this.#batch(records, changes.position);
     }
     if (item.type !== "changes") return;
     for await (const { records, position, newestChangeMs, needsSurvey } of changes.read(item.received)) {
       this.#reportLag(running);
       if (newestChangeMs !== undefined) this.#context.report({ newestChangeMs });
-      yield* status.store();
       if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
       if (needsSurvey) yield* this.#survey(running);
     }
@@ -260,6 +257,7 @@ export class PostgresSourceRun {
       await this.#sleep(pollMs);
     }
     loading.beginRows();
+    for (const table of tables) running.problems.beginSnapshot(formatTableName(table));
     const entries = snapshot.read(tables, {
       database,
       shapes,
@@ -277,8 +275,12 @@ export class PostgresSourceRun {
 const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
 
 /** Changes may have outdated a row since it was read, so this is decided when it is written. */
-function recordsOf(entry: SnapshotEntry, { loading, records }: PostgresReaderComponents): readonly SourceRecord[] {
-  if (entry.type === "end") return loading.finish(entry.table);
+function recordsOf(
+  entry: SnapshotEntry,
+  { loading, records, problems }: PostgresReaderComponents,
+): readonly SourceRecord[] {
+  if (entry.type === "end")
+    return loading.finish(entry.table, (hasTruncated) => problems.endSnapshot(entry.table, { hasTruncated }));
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
   const { shape, tuple, origin } = entry;

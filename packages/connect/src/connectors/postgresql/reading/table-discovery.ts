@@ -4,23 +4,25 @@
  * Invariant: a table is only stored as known if its topic has all its rows, or if it is listed as unfinished. A table
  * whose rows or changes cannot be read is named in the connector's status.
  */
+
+import { createProblem, problemIfAny } from "@samsa/health/problems";
 import {
   ConfigurationRefused,
   type SnapshotRequest,
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
-import { earlierRecordsWarning, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
+import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
+import { earlierRecordsProblem, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { droppedSnapshotRequestWarning, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import {
   ignoredKeyColumnCheck,
   parseMessageKeyColumns,
-  sharedTopicWarnings,
+  sharedTopicProblems,
   tableNameMatcher,
 } from "../../debezium/table-names.ts";
-import type { SourceProblemReporter } from "../../source-status.ts";
 import {
   type CatalogColumn,
   type CatalogRelation,
@@ -39,25 +41,24 @@ import type { Publication, PublicationEntry } from "../replication/publication.t
 import { resnapshotHint } from "../replication/start-position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
-  alteredPublicationWarning,
-  droppedPrimaryKeyWarning,
-  droppedTablePartitionWarning,
-  droppedTableWarning,
+  alteredPublicationProblem,
+  droppedPrimaryKeyProblem,
+  droppedTablePartitionProblem,
+  droppedTableProblem,
   generatedIdentityProblems,
   interruptedSnapshotWarning,
   listedPartitionWarnings,
   missingKeyColumnWarnings,
   missingReadPrivilegeProblem,
+  newPartitionFileProblem,
   type PublicationContext,
   partitionWarnings,
   partlyPublishedKeyWarnings,
-  redefinedPrimaryKeyWarning,
+  redefinedPrimaryKeyProblem,
   relationWithoutWalWarning,
   replicaIdentityProblem,
-  rewrittenTableWarning,
-  temporaryColumnWarning,
-  temporaryNameWarning,
-  truncatedPartitionWarning,
+  temporaryColumnProblem,
+  temporaryNameProblem,
   unpublishableTableProblem,
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
@@ -69,7 +70,6 @@ import {
   isKeyRedefined,
   isRepublished,
   partitionsWithNewFiles,
-  relationsRewrittenByAlter,
   removedTableFingerprint,
   type TableFingerprint,
   tableFingerprintOf,
@@ -101,7 +101,7 @@ export interface TableDiscoveryOptions {
   readonly database: PostgresDatabase;
   readonly publication: Publication;
   readonly loading: TablesInSnapshot;
-  readonly status: SourceProblemReporter;
+  readonly problems: ProblemReporter;
   readonly user: string;
 }
 
@@ -122,10 +122,10 @@ export class TableDiscovery {
   #hasRun = false;
   /** The last announcement was of a partitioned table that is read, so that of its partition follows. */
   #followsRoot = false;
-  /** The transaction of the last TRUNCATE that PostgreSQL has sent, by the table's id. */
-  readonly #truncations = new Map<number, string>();
-  /** The ids of truncated tables whose rows are going to be counted. That finds what their new files could hide. */
-  readonly awaitingCount = new Set<number>();
+  /** The ids of the tables whose TRUNCATE was sent since the last survey. It explains their new files. */
+  readonly #truncated = new Set<number>();
+  /** The ids of the tables whose new files a survey has reported. Their TRUNCATE may still be in the stream. */
+  readonly #withNewFiles = new Set<number>();
   readonly labels = new EnumLabels();
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
@@ -155,19 +155,27 @@ export class TableDiscovery {
     return this.#relations.get(relationId);
   }
 
-  noteTruncate(tableId: number, transactionId: number): void {
-    this.#truncations.set(tableId, String(transactionId));
-    this.#options.status.withdrawDifferences(`${tableId}:files:${transactionId}`);
+  /** A restart would forget the TRUNCATE, and then report the new files. */
+get isSurveyDue(): boolean {
+return this.#truncated.size > 0 || this.labels.hasUnknown;
+}
+
+noteTruncate(tableId: number): void {
+    const table = this.#remembered.get(tableId);
+    if (this.surveyed(tableId)?.root.isPartitioned) this.#truncated.add(tableId);
+    if (!this.#withNewFiles.delete(tableId) || table === undefined) return;
+    for (const code of ["rows-not-deleted", "partition-rewritten"] as const)
+      this.#options.problems.end(code, formatTableName(table));
   }
 
   /** A table can lose its name and get it back between two surveys. `isNew` has caused the second one. */
   reportTemporaryName(relation: PgoutputRelation): void {
-    const { loading, status } = this.#options;
+    const { loading, problems } = this.#options;
     const current = this.#remembered.get(relation.id) ?? relation;
     const name = formatTableName(current);
     if (name === formatTableName(relation) || this.#known.tables?.get(name)?.id !== relation.id) return;
     if (!this.#newlyNamed.has(relation.id) || !loading.has(current))
-      status.addDifference(temporaryNameWarning(current, relation));
+      problems.raise(temporaryNameProblem(current, relation));
   }
 
   /** A column can lose its name and get it back, too. Otherwise its table has got a snapshot, or a report. */
@@ -175,7 +183,7 @@ export class TableDiscovery {
     const other = this.#unknownColumnsOf(relation).find((name) => !catalog.some((each) => each.name === name));
     if (other === undefined || this.#options.loading.has(table)) return;
     if (catalog.some(({ name, isGenerated }) => !isGenerated && !relation.columns.some((each) => each.name === name)))
-      this.#options.status.addDifference(temporaryColumnWarning(table, other));
+      this.#options.problems.raise(temporaryColumnProblem(table, other));
   }
 
   /** Two columns can swap their names and swap them back. `own`: the relation's columns, which a partition can order differently. */
@@ -192,13 +200,12 @@ export class TableDiscovery {
     const sent = relation.columns.map(({ name }) => name).filter((name) => kept.has(name));
     const moved = own.filter(({ name }) => sent.includes(name)).find(({ name }, index) => name !== sent[index]);
     if (moved !== undefined && !this.#options.loading.has(table))
-      this.#options.status.addDifference(temporaryColumnWarning(table, moved.name));
+      this.#options.problems.raise(temporaryColumnProblem(table, moved.name));
   }
 
   /** PostgreSQL has not announced the relation under its table's new name, so its changes since then were misplaced. */
   reportLateName(table: TableName, former: TableName): void {
-    if (!this.#takesSnapshots && this.#isRead(table))
-      this.#options.status.addDifference(temporaryNameWarning(table, former));
+    if (!this.#takesSnapshots && this.#isRead(table)) this.#options.problems.raise(temporaryNameProblem(table, former));
   }
 
   #unknownColumnsOf({ id, columns }: PgoutputRelation): string[] {
@@ -220,14 +227,17 @@ export class TableDiscovery {
 
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
-    const { loading, status } = this.#options;
+    const { loading, problems } = this.#options;
     const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
     const { states, publisher, all } = await this.#read(!isFirst && this.#known.tables === undefined);
     if (!isFirst) this.#reportRemovedRows(states, new Set(all.map(formatTableName)));
     if (!isFirst) this.#reportAlteredPublication(publisher);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableFingerprint>();
-    const problems = [...unpublishedOperationWarnings(publisher), ...(await this.#unreadRelationWarnings(all))];
+    const current = problemIfAny("source-not-read", "", [
+      ...unpublishedOperationWarnings(publisher),
+      ...(await this.#unreadRelationWarnings(all)),
+    ]);
     const readable: DiscoveredTable[] = [];
     for (const state of states) {
       const name = formatTableName(state.table);
@@ -259,21 +269,28 @@ export class TableDiscovery {
       const request = requests.get(name);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const cause = found ?? (request && "it was requested");
-      if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
-      problems.push(...this.#keyWarnings(table, state.columns, publisher), ...partitionWarnings(table, published));
+      const unread = [
+        unpublishable && `Changes are not read: ${unpublishable}`,
+        ...partitionWarnings(table, published),
+      ];
+      current.push(
+        ...problemIfAny("source-not-read", name, unread),
+        ...problemIfAny("key-incomplete", name, this.#keyWarnings(table, state.columns, publisher)),
+      );
       if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier);
       if (earlier?.id !== table.id) this.#newlyNamed.add(table.id);
       else if (!loading.has(table)) this.#newlyNamed.delete(table.id);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
-        if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
+        if (unreadable !== unpublishable)
+          current.push(createProblem("source-not-read", name, `Rows are not read: ${unreadable}`));
         continue;
       }
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
-      if (hasNewKey && !canTruncate) status.addDifference(redefinedPrimaryKeyWarning(table));
-      if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedPrimaryKeyWarning(table));
+      if (hasNewKey && !canTruncate) problems.raise(redefinedPrimaryKeyProblem(table));
+      if (hasNewKey && mark.key.length + customKey.length === 0) problems.raise(droppedPrimaryKeyProblem(table));
       const isInterrupted = earlier?.isRekeyed && loading.has(table) && (!this.#hasRun || cause !== undefined);
       if (isInterrupted && mark.key.length + customKey.length === 0)
-        status.addDifference(interruptedSnapshotWarning(name));
+        this.#context.logger.warn(interruptedSnapshotWarning(name));
       const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
       const isRekeyed = canTruncate || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
@@ -292,12 +309,12 @@ export class TableDiscovery {
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     this.#hasRun = true;
-    status.setProblems(problems);
-    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestWarning(name));
+this.#truncated.clear();
+    problems.setCurrent(current);
+    for (const name of requests.keys()) if (!marks.has(name)) problems.raise(droppedSnapshotRequestProblem(name));
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
-    for (const text of sharedTopicWarnings(prefix, marks.keys())) status.addDifference(text);
+    for (const problem of sharedTopicProblems(prefix, marks.keys())) problems.raise(problem);
     if (isFirst) await this.#reportEarlierRecords(marks);
-    yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
     // The tables are stored as unfinished.
@@ -329,8 +346,7 @@ export class TableDiscovery {
       const { key = [], customKey = [], isRekeyed } = marks.get(formatTableName(table)) ?? {};
       if (isRekeyed || (this.#takesSnapshots && key.length + customKey.length === 0)) continue;
       if (!(await tableTopicsHaveRecords(this.#context, this.#topicOf(table)))) continue;
-      this.#options.status.addDifference(earlierRecordsWarning(formatTableName(table), this.#takesSnapshots));
-      return;
+      this.#options.problems.raise(earlierRecordsProblem(formatTableName(table), this.#takesSnapshots));
     }
   }
 
@@ -349,21 +365,21 @@ export class TableDiscovery {
     const topic = this.#topicOf(table);
     if (request === undefined) return (await findTruncateProblem(this.#context, topic)) === undefined;
     const { truncates, warning } = await planTruncateRecord(this.#context, request, topic);
-    if (warning !== undefined) this.#options.status.addDifference(warning);
+    if (warning !== undefined) this.#options.problems.raise(createProblem("rows-not-deleted", request.table, warning));
     return truncates;
   }
 
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
   #reportRemovedRows(states: readonly CurrentTableDefinition[], existing: ReadonlySet<string>): void {
-    const { status } = this.#options;
+    const { problems } = this.#options;
     const current = new Map(states.map(({ table }) => [formatTableName(table), table]));
     for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
       if (entry === null || id === removedTableFingerprint.id) continue;
-      if (!existing.has(name)) status.addDifference(droppedTableWarning(name));
+      if (!existing.has(name)) problems.raise(droppedTableProblem(name));
       const table = current.get(name);
       const remaining = new Set(table?.partitions.map((partition) => partition.id));
       if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
-        status.addDifference(droppedTablePartitionWarning(table));
+        problems.raise(droppedTablePartitionProblem(table));
     }
   }
 
@@ -379,22 +395,16 @@ export class TableDiscovery {
   #reportAlteredPublication({ settings, publication }: PublicationContext): void {
     const marks = [...(this.#known.tables?.values() ?? [])];
     if (marks.some((mark) => mark.publication !== undefined && publication?.isAlteredSince(mark.publication)))
-      this.#options.status.addDifference(alteredPublicationWarning(settings["publication.name"]));
+      this.#options.problems.raise(alteredPublicationProblem(settings["publication.name"]));
   }
 
-  /** The catalogue does not always show which statement has replaced a file. A TRUNCATE may still be in the stream. */
+  /** PostgreSQL sends no TRUNCATE of a partition that is published through its table. */
   #reportNewFiles(table: DiscoveredTable, earlier: TableFingerprint): void {
-    const { status } = this.#options;
-    const { hiddenPartitions = [], unlisted = [] } = table.published ?? {};
-    const reportUnlessTruncated = (relations: readonly CatalogRelation[], text: string): void => {
-      for (const version of new Set(relations.map((each) => each.version)))
-        if (version !== this.#truncations.get(table.id) && !this.awaitingCount.has(table.id))
-          status.addDifference(text, `${table.id}:files:${version}`);
-    };
-    reportUnlessTruncated(partitionsWithNewFiles(earlier, hiddenPartitions), truncatedPartitionWarning(table));
-    const rewritten = relationsRewrittenByAlter(earlier, unlisted);
-    if (rewritten.some(({ toastId }) => toastId !== 0)) status.addDifference(rewrittenTableWarning(table));
-    else if (hiddenPartitions.length === 0) reportUnlessTruncated(rewritten, rewrittenTableWarning(table));
+    if (this.#truncated.has(table.id)) return;
+    for (const partition of partitionsWithNewFiles(earlier, table.published?.hiddenPartitions ?? [])) {
+      this.#withNewFiles.add(table.id);
+      this.#options.problems.raise(newPartitionFileProblem(table, partition));
+    }
   }
 
   /** `all` also has the tables that are not read. `isAdopting`: see `adopted`. */
@@ -465,15 +475,19 @@ export class TableDiscovery {
     earlier: TableFingerprint | undefined,
     hasNewKey: boolean,
   ): Promise<string | undefined> {
-    const { status } = this.#options;
+    const { problems } = this.#options;
     const name = formatTableName(table);
     const isReplaced =
       earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || isRepublished(earlier, state));
     // A truncate record precedes the snapshot of a table without a key.
     const hasKey = tableFingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
     if (isReplaced && (hasKey || !this.#takesSnapshots)) {
-      status.addDifference(
-        `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then, so delete those there.`,
+      problems.raise(
+        createProblem(
+          "rows-not-deleted",
+          name,
+          `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then, so delete those there.`,
+        ),
       );
     }
     if (table.isToPublish) return "it is not published yet";
@@ -484,8 +498,12 @@ export class TableDiscovery {
     if (hasNewKey) return readsAgain ? "its key has changed" : undefined;
     const alteration = await describeTableAlteration(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || readsAgain) return alteration;
-    status.addDifference(
-      `The records of ${name} may be outdated, because ${alteration}. Read it again with samsa connect snapshot; with snapshot.on.alter=true and snapshot.mode=initial that happens by itself.`,
+    problems.raise(
+      createProblem(
+        "rows-outdated",
+        name,
+        `The records of ${name} may be outdated, because ${alteration}. With snapshot.on.alter=true and snapshot.mode=initial, such tables are read again.`,
+      ),
     );
     return undefined;
   }

@@ -135,7 +135,7 @@ export function partitionsWithNewFiles(
 }
 
 /** Those of `relations` that ALTER TABLE may have rewritten, as SET UNLOGGED and SET LOGGED do. */
-export function relationsRewrittenByAlter(
+function relationsRewrittenByAlter(
   earlier: TableFingerprint,
   relations: readonly CatalogRelation[],
 ): CatalogRelation[] {

@@ -1,4 +1,6 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import {
   type CatalogColumn,
   type CatalogTableState,
@@ -24,11 +26,11 @@ import {
   type TableMappingSettings,
 } from "../records/table-mapping.ts";
 import {
-  droppedTablePartitionWarning,
-  droppedTableWarning,
-  generatedKeyWarning,
-  generatedWithoutKeyWarning,
-  partitionIdentityWarning,
+  droppedTablePartitionProblem,
+  droppedTableProblem,
+  generatedKeyProblem,
+  generatedWithoutKeyProblem,
+  partitionIdentityProblem,
 } from "../table-problems.ts";
 import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 
@@ -45,7 +47,7 @@ export interface TableMappingsOptions {
     | "reportLateName"
   >;
   isRead(table: TableName): boolean;
-  addDifference(text: string): void;
+  readonly raise: RaiseProblem;
 }
 
 export class TableMappings {
@@ -69,7 +71,7 @@ export class TableMappings {
 
   /** The columns of a snapshot are those that the table's changes have. */
   ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
-    const { settings, addDifference } = this.#options;
+    const { settings, raise } = this.#options;
     let columns = listedColumnsOf(catalog, table.published?.columns);
     // A virtual column is never sent.
     const unsent = columns.filter(
@@ -77,7 +79,7 @@ export class TableMappings {
     );
     const generated = this.#generatedAmong(table, unsent);
     if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
-      addDifference(generatedWithoutKeyWarning(table, generated));
+      raise(generatedWithoutKeyProblem(table, generated));
       columns = columns.filter((each) => !unsent.includes(each));
     }
     return this.#shape(table, table.id, rowLayoutOfCatalog(columns));
@@ -87,7 +89,7 @@ export class TableMappings {
   ofRelation(relationId: number, message: "change" | "truncate"): PostgresTableMapping | undefined {
     // A partition may have come and gone between two surveys. A TRUNCATE announces unrelated tables together.
     if (this.#formerRoot !== undefined && message === "change")
-      this.#options.addDifference(droppedTablePartitionWarning(this.#formerRoot));
+      this.#options.raise(droppedTablePartitionProblem(this.#formerRoot));
     this.#formerRoot = undefined;
     this.#announcedRoot = undefined;
     return this.#ofRelations.get(relationId);
@@ -98,7 +100,7 @@ export class TableMappings {
    * `publish_via_partition_root` it announces partitions, whose changes belong to their root.
    */
   async announce(relation: PgoutputRelation): Promise<void> {
-    const { database, survey, isRead, addDifference } = this.#options;
+    const { database, survey, isRead, raise } = this.#options;
     const remembered = survey.remembered(relation.id);
     const found = await findRootTable(database, relation.id);
     const parent = this.#announcedRoot;
@@ -106,7 +108,7 @@ export class TableMappings {
     const isLostPartition = parent !== undefined && found?.id !== parent.id;
     if (isLostPartition && isRead(parent)) this.#formerRoot = parent;
     else if (found === undefined && remembered === undefined && isRead(relation))
-      addDifference(droppedTableWarning(formatTableName(relation)));
+      raise(droppedTableProblem(formatTableName(relation)));
     survey.reportTemporaryName(relation);
     // Only a name that a survey has seen gets its snapshot.
     const surveyed = survey.surveyed(relation.id)?.root;
@@ -151,7 +153,7 @@ export class TableMappings {
   }
 
   async #map(relation: PgoutputRelation, root: TableName & { readonly id: number }): Promise<void> {
-    const { database, survey, settings, isRead, addDifference } = this.#options;
+    const { database, survey, settings, isRead, raise } = this.#options;
     const remembered = survey.remembered(relation.id);
     this.#announcements.set(relation.id, { relation, root });
     const table = root.id !== relation.id && isRead(root) ? root : relation;
@@ -169,7 +171,7 @@ export class TableMappings {
       formerKey: remembered?.key ?? [],
       reselectsGenerated: settings.reselectsGenerated,
     });
-    if (table !== relation && !fitsPartitionedTable(layout, catalog)) addDifference(partitionIdentityWarning(table));
+    if (table !== relation && !fitsPartitionedTable(layout, catalog)) raise(partitionIdentityProblem(table));
     const shape = await this.#shape(table, table.id, layout);
     this.#reportGenerated(shape, relation, listedColumnsOf(catalog, listed));
     this.#ofRelations.set(relation.id, shape);
@@ -181,19 +183,23 @@ export class TableMappings {
     { columns, identity }: PgoutputRelation,
     catalog: readonly CatalogColumn[],
   ): void {
-    const { settings, addDifference } = this.#options;
+    const { settings, raise } = this.#options;
     const unsent = catalog.filter(
       ({ name, isGenerated }) => isGenerated && !columns.some((each) => each.name === name),
     );
     const usesPrimaryKey = identity === "key" || !shape.hasCustomKey;
     const inKey = unsent.filter((each) => each.isInIdentityIndex || (each.isPrimaryKey && usesPrimaryKey));
     const names = this.#generatedAmong(shape, unsent);
-    if (inKey.length > 0) addDifference(generatedKeyWarning(shape, inKey.map(({ name }) => name).join(", ")));
+    if (inKey.length > 0) raise(generatedKeyProblem(shape, inKey.map(({ name }) => name).join(", ")));
     else if (names !== "" && !settings.reselectsGenerated) {
-      addDifference(
-        `Changes of ${formatTableName(shape)} lack the generated columns ${names}. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
+      raise(
+        createProblem(
+          "column-omitted",
+          formatTableName(shape),
+          `Changes of ${formatTableName(shape)} lack the generated columns ${names}. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
+        ),
       );
-    } else if (names !== "" && shape.identity.length === 0) addDifference(generatedWithoutKeyWarning(shape, names));
+    } else if (names !== "" && shape.identity.length === 0) raise(generatedWithoutKeyProblem(shape, names));
   }
 
   /** Returns the names of those that records should have, as one text. */
@@ -206,7 +212,7 @@ export class TableMappings {
   }
 
   async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<PostgresTableMapping> {
-    const { database, settings, addDifference } = this.#options;
+    const { database, settings, raise } = this.#options;
     // Types are not cached, since an enumeration can get new labels.
     const catalog = new TypeCatalog(database);
     const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
@@ -215,8 +221,12 @@ export class TableMappings {
     for (const { name, codec } of shape.columns) {
       const column = `${formatTableName(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;
-      addDifference(
-        `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true and request a snapshot, or list it in column.exclude.list.`,
+      raise(
+        createProblem(
+          "column-omitted",
+          formatTableName(shape),
+          `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true and request a snapshot, or list it in column.exclude.list.`,
+        ),
       );
     }
     return shape;

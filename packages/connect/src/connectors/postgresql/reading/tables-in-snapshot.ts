@@ -147,11 +147,12 @@ export class TablesInSnapshot {
   }
 
   /** The table's rows are written. Returns the changes that follow them. */
-  finish(name: string): readonly SourceRecord[] {
+  finish(name: string, onComplete?: (hasTruncated: boolean) => void): readonly SourceRecord[] {
     const loading = this.#tables.get(name);
     if (loading?.attempt === undefined) return [];
     const { held, isOutdated } = loading.attempt;
     if (!isOutdated) {
+      onComplete?.(loading.attempt.hasTruncateRecord === true);
       this.forget(name);
       return held;
     }

@@ -1,10 +1,10 @@
 /** What records have for values that PostgreSQL does not send. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Problem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
-import { unusualKeyTypes } from "../../../connector/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { CatalogColumn } from "../catalog/table-catalog.ts";
 import { fitsPlaceholder, PostgresRecordBuilder } from "./change-records.ts";
@@ -14,8 +14,8 @@ const origin = { snapshot: "false", committedUs: 0n, transactionId: 1, lsn: 1n, 
 
 function reportsOf(placeholder: string, items: Schema, hasTypesHeader = true, sent?: string): string[] {
   const reports: string[] = [];
-  const addDifference = (text: string): void => void reports.push(text);
-  const settings = { version: "1", prefix: "shop", database: "shop", hasTombstones: true, placeholder, addDifference };
+  const raise = ({ details }: Problem): void => void reports.push(...details);
+  const settings = { version: "1", prefix: "shop", database: "shop", hasTombstones: true, placeholder, raise };
   const columns = [{ name: "prices", codec: { schema: { type: "array", items }, read: (text: string) => [text] } }];
   new PostgresRecordBuilder({ ...settings, hasTypesHeader }, () => 0).ofChange(
     { schema: "public", table: "orders", columns } as unknown as PostgresTableMapping,
@@ -75,7 +75,7 @@ function mappingOf(
 
 for (const name of ["numeric", "point"])
   test(`a deletion fits its schema if the table has a ${name} that is NOT NULL`, () => {
-    const settings = { version: "1", prefix: "shop", database: "shop", placeholder: "", addDifference: assert.fail };
+    const settings = { version: "1", prefix: "shop", database: "shop", placeholder: "", raise: assert.ifError };
     const builder = new PostgresRecordBuilder({ ...settings, hasTombstones: true, hasTypesHeader: true }, () => 0);
     const [record] = builder.ofChange(mappingOf(name), { type: "delete", relationId: 1, before: [null] }, origin);
     assert.doesNotThrow(() => toJsonValue(record?.value.schema, record?.value.value, "BASE64"));
@@ -87,10 +87,4 @@ test("a schema has no default if PostgreSQL rounds the column's default", () => 
   const twoPlaces = (10 << 16) + 2 + 4;
   assert.deepEqual([defaultOf("int2", "1.5"), defaultOf("numeric", "1.234", twoPlaces)], [undefined, undefined]);
   assert.deepEqual([defaultOf("int2", "1.0"), defaultOf("numeric", "1.230", twoPlaces)], [1, "1.230"]);
-});
-
-test("a key column is marked as unusual if its type is unknown, or if it is outside the primary key", () => {
-  const isUnusual = (name: string, isPrimaryKey: boolean): boolean =>
-    unusualKeyTypes.has(mappingOf(name, null, -1, { isPrimaryKey }).keySchema!.fields![0]!.logical!);
-  assert.deepEqual([isUnusual("int4", true), isUnusual("int4", false), isUnusual("pg_lsn", true)], [false, true, true]);
 });

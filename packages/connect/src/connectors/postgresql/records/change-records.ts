@@ -1,4 +1,6 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
+
+import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder, normalizeInteger, placeholderPredicate, setOwnField } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
@@ -19,7 +21,7 @@ export interface PostgresRecordSettings {
   /** SQL and tables learn a custom placeholder from that header, unless it is empty. */
   readonly hasTypesHeader: boolean;
   /** Called when copies of a table will differ from it. */
-  addDifference(text: string): void;
+  readonly raise: RaiseProblem;
 }
 
 export interface ChangeOrigin {
@@ -67,8 +69,12 @@ export class PostgresRecordBuilder {
     const losesKey = after === null || isKeyChanged(shape, change);
     // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
     if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
-      this.#settings.addDifference(
-        `Sinks keep rows that are deleted or get another key: ${keyNotInReplicaIdentityProblem(shape)}`,
+      this.#settings.raise(
+        createProblem(
+          "rows-not-deleted",
+          formatTableName(shape),
+          `Sinks keep rows that are deleted or get another key: ${keyNotInReplicaIdentityProblem(shape)}`,
+        ),
       );
       if (before !== null && after === null) return [this.#deletionWithoutKey(shape, before, origin)];
       return [this.#record(shape, "u", { before: null, after }, origin)];
@@ -199,21 +205,32 @@ export class PostgresRecordBuilder {
     if (text === null) return null;
     const value = codec?.read(text);
     const loss = this.#isPlaceholder(value) ? `${storedPlaceholderDifference}.` : codec?.lossOf?.(text);
-    if (loss !== undefined) this.#settings.addDifference(`Values of ${formatTableName(shape)}.${name} ${loss}`);
+    if (loss !== undefined)
+      this.#settings.raise(
+        createProblem("values-changed", formatTableName(shape), `Values of ${formatTableName(shape)}.${name} ${loss}`),
+      );
     return value;
   }
 
   #placeholderOf(schema: PostgresTableMapping["envelope"], shape: PostgresTableMapping, column: string): unknown {
     const { placeholder, hasTypesHeader } = this.#settings;
     if (!fitsPlaceholder(schema)) {
-      this.#settings.addDifference(
-        `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and it could not be queried. The record has null instead. REPLICA IDENTITY FULL avoids that.`,
+      this.#settings.raise(
+        createProblem(
+          "rows-outdated",
+          formatTableName(shape),
+          `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and it could not be queried. The record has null instead. REPLICA IDENTITY FULL avoids that.`,
+        ),
       );
       return null;
     }
     if (placeholder !== defaultUnavailablePlaceholder && (!hasTypesHeader || placeholder === ""))
-      this.#settings.addDifference(
-        `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and SQL and tables take its placeholder for the value. Remove unavailable.value.placeholder, or use one that is not empty with types.header=true.`,
+      this.#settings.raise(
+        createProblem(
+          "risky-setting",
+          formatTableName(shape),
+          `An update has left a large value in ${formatTableName(shape)}.${column} unchanged, and SQL and tables take its placeholder for the value. Remove unavailable.value.placeholder, or use one that is not empty with types.header=true.`,
+        ),
       );
     if (schema.type === "bytes") return Buffer.from(placeholder);
     if (schema.type === "map") return { [placeholder]: placeholder };
@@ -221,8 +238,12 @@ export class PostgresRecordBuilder {
     const isText = schema.items?.type === "string";
     // Converters encode each byte as a decimal or a time, and readers recognize only the default placeholder then.
     if (!isText && schema.items?.name !== undefined && placeholder !== defaultUnavailablePlaceholder)
-      this.#settings.addDifference(
-        `An update has left a large list in ${formatTableName(shape)}.${column} unchanged, and readers can take its placeholder for the list. Remove unavailable.value.placeholder, or set REPLICA IDENTITY FULL.`,
+      this.#settings.raise(
+        createProblem(
+          "risky-setting",
+          formatTableName(shape),
+          `An update has left a large list in ${formatTableName(shape)}.${column} unchanged, and readers can take its placeholder for the list. Remove unavailable.value.placeholder, or set REPLICA IDENTITY FULL.`,
+        ),
       );
     // Debezium's form for arrays of numbers: the bytes of the text.
     return isText ? [placeholder] : [...Buffer.from(placeholder)];

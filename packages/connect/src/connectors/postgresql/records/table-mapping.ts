@@ -1,7 +1,7 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
-import { withLogicalColumnType, withUnusualKeyType } from "../../../connector/types.ts";
+import { withLogicalColumnType } from "../../../connector/types.ts";
 import { decimalScaleOf, decimalToBytes } from "../../../converters/decimals.ts";
 import {
   createEnvelopeSchema,
@@ -103,8 +103,7 @@ export function buildPostgresTableMapping(
     // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
     const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
     const field = fieldOf(column, codec, isRequired, isRequired || hasDefaultInDebezium(type, codec));
-    const isUnusualKey = isKey && (known === undefined || (customKey.length === 0 && current?.isPrimaryKey === false));
-    fields.push(isUnusualKey && field.logical ? withUnusualKeyType(field) : field);
+    fields.push(field);
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
   });

@@ -23,8 +23,6 @@ export interface PublicationEntry {
   readonly partitionEntries: ReadonlyMap<number, string>;
   /** The partitions that are published as a table above them. PostgreSQL does not send their TRUNCATE. */
   readonly hiddenPartitions: readonly TablePartition[];
-  /** The table or its partitions, if they have no entry of their own. PostgreSQL lets them become unlogged. */
-  readonly unlisted: readonly CatalogRelation[];
   /** The entries with a row filter, of the table or its partitions. */
   readonly filterIds: readonly number[];
 }
@@ -229,7 +227,6 @@ function publishedOf(
     hasUnequalLists: [...used].some((each) => each.columns?.length !== columns?.length),
     partitionEntries,
     hiddenPartitions,
-    unlisted: [table, ...table.partitions].filter(({ id }) => !tables.has(id)),
     filterIds: [...used].filter(({ hasFilter }) => hasFilter).map(({ id }) => id),
   };
 }

@@ -1,7 +1,9 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
+
+import { createProblem, type Problem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
-import { droppedTableWarnings } from "../../debezium/dropped-tables.ts";
-import { differentDebeziumKeysWarning } from "../../debezium/earlier-rows.ts";
+import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
+import { differentDebeziumKeysProblem } from "../../debezium/earlier-rows.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
@@ -15,8 +17,8 @@ import {
 } from "../position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
-  alteredSinceSlotWarning,
-  publishedSinceSlotWarning,
+  alteredSinceSlotProblem,
+  publishedSinceSlotProblem,
   replicaIdentityProblem,
   unpublishableTableProblem,
 } from "../table-problems.ts";
@@ -80,25 +82,29 @@ export async function resolveStoredPosition(
 }
 
 /** Empty unless the offset is Debezium's. */
-export async function migrationWarnings(
+export async function migrationProblems(
   { config }: Context,
   { database, slot }: ReplicationContext,
   offset: PostgresOffset | undefined,
-): Promise<string[]> {
+): Promise<Problem[]> {
   if (offset?.lsn === undefined || isOffsetWrittenBySamsa(offset)) return [];
-  const warnings: string[] = [];
+  const warnings: Problem[] = [];
   // Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss.
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
   if (((await slot.state())?.restartLsn ?? 0n) > lastLsn)
     warnings.push(
-      `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`,
+      createProblem(
+        "changes-missing",
+        "",
+        `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${resnapshotHint}`,
+      ),
     );
   const customKeyOf = parseMessageKeyColumns(config["message.key.columns"]);
   const entries = (await listDifferentDebeziumKeys(database))
     .filter(capturedTableFilter(config))
     .filter((table) => !customKeyOf(formatTableName(table))?.some((name) => table.columns.includes(name)))
     .map((table) => `${formatTableName(table)}:${table.key}`);
-  if (entries.length > 0) warnings.push(differentDebeziumKeysWarning(entries));
+  if (entries.length > 0) warnings.push(differentDebeziumKeysProblem(entries));
   return warnings;
 }
 
@@ -106,7 +112,7 @@ export async function migrationWarnings(
 export async function prepareInitialPosition(
   context: Context,
   { database, publication, slot, user }: ReplicationContext,
-): Promise<{ readonly position: PostgresSourcePosition; readonly warnings: readonly string[] }> {
+): Promise<{ readonly position: PostgresSourcePosition; readonly warnings: readonly Problem[] }> {
   const { config: settings, name, sleep } = context;
   const state = await slot.state();
   if (state?.isActive) {
@@ -119,7 +125,7 @@ export async function prepareInitialPosition(
   const all = await listTables(database);
   const tables = all.filter(isRead);
   const schemas = await database.query<{ nspname: string }>("SELECT nspname FROM pg_namespace");
-  const dropped = await droppedTableWarnings(context, {
+  const dropped = await droppedTableProblems(context, {
     noun: "table",
     prefix: topicPrefixOf(settings, name),
     schemas: schemas.map(({ nspname }) => nspname),
@@ -138,7 +144,7 @@ export async function prepareInitialPosition(
   await waitForRunningTransactions(database, sleep);
   // A slot that PostgreSQL has invalidated cannot advance.
   if (state?.isLost) await slot.drop(name, sleep);
-  const startAt = (lsn: bigint, warnings: readonly string[] = []) => ({
+  const startAt = (lsn: bigint, warnings: readonly Problem[] = []) => ({
     position: { lsn, partial: undefined, unfinished: [] },
     warnings: [...dropped, ...warnings],
   });
@@ -148,10 +154,14 @@ export async function prepareInitialPosition(
     const ids = tables.map(({ id }) => id);
     const altered = await findTablesAlteredSinceSlot(database, ids, slot.name);
     return startAt(state.confirmedLsn, [
-      ...tables.filter(({ id }) => altered.has(id)).map(alteredSinceSlotWarning),
-      ...(await publication.findAddedSinceSlot(tables, slot.name)).map(publishedSinceSlotWarning),
+      ...tables.filter(({ id }) => altered.has(id)).map(alteredSinceSlotProblem),
+      ...(await publication.findAddedSinceSlot(tables, slot.name)).map(publishedSinceSlotProblem),
     ]);
   }
-  const warning = `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}. Read the tables with samsa connect snapshot.`;
+  const warning = createProblem(
+    "changes-missing",
+    "",
+    `The earlier changes in the replication slot ${slot.name} were skipped, because it is ${state.isLost ? "invalidated" : "older than the publication"}.`,
+  );
   return startAt(await (state.isLost ? slot.create() : slot.advance()), needsChanges ? [warning] : []);
 }

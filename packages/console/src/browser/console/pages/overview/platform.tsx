@@ -1,6 +1,10 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
+import { canAcknowledge, type OwnedProblem } from "@samsa/health/problems";
+import { useQueryClient } from "@tanstack/react-query";
+import { useState } from "react";
 import { Link } from "wouter";
-import type { ApiResult } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { ScrollableTable } from "../cluster/section.tsx";
 
@@ -16,7 +20,7 @@ export function HealthFindings({ findings }: Pick<PlatformHealth, "findings">) {
   if (findings.length === 0) return null;
   return (
     <ul className="entries panel findings" aria-label="Findings">
-      {findings.map(({ code, severity, cause, advice, command }) => (
+      {findings.map(({ code, severity, cause, advice, command, problems: [problem] = [] }) => (
         <li key={`${code} ${cause}`}>
           <details open={severity === "critical"}>
             <summary>
@@ -24,10 +28,41 @@ export function HealthFindings({ findings }: Pick<PlatformHealth, "findings">) {
             </summary>
             <p>{advice}</p>
             {command !== null && <ClusterCommandSnippet line={command} />}
+            {problem !== undefined && canAcknowledge(problem) && <AcknowledgeButton problem={problem} />}
           </details>
         </li>
       ))}
     </ul>
+  );
+}
+
+function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: OwnedProblem }) {
+  const [isOpen, setOpen] = useState(false);
+  const queries = useQueryClient();
+  if (!useCanModifyCluster()) return null;
+  return (
+    <>
+      <p>
+        <button type="button" className="button" onClick={() => setOpen(true)}>
+          Acknowledge
+        </button>
+      </p>
+      {isOpen && (
+        <ConfirmChangeDialog
+          title={`Acknowledge ${code} of ${owner.name}?`}
+          command={["health", "acknowledge", owner.kind, owner.name, "--code", code]}
+          action="Acknowledge the problem"
+          change={() => callApi("acknowledgeProblems", { ...owner, code })}
+          done={() => {
+            setOpen(false);
+            void queries.invalidateQueries({ queryKey: ["health"] });
+          }}
+          close={() => setOpen(false)}
+        >
+          <p>This ends the problem for all users. It repairs no data.</p>
+        </ConfirmChangeDialog>
+      )}
+    </>
   );
 }
 

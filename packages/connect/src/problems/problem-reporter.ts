@@ -1,0 +1,17 @@
+/** How tasks and built-in connectors report problems. Custom connectors report sentences. */
+import type { Problem, ProblemCode, RaiseProblem } from "@samsa/health/problems";
+
+export interface ProblemReporter {
+  /** Stores the problem until it ends. A source's position does not move before that. */
+  readonly raise: RaiseProblem;
+  end(code: ProblemCode, subject: string): void;
+  /** Replaces the problems that end with their cause. */
+  setCurrent(problems: readonly Problem[]): void;
+  /** The snapshot repairs what was raised for the table until now. */
+  beginSnapshot(table: string): void;
+  endSnapshot(table: string, result: { readonly hasTruncated: boolean }): void;
+}
+
+/** The worker adds the reporter to the context of each task's connector, whose public type lacks it. */
+export const problemReporterOf = (context: object): ProblemReporter =>
+  (context as { readonly problems: ProblemReporter }).problems;

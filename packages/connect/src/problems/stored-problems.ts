@@ -1,0 +1,50 @@
+/** The problems that outlast their task. Each is a note of its connector in `connect-offsets`. */
+import { isProblemCode, mergeProblems, type Problem, problemIfAny, problemKinds } from "@samsa/health/problems";
+import { earlierSentencesOf } from "../compat/earlier-problems.ts";
+import type { SourceOffset } from "../connector/records.ts";
+import { problemNoteKind } from "../storage/notes.ts";
+import type { StoredOffset } from "../storage/offsets.ts";
+import type { WorkerStorage } from "../storage/storage.ts";
+
+export interface StoredProblem extends StoredOffset {
+  readonly task: number;
+  readonly problem: Problem;
+}
+
+/** Kafka Connect allows no arrays in offsets. */
+export const parseSentences = (json: unknown): string[] => (typeof json === "string" ? JSON.parse(json) : []);
+
+/** Leaves out what is acknowledged, and the codes of later releases. */
+export function readStoredProblems(notes: readonly StoredOffset[]): StoredProblem[] {
+  const all = notes.flatMap((note) => {
+    const { samsa, code, subject, task = 0 } = note.partition;
+    const problems =
+      samsa === problemNoteKind && isProblemCode(code)
+        ? problemIfAny(code, String(subject), parseSentences(note.offset.details))
+        : problemIfAny("other", "", earlierSentencesOf(note));
+    return problems.map((problem) => ({ ...note, task: Number(task) || 0, problem }));
+  });
+// The notes are in several partitions, so their order differs after each replay.
+return all.sort((a, b) => problemKey(a.problem).localeCompare(problemKey(b.problem), "en"));
+}
+
+/** The next record would raise the problem of a setting again, so its note stays. */
+export function acknowledgedOffset({ problem, offset }: StoredProblem): SourceOffset | undefined {
+  if (problemKinds[problem.code].ends !== "settings") return undefined;
+  const acknowledged = [...parseSentences(offset.acknowledged), ...problem.details];
+  return { settings: offset.settings, acknowledged: JSON.stringify(acknowledged) };
+}
+
+/** Returns the problems that have ended. */
+export async function acknowledgeProblems(
+  storage: Pick<WorkerStorage, "offsets" | "storeOffsets">,
+  connector: string,
+  isSelected: (stored: StoredProblem) => boolean,
+): Promise<Problem[]> {
+  const selected = readStoredProblems(storage.offsets.of(connector)).filter(isSelected);
+  const records = selected.flatMap((each) =>
+    storage.offsets.recordsForAllKeys(connector, each.partition, acknowledgedOffset(each)),
+  );
+  if (records.length > 0) await storage.storeOffsets(records);
+  return mergeProblems(selected.map(({ problem }) => problem));
+}

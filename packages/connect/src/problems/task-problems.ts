@@ -1,0 +1,207 @@
+/** The problems of one task: stores and logs each once, and shows them in its status. */
+
+import { BoundedMap, type Logger } from "@samsa/env";
+import {
+  canAcknowledge,
+  mergeProblems,
+  type Problem,
+  type ProblemCode,
+  problemCodes,
+  problemDetailsMax,
+  problemKey,
+  problemKinds,
+} from "@samsa/health/problems";
+import { messageWithCauses } from "../connect-error.ts";
+import type { SourceOffset, SourcePartition } from "../connector/records.ts";
+import { canonicalJson } from "../storage/json-objects.ts";
+import { isProblemNote, noteKeys } from "../storage/notes.ts";
+import type { WorkerStorage } from "../storage/storage.ts";
+import type { ProblemReporter } from "./problem-reporter.ts";
+import { parseSentences, readStoredProblems, type StoredProblem } from "./stored-problems.ts";
+
+/** Further ones are stored without their subject. */
+const storedMax = 1000;
+/** Of a status, which is one record. */
+const currentMax = 100;
+const tracedMax = 10;
+const detailLengthMax = 2000;
+
+export interface TaskProblemsOptions {
+  readonly storage: Pick<WorkerStorage, "offsets" | "storeOffsets">;
+  readonly connector: string;
+  readonly task: number;
+  /** The remaining tasks show the problems of those that no longer exist. */
+  readonly taskCount: number;
+  /** A hash of the connector's settings. */
+  readonly settings: string;
+  readonly logger: Logger;
+  readonly hide: (text: string) => string;
+  readonly onChange: () => void;
+}
+
+export class TaskProblems implements ProblemReporter {
+  readonly close: () => void;
+  readonly #options: TaskProblemsOptions;
+  /** The changes that the offset store has not read back yet, by their partitions. Without an offset, a note is deleted. */
+  readonly #unstored = new Map<
+    string,
+    { readonly partition: SourcePartition; readonly offset: SourceOffset | undefined }
+  >();
+  /** The details that need no change, by `problemKey`. Each row can raise the same problem. */
+  readonly #known = new BoundedMap<string, readonly string[]>(storedMax);
+  /** By table: the codes that were raised since its snapshot began. */
+  readonly #snapshots = new Map<string, Set<ProblemCode>>();
+  #current: readonly Problem[] = [];
+  #storing: Promise<void> | undefined;
+
+  constructor(options: TaskProblemsOptions) {
+    const { storage, connector, onChange } = options;
+    this.#options = options;
+    this.close = storage.offsets.onNote(connector, (partition) => {
+      if (!isProblemNote(partition)) return;
+      this.#known.clear();
+      onChange();
+    });
+  }
+
+  get current(): readonly Problem[] {
+    return this.#current;
+  }
+
+  /** The field `trace` of a running task. */
+  get trace(): string | undefined {
+    const all = mergeProblems([...this.#current, ...this.#stored.map(({ problem }) => problem)]);
+    const lines = all
+      .slice(0, tracedMax)
+      .flatMap((each) => (canAcknowledge(each) ? [...each.details, formatRemedy(each)] : each.details));
+    if (all.length > tracedMax) lines.push(`samsa health lists ${all.length - tracedMax} more.`);
+    return lines.join("\n") || undefined;
+  }
+
+  /** Call it before each run of the task. */
+  beginRun(): void {
+    const { storage, connector, settings } = this.#options;
+    this.#current = [];
+    for (const { partition, offset } of storage.offsets.of(connector))
+      if (isProblemNote(partition) && (offset.settings ?? settings) !== settings) this.#write(partition, undefined);
+  }
+
+  readonly raise = (problem: Problem): void => {
+    this.#snapshots.get(problem.subject)?.add(problem.code);
+    const known = this.#known.get(problemKey(problem)) ?? [];
+    if (known.length >= problemDetailsMax || problem.details.every((detail) => known.includes(detail))) return;
+    this.#known.set(problemKey(problem), [...known, ...problem.details]);
+    this.#add(this.#withoutSecrets(problem));
+  };
+
+  end(code: ProblemCode, subject: string): void {
+    const partition = noteKeys.problem(this.#options.task, code, this.#options.hide(subject));
+    if (this.#offsetOf(partition) === undefined) return;
+    this.#known.delete(problemKey({ code, subject }));
+    this.#options.logger.info("A problem has ended", { code, subject: String(partition.subject) });
+    this.#write(partition, undefined);
+  }
+
+  setCurrent(problems: readonly Problem[]): void {
+    const current = mergeProblems(problems)
+      .slice(0, currentMax)
+      .map((each) => this.#withoutSecrets(each));
+    if (JSON.stringify(current) === JSON.stringify(this.#current)) return;
+    const logged = new Set(this.#current.flatMap(({ details }) => details));
+    for (const each of current) for (const detail of each.details) if (!logged.has(detail)) this.#log(each, detail);
+    this.#current = current;
+    this.#options.onChange();
+  }
+
+  beginSnapshot(table: string): void {
+    this.#snapshots.set(table, new Set());
+  }
+
+  endSnapshot(table: string, { hasTruncated }: { readonly hasTruncated: boolean }): void {
+    const later = this.#snapshots.get(table);
+    this.#snapshots.delete(table);
+    for (const code of problemCodes) {
+      const { ends } = problemKinds[code];
+      if (later?.has(code) === false && (ends === "snapshot" || (ends === "truncation" && hasTruncated)))
+        this.end(code, table);
+    }
+  }
+
+  /** Resolves when all changes are stored. After a rejection, the next call tries again. */
+  async flush(): Promise<void> {
+    while (this.#unstored.size > 0) {
+      this.#storing ??= this.#store().finally(() => {
+        this.#storing = undefined;
+      });
+      await this.#storing;
+    }
+  }
+
+  /** A sink does not wait, since the open transaction of any source would delay it. */
+  flushInBackground(): void {
+    if (this.#storing !== undefined) return;
+    this.flush().catch((error) =>
+      this.#options.logger.warn(`A problem is not stored yet: ${messageWithCauses(error)}`),
+    );
+  }
+
+  get #stored(): StoredProblem[] {
+    const { storage, connector, task, taskCount } = this.#options;
+    const notes = storage.offsets
+      .of(connector)
+      .filter(({ partition }) => isProblemNote(partition) && !this.#unstored.has(canonicalJson(partition)));
+    for (const { partition, offset } of this.#unstored.values()) if (offset) notes.push({ partition, offset });
+    return readStoredProblems(notes).filter((each) => each.task % taskCount === task);
+  }
+
+  #add(problem: Problem): void {
+    const { task, settings } = this.#options;
+    const own = noteKeys.problem(task, problem.code, problem.subject);
+    const hasRoom = this.#offsetOf(own) !== undefined || this.#stored.length < storedMax;
+    const partition = hasRoom ? own : noteKeys.problem(task, problem.code, "");
+    const offset = this.#offsetOf(partition);
+    const details = parseSentences(offset?.details);
+    const known = [...details, ...parseSentences(offset?.acknowledged)];
+    const added = problem.details.filter((detail) => !known.includes(detail));
+    if (added.length === 0 || known.length >= problemDetailsMax) return;
+    for (const detail of added) this.#log(problem, detail);
+    const isOfSettings = problemKinds[problem.code].ends === "settings";
+    this.#write(partition, {
+      ...offset,
+      details: JSON.stringify([...added, ...details]),
+      ...(isOfSettings && { settings }),
+    });
+  }
+
+  #offsetOf(partition: SourcePartition): SourceOffset | undefined {
+    const unstored = this.#unstored.get(canonicalJson(partition));
+    return unstored ? unstored.offset : this.#options.storage.offsets.get(this.#options.connector, partition);
+  }
+
+  #write(partition: SourcePartition, offset: SourceOffset | undefined): void {
+    this.#unstored.set(canonicalJson(partition), { partition, offset });
+    this.flushInBackground();
+    this.#options.onChange();
+  }
+
+  async #store(): Promise<void> {
+    const { storage, connector, onChange } = this.#options;
+    const changes = [...this.#unstored];
+    await storage.storeOffsets(
+      changes.flatMap(([, { partition, offset }]) => storage.offsets.recordsForAllKeys(connector, partition, offset)),
+    );
+    for (const [key, change] of changes) if (this.#unstored.get(key) === change) this.#unstored.delete(key);
+    onChange();
+  }
+
+  #withoutSecrets(problem: Problem): Problem {
+    const shown = (text: string): string => this.#options.hide(text).slice(0, detailLengthMax);
+    return { ...problem, subject: shown(problem.subject), details: problem.details.map(shown) };
+  }
+
+  #log({ code, severity }: Problem, detail: string): void {
+    this.#options.logger[severity === "notice" ? "info" : "warn"](detail, { code });
+  }
+}
+
+const formatRemedy = ({ code }: Problem): string => `${problemKinds[code].remedy} (${code})`;

@@ -1,0 +1,23 @@
+/** The counterpart of `rowSink` for sources. It applies to all, because custom ones can yield Debezium's envelopes too. */
+
+import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
+import type { SourceInterceptor } from "../tasks/interceptors.ts";
+import type { TaskContext } from "../tasks/task-context.ts";
+import { createTopicRouting, SourceKeyFormatChecker, type SourceKeyFormatCheckerOptions } from "./source-keys.ts";
+import { createTransformCheck } from "./truncate-records.ts";
+
+export function interceptChangeEvents(context: TaskContext, options: SourceKeyFormatCheckerOptions): SourceInterceptor {
+  const { kafka, configuration, problems } = context;
+  const keys = new SourceKeyFormatChecker(kafka, configuration, options);
+  const checkTransforms = createTransformCheck(context);
+  reportUpgradedTransforms(context);
+  return {
+    routing: createTopicRouting(options.offsets, configuration),
+    transformed(given, changed) {
+      checkTransforms(given, changed);
+      return changed && keys.marked(given, changed);
+    },
+    keyConverted: (given, changed, key) => keys.add(given, changed, key),
+    takeNotes: () => keys.take(problems.raise),
+  };
+}

@@ -1,0 +1,138 @@
+/** Declares a sink that keeps a copy of rows. It checks their keys, truncate records, placeholders and order, and the target's marks. */
+
+import type { TopicPartition } from "@samsa/client";
+import { type Clock, sleep } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
+import { TypesHeaderReader, typesHeaderName } from "@samsa/values";
+import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
+import { type SinkConnector, type SinkDefinition, type SinkPartition, sink } from "../connector/connector.ts";
+import { fetchGroupOffsets } from "../connector/group-offsets.ts";
+import type { SettingDefinitions } from "../connector/settings.ts";
+import type { MarkingSink } from "../connector/target-mark.ts";
+import { listedTypesLossOf } from "../connector/types.ts";
+import type { ConsumedBytes, SinkBatch, SinkInterceptor, SinkTaskParts } from "../tasks/interceptors.ts";
+import { lostValuesProblem, sinkCommitIntervalMs } from "../tasks/sink-task.ts";
+import type { TaskContext } from "../tasks/task-context.ts";
+import type { ConnectRecord } from "../transforms/transform.ts";
+import { AddedPartitionChecker } from "./added-partitions.ts";
+import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";
+import { TargetLossDetector } from "./target-losses.ts";
+import { createTransformCheck } from "./truncate-records.ts";
+
+/** After a longer gap between batches the consumer's session may have ended, although the worker's has not. */
+const batchGapMsMax = 30_000;
+
+export function rowSink<const Definitions extends SettingDefinitions>(
+  target: RowTarget,
+  definition: SinkDefinition<Definitions>,
+): SinkConnector<Definitions> {
+  const intercept = (context: TaskContext, parts: SinkTaskParts) => new RowInterceptor(context, parts, target);
+  return Object.assign(sink(definition), { intercept });
+}
+
+class RowInterceptor implements SinkInterceptor {
+  readonly #context: TaskContext;
+  readonly #parts: SinkTaskParts;
+  readonly #clock: Clock;
+  readonly #keys: SinkKeyFormatChecker;
+  readonly #losses: TargetLossDetector | undefined;
+  readonly #addedPartitions: AddedPartitionChecker;
+  readonly #checkTransforms: ReturnType<typeof createTransformCheck>;
+  readonly #types = new TypesHeaderReader();
+  readonly #closing = new AbortController();
+  #batchMs: number;
+  #previousBatchMs = 0;
+
+  constructor(context: TaskContext, parts: SinkTaskParts, target: RowTarget) {
+    const { targetMarks }: MarkingSink = parts.sink;
+    this.#context = context;
+    this.#parts = parts;
+    this.#clock = context.kafka.cluster.world.clock;
+    this.#batchMs = this.#clock.monotonicMs();
+    this.#keys = new SinkKeyFormatChecker(context.configuration, parts.storage.keys, context.problems.raise, target);
+    this.#losses = targetMarks && new TargetLossDetector(context, targetMarks, parts.storage.own);
+    this.#addedPartitions = new AddedPartitionChecker(context, parts.group, parts.storage.keys);
+    this.#checkTransforms = createTransformCheck(context);
+    reportUpgradedTransforms(context);
+    void this.#keys.checkAtIntervals(this.#clock, this.#closing.signal);
+    void this.#losses?.checkAtIntervals();
+  }
+
+  async onAssigned(partitions: readonly SinkPartition[]): Promise<void> {
+    await this.#losses?.onAssigned(
+      partitions,
+      await fetchGroupOffsets(this.#context.kafka, this.#parts.group, partitions),
+    );
+    this.#addedPartitions.onAssigned(partitions);
+  }
+
+  onRevoked(partitions: readonly TopicPartition[]): void {
+    this.#losses?.onRevoked(partitions);
+  }
+
+  transformed(
+    given: ConnectRecord,
+    changed: ConnectRecord | undefined,
+    consumed: ConsumedBytes,
+    isPreview: boolean,
+  ): ConnectRecord | undefined {
+    this.#checkTransforms(given, changed);
+    if (changed === undefined) return undefined;
+    const header = consumed.headerList.findLast(({ key }) => key === typesHeaderName)?.value;
+    const loss = header ? this.#placeholderLoss(header, given.topic) : listedTypesLossOf(changed.value);
+    if (loss !== undefined) this.#context.problems.raise(lostValuesProblem(given.topic, loss));
+    return this.#keys.add(given, changed, consumed.key, isPreview);
+  }
+
+  async beforeBatch({ consumed, converted }: SinkBatch): Promise<void> {
+    this.#previousBatchMs = this.#batchMs;
+    this.#batchMs = this.#clock.monotonicMs();
+    const last = consumed.at(-1);
+    if (last === undefined) return;
+    await this.#losses?.beforeBatch(last);
+    const hasKeys = converted.some((each) => each.consumed.key !== null);
+    await this.#addedPartitions.beforeBatch(last, hasKeys);
+  }
+
+  written(): void {
+    this.#keys.written();
+  }
+
+  async afterBatch({ consumed, converted: [first], isAssigned }: SinkBatch, isComplete: boolean): Promise<void> {
+    try {
+      if (isComplete && first) await this.#losses?.afterBatch(first.record, isAssigned());
+    } finally {
+      await this.#reportLateWrite(consumed, isComplete);
+    }
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#losses?.close();
+  }
+
+  #placeholderLoss(header: Uint8Array, topic: string): string | undefined {
+    const written = this.#types.read(header, topic)?.placeholder;
+    if (written === undefined || written === this.#context.configuration.own["unavailable.value.placeholder"])
+      return undefined;
+    return `large values that an update leaves unchanged, because their source writes "${written}" for these. Give the sink the same unavailable.value.placeholder`;
+  }
+
+  /** A worker that freezes during a write cannot take it back. Only sinks with their own offsets refuse such a write. */
+  async #reportLateWrite(batch: readonly ConsumedBytes[], isComplete: boolean): Promise<void> {
+    const { kafka, confirmed, isHeld, problems } = this.#context;
+    const [first, last] = [batch[0], batch.at(-1)];
+    if (this.#parts.sink.offsets !== undefined || !first || !last) return;
+    if (!isHeld()) await confirmed();
+    // The next owner needs this time to commit what it has written.
+    if (!isHeld()) await sleep(this.#clock, 2 * sinkCommitIntervalMs);
+    else if (this.#clock.monotonicMs() - this.#previousBatchMs <= batchGapMsMax) return;
+    const { topic, partition } = last;
+    // A part of a batch can undo the rest of it, for example with a truncate record.
+    const reached = isComplete ? last.offset + 1 : first.offset;
+    const committed = await fetchGroupOffsets(kafka, this.#parts.group, [last]);
+    if (!committed.some(({ offset }) => offset > reached)) return;
+    const detail = `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so rows may be missing or have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`;
+    problems.raise(createProblem("records-reordered", topic, detail));
+  }
+}

@@ -1,0 +1,61 @@
+/** What a kind of connector adds to the work of its tasks. `given` is a record before the transforms, `changed` after them. */
+import type { ConsumedRecord, TopicPartition } from "@samsa/client";
+import type { OpenSink, SinkConnector, SinkPartition } from "../connector/connector.ts";
+import type { TopicRouting } from "../connector/context.ts";
+import type { SinkRecord, SourceOffset, SourcePartition } from "../connector/records.ts";
+import type { SinkStateStorage } from "../storage/notes.ts";
+import type { ConnectRecord } from "../transforms/transform.ts";
+import type { TaskContext } from "./task-context.ts";
+
+export type ConsumedBytes = ConsumedRecord<Buffer | null, Buffer | null>;
+
+export interface SinkBatch {
+  readonly consumed: readonly ConsumedBytes[];
+  /** Without those that are dropped or refused. */
+  readonly converted: readonly { readonly consumed: ConsumedBytes; readonly record: SinkRecord }[];
+  readonly isAssigned: () => boolean;
+}
+
+export interface SinkInterceptor {
+  onAssigned(partitions: readonly SinkPartition[]): Promise<void>;
+  onRevoked(partitions: readonly TopicPartition[]): void;
+  /** Returns the record to write. `isPreview`: the sink reads ahead, and gets the record again. */
+  transformed(
+    given: ConnectRecord,
+    changed: ConnectRecord | undefined,
+    consumed: ConsumedBytes,
+    isPreview: boolean,
+  ): ConnectRecord | undefined;
+  beforeBatch(batch: SinkBatch): Promise<void>;
+  /** The sink has accepted a part of the batch. */
+  written(): void;
+  /** Called before the batch's offset can be committed, and after a failure. */
+  afterBatch(batch: SinkBatch, isComplete: boolean): Promise<void>;
+  close(): void;
+}
+
+export interface SinkTaskParts {
+  readonly sink: OpenSink;
+  readonly group: string;
+  /** The notes of all sinks, and those of this connector. */
+  readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>>;
+}
+
+export type InterceptedSink = SinkConnector & {
+  intercept?(context: TaskContext, parts: SinkTaskParts): SinkInterceptor;
+};
+
+export interface SharedNote {
+  readonly partition: SourcePartition;
+  /** Undefined deletes it. */
+  readonly offset: SourceOffset | undefined;
+}
+
+export interface SourceInterceptor {
+  readonly routing: TopicRouting;
+  /** Returns the record to write. */
+  transformed(given: ConnectRecord, changed: ConnectRecord | undefined): ConnectRecord | undefined;
+  keyConverted(given: ConnectRecord, changed: ConnectRecord, key: Buffer | null): void;
+  /** Returns the notes to commit with the records since the last call. */
+  takeNotes(): Promise<readonly SharedNote[]>;
+}

@@ -1,0 +1,70 @@
+/** Publishes the status of a task: its state, and its problems while it runs. */
+
+import type { Clock } from "@samsa/env";
+import { createProblem, problemKinds, stalledMsMin } from "@samsa/health/problems";
+import { TaskProblems, type TaskProblemsOptions } from "../problems/task-problems.ts";
+import type { ConnectorOrTaskStatus, ConnectorState } from "../storage/statuses.ts";
+
+export type ReportedStatus = Omit<ConnectorOrTaskStatus, "workerId" | "version">;
+
+interface TaskStatusOptions extends Omit<TaskProblemsOptions, "onChange"> {
+  readonly clock: Clock;
+  readonly publish: (status: ReportedStatus) => void;
+}
+
+const stalledProblem = createProblem("connector-stalled", "", "A batch is not written yet.");
+
+export class TaskStatus {
+  readonly problems: TaskProblems;
+  readonly #options: TaskStatusOptions;
+  #isRunning = false;
+  #isStalled = false;
+  #published = "";
+
+  constructor(options: TaskStatusOptions) {
+    this.#options = options;
+    this.problems = new TaskProblems({ ...options, onChange: () => this.#publishRunning() });
+  }
+
+  setState(state: ConnectorState, reason: string | undefined, sinceMs: number | undefined): void {
+    const { logger, hide, task, publish } = this.#options;
+    const trace = reason && hide(reason);
+    this.#isRunning = state === "RUNNING";
+    this.#published = "";
+    if (trace !== undefined) logger[state === "FAILED" ? "error" : "warn"](trace, { task, state });
+    if (this.#isRunning) this.#publishRunning();
+    else publish({ state, trace, sinceMs });
+  }
+
+  async watch<Result>(work: Promise<Result>): Promise<Result> {
+    const timer = this.#options.clock.setTimer(stalledMsMin, () => this.#setStalled(true), { background: true });
+    try {
+      return await work;
+    } finally {
+      timer.cancel();
+      if (this.#isStalled) this.#setStalled(false);
+    }
+  }
+
+  close(): void {
+    this.#isRunning = false;
+    this.problems.close();
+  }
+
+  #setStalled(isStalled: boolean): void {
+    const { code } = stalledProblem;
+    if (isStalled && this.#isRunning) this.#options.logger.warn(problemKinds[code].text, { code });
+    this.#isStalled = isStalled;
+    this.#publishRunning();
+  }
+
+  #publishRunning(): void {
+    if (!this.#isRunning) return;
+    const { trace, current } = this.problems;
+    const problems = this.#isStalled ? [stalledProblem, ...current] : current;
+    const status: ReportedStatus = { state: "RUNNING", trace, ...(problems.length > 0 && { problems }) };
+    const text = JSON.stringify(status);
+    if (text !== this.#published) this.#options.publish(status);
+    this.#published = text;
+  }
+}

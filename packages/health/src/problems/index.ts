@@ -1,0 +1,4 @@
+/** The model of problems. It has no dependencies, so that connectors, queries and tables can use it. */
+export * from "./catalogue.ts";
+export * from "./problem.ts";
+export * from "./problem-source.ts";

@@ -1,0 +1,26 @@
+/** What the servers of connectors, queries and tables offer to `samsa health`, the console and the metrics. */
+import type { Problem, ProblemFilter } from "./problem.ts";
+
+export const problemOwnerKinds = ["connector", "query", "table"] as const;
+
+export interface ProblemOwner {
+  readonly kind: (typeof problemOwnerKinds)[number];
+  readonly name: string;
+}
+
+export interface OwnedProblem extends Problem {
+  readonly owner: ProblemOwner;
+}
+
+/** Its functions have the permissions of one user. */
+export interface ProblemSource {
+  list(): Promise<readonly OwnedProblem[]>;
+  /** Returns the problems of this owner that have ended. */
+  acknowledge(name: string, filter: ProblemFilter): Promise<readonly Problem[]>;
+}
+
+/** Each of the servers answers `GET` here, and `DELETE` below it with an owner's name and the filter as the query. */
+export const problemsPath = "/samsa/problems";
+
+export const ownedBy = (owner: ProblemOwner, problems: readonly Problem[]): OwnedProblem[] =>
+  problems.map((problem) => ({ owner, ...problem }));

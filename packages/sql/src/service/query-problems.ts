@@ -1,0 +1,38 @@
+/** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
+
+import { canAcknowledge, ownedBy, type Problem, type ProblemSource } from "@samsa/health/problems";
+import { requirePermissions } from "../users/require-permissions.ts";
+import type { AuthenticatedUser } from "../users/user.ts";
+import type { CatalogueAndQueries } from "../users/visible-state.ts";
+import { hiddenReason } from "./introspection/introspection-context.ts";
+
+export function createQueryProblemSource(
+  visibleState: () => Promise<CatalogueAndQueries>,
+  user: AuthenticatedUser | undefined,
+): ProblemSource {
+  const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
+    problems.map((problem) =>
+      canAcknowledge(problem) && state.mayReadInputOf?.(id) === false
+        ? { ...problem, details: [hiddenReason] }
+        : problem,
+    );
+  return {
+    async list() {
+      const state = await visibleState();
+      return [...state.catalogue.queries.keys()].flatMap((name) =>
+        ownedBy({ kind: "query", name }, shown(state, name, state.queries.get(name)?.listProblems())),
+      );
+    },
+    async acknowledge(name, filter) {
+      const state = await visibleState();
+      const { queries } = state.catalogue;
+      const running = state.queries.get((queries.get(name) ?? queries.get(name.toUpperCase()))?.id ?? "");
+      if (running === undefined) throw new Error(`There is no query ${name}.`);
+      const { query, target, problems } = running;
+      // The same users may terminate it.
+      if (user !== undefined && user.principal !== query.author?.principal)
+        await requirePermissions(user, { writes: [target.topic] });
+      return shown(state, query.id, problems.acknowledge(filter));
+    },
+  };
+}
