@@ -1,13 +1,13 @@
 /** Users and rules with a real node: they are added, queried and removed. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { addRules } from "../operations/add-rules.ts";
-import { explainAccess } from "../operations/explain-access.ts";
-import { listRules } from "../operations/list-rules.ts";
-import { listUsers } from "../operations/list-users.ts";
-import { removeRule } from "../operations/remove-rule.ts";
-import { removeUser } from "../operations/remove-user.ts";
-import { setPassword } from "../operations/set-password.ts";
+import { addRules } from "../operations/access/add-rules.ts";
+import { explainAccess } from "../operations/access/explain-access.ts";
+import { listRules } from "../operations/access/list-rules.ts";
+import { listUsers } from "../operations/access/list-users.ts";
+import { removeRule } from "../operations/access/remove-rule.ts";
+import { removeUser } from "../operations/access/remove-user.ts";
+import { setPassword } from "../operations/access/set-password.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
 let running: ConsoleTestNode;

@@ -1,13 +1,13 @@
 /** The operations of the cluster page, with a real node: their figures match those of the client. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { abortTransaction } from "../operations/abort-transaction.ts";
-import { describeDirectories } from "../operations/describe-directories.ts";
-import { describeQuorum } from "../operations/describe-quorum.ts";
-import { describeReplicas } from "../operations/describe-replicas.ts";
-import { findHangingTransactions } from "../operations/find-hanging-transactions.ts";
-import { listOpenTransactions } from "../operations/list-open-transactions.ts";
-import { listReassignments } from "../operations/list-reassignments.ts";
+import { abortTransaction } from "../operations/cluster/abort-transaction.ts";
+import { describeDirectories } from "../operations/cluster/describe-directories.ts";
+import { describeQuorum } from "../operations/cluster/describe-quorum.ts";
+import { describeReplicas } from "../operations/cluster/describe-replicas.ts";
+import { findHangingTransactions } from "../operations/cluster/find-hanging-transactions.ts";
+import { listOpenTransactions } from "../operations/cluster/list-open-transactions.ts";
+import { listReassignments } from "../operations/cluster/list-reassignments.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import {
   hangingProducerId,

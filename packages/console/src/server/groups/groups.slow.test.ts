@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type GroupProgress, groupProgress } from "../live/group-progress.ts";
-import { deleteGroup } from "../operations/delete-group.ts";
-import { deleteGroupOffsets } from "../operations/delete-group-offsets.ts";
-import { findLateGroups } from "../operations/find-late-groups.ts";
-import { listGroups } from "../operations/list-groups.ts";
-import { measureGroups } from "../operations/measure-groups.ts";
-import { planReset } from "../operations/plan-reset.ts";
-import { readGroupLags } from "../operations/read-group-lags.ts";
-import { removeGroupMember } from "../operations/remove-group-member.ts";
-import { resetGroup } from "../operations/reset-group.ts";
+import { deleteGroup } from "../operations/groups/delete-group.ts";
+import { deleteGroupOffsets } from "../operations/groups/delete-group-offsets.ts";
+import { findLateGroups } from "../operations/groups/find-late-groups.ts";
+import { listGroups } from "../operations/groups/list-groups.ts";
+import { measureGroups } from "../operations/groups/measure-groups.ts";
+import { planReset } from "../operations/groups/plan-reset.ts";
+import { readGroupLags } from "../operations/groups/read-group-lags.ts";
+import { removeGroupMember } from "../operations/groups/remove-group-member.ts";
+import { resetGroup } from "../operations/groups/reset-group.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
 let running: ConsoleTestNode;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { murmur2PartitionForKey } from "@samsa/client/internals";
-import { readRecords } from "../operations/read-records.ts";
+import { readRecords } from "../operations/records/read-records.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 import { collectFeedStates } from "../testing/follow-feed.ts";
 import { copyRecords } from "./copy-records.ts";

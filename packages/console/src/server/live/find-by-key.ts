@@ -1,7 +1,7 @@
 /** Finds the newest record with a key. The last state has the result. */
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
-import { isolationSchema } from "../operations/read-records.ts";
+import { isolationSchema } from "../operations/records/read-records.ts";
 import { findNewestRecordByKey } from "../records/newest-with-key.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";

@@ -5,7 +5,7 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
-import { isolationSchema } from "../operations/read-records.ts";
+import { isolationSchema } from "../operations/records/read-records.ts";
 import { EventLoopYielder } from "../records/time-slicer.ts";
 import {
   type PartitionPosition,

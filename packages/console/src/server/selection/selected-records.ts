@@ -1,7 +1,7 @@
 /** The records that are saved as a file or copied: a range of a topic, the matches of a search, or the newest of them. */
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { isolationSchema } from "../operations/read-records.ts";
+import { isolationSchema } from "../operations/records/read-records.ts";
 import { fetchBytesPerPartition, openRecordSources } from "../records/open-record-sources.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { EventLoopYielder } from "../records/time-slicer.ts";

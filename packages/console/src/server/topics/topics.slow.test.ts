@@ -1,17 +1,17 @@
 /** Topics and the whole cluster, with a real node. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { addPartitions } from "../operations/add-partitions.ts";
-import { changeSetting } from "../operations/change-setting.ts";
-import { countLag } from "../operations/count-lag.ts";
-import { createTopic } from "../operations/create-topic.ts";
-import { deleteTopic } from "../operations/delete-topic.ts";
-import { describeCluster } from "../operations/describe-cluster.ts";
-import { describeSettings } from "../operations/describe-settings.ts";
-import { emptyTopic } from "../operations/empty-topic.ts";
-import { measureTopics } from "../operations/measure-topics.ts";
-import { readThroughput } from "../operations/read-throughput.ts";
-import { readTopicSizes } from "../operations/read-topic-sizes.ts";
+import { describeCluster } from "../operations/cluster/describe-cluster.ts";
+import { readThroughput } from "../operations/cluster/read-throughput.ts";
+import { countLag } from "../operations/groups/count-lag.ts";
+import { addPartitions } from "../operations/topics/add-partitions.ts";
+import { changeSetting } from "../operations/topics/change-setting.ts";
+import { createTopic } from "../operations/topics/create-topic.ts";
+import { deleteTopic } from "../operations/topics/delete-topic.ts";
+import { describeSettings } from "../operations/topics/describe-settings.ts";
+import { emptyTopic } from "../operations/topics/empty-topic.ts";
+import { measureTopics } from "../operations/topics/measure-topics.ts";
+import { readTopicSizes } from "../operations/topics/read-topic-sizes.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
 let running: ConsoleTestNode;

@@ -1,8 +1,8 @@
 /** Schemas as text: formatted, compared, and with the position of an error. */
 import { diffLines } from "diff";
 import { findPositionInErrorMessage, type TextPosition, textPositionAtOffset } from "../../editor/text-position.ts";
-import { findJsonError } from "../topic/json-error.ts";
-import { tokenizeJson } from "../topic/json-text.ts";
+import { findJsonError } from "../topic/dialogs/json-error.ts";
+import { tokenizeJson } from "../topic/values/json-text.ts";
 
 /** An object or a list without others in it, as `tokenizeJson` prints it. Strings have no line feeds. */
 const innermost = /[{[]\n(?:.*[^{[\n]\n)+? *[}\]]/g;

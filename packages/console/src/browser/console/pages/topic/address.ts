@@ -1,5 +1,5 @@
 /** The state of a topic's page as part of its URL, so every view can be shared as a link. */
-import type { LogPosition } from "./records-in-view.ts";
+import type { LogPosition } from "./records/records-in-view.ts";
 
 export interface RecordLocation {
   readonly partition: number;

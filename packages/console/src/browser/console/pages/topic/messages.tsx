@@ -8,15 +8,15 @@ import { callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
 import { formatLogPosition, formatRecordLocation, type RecordLocation } from "./address.ts";
-import { GoToPositionForm } from "./go-to-form.tsx";
-import { RecordDetails } from "./record-details.tsx";
-import { RecordList } from "./record-list.tsx";
-import type { PartitionOffsetRanges } from "./rows.ts";
-import { SearchForm } from "./search-form.tsx";
-import { type RecordSearch, toSearchUrlParams } from "./search-query.ts";
-import { SearchResults } from "./search-results.tsx";
-import { useOffsetHistory } from "./use-history.ts";
-import { useRecords } from "./use-records.ts";
+import { useOffsetHistory } from "./log/use-history.ts";
+import { RecordDetails } from "./records/record-details.tsx";
+import { RecordList } from "./records/record-list.tsx";
+import type { PartitionOffsetRanges } from "./records/rows.ts";
+import { useRecords } from "./records/use-records.ts";
+import { GoToPositionForm } from "./search/go-to-form.tsx";
+import { SearchForm } from "./search/search-form.tsx";
+import { type RecordSearch, toSearchUrlParams } from "./search/search-query.ts";
+import { SearchResults } from "./search/search-results.tsx";
 import type { TopicUrlState } from "./use-topic-address.ts";
 
 interface MessagesProps {

@@ -10,8 +10,8 @@ import {
   type TopicUrlParams,
 } from "./address.ts";
 import { goBackInHistory, matchesPreviousHistoryEntry, planBrowserHistoryUpdate } from "./back-button.ts";
-import type { LogPosition } from "./records-in-view.ts";
-import { parseSearchUrlParams, type RecordSearch } from "./search-query.ts";
+import type { LogPosition } from "./records/records-in-view.ts";
+import { parseSearchUrlParams, type RecordSearch } from "./search/search-query.ts";
 
 export interface TopicUrlState {
   /** Where the list of messages starts. */

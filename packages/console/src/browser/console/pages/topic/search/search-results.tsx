@@ -1,0 +1,105 @@
+/** The matches of a search, the newest first, while it is running and afterwards. */
+import { type Ref, useMemo, useState } from "react";
+import type { RecordDto } from "../../../../../server/records/to-record-dto.ts";
+import { formatCount } from "../../../../look/format.ts";
+import { ErrorNotice } from "../../../parts/notices.tsx";
+import type { RecordLocation } from "../address.ts";
+import { formatTime } from "../format-time.ts";
+import { RecordList } from "../records/record-list.tsx";
+import type { LogPosition, RecordListRows } from "../records/records-in-view.ts";
+import type { PartitionOffsetRanges } from "../records/rows.ts";
+import type { RecordSearch } from "./search-query.ts";
+import { type SearchProgress, useSearch } from "./use-search.ts";
+
+interface SearchResultsProps {
+  readonly topic: string;
+  readonly search: RecordSearch;
+  readonly at: LogPosition;
+  readonly bounds: PartitionOffsetRanges;
+  readonly list: Ref<HTMLDivElement>;
+  readonly selected: RecordLocation | undefined;
+  readonly select: (record: RecordDto) => void;
+  readonly open: (record: RecordDto) => void;
+  readonly close: () => void;
+  readonly find: (search: RecordSearch | undefined) => void;
+}
+
+const nothing = (): void => {};
+
+export function SearchResults({ topic, search, at, bounds, find, ...list }: SearchResultsProps) {
+  const { found, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+  const [target] = useState({ row: 0 });
+  const rows = useMemo<RecordListRows>(
+    () => ({
+      records: found,
+      first: 0,
+      total: found.length,
+      moved: 0,
+      target,
+      isAtStart: true,
+      isAtEnd: true,
+      isNearEnd: true,
+      isJumping: false,
+      waiting: 0,
+      error: undefined,
+    }),
+    [found, target],
+  );
+  return (
+    <div className="messages-list">
+      <div className="messages-status">
+        <p role="status">{formatProgress(found.length, at, progress)}</p>
+        {progress.isRunning && (
+          <button type="button" className="button small" onClick={progress.stop}>
+            Stop
+          </button>
+        )}
+        {progress.goOn !== undefined && (
+          <button type="button" className="button small" onClick={progress.goOn}>
+            Continue
+          </button>
+        )}
+        {search.kind === "fields" && found.length === 0 && !progress.isRunning && (
+          <button type="button" className="button small" onClick={() => find({ ...search, kind: "text" })}>
+            Search for it as a text
+          </button>
+        )}
+        <button type="button" className="button small" onClick={() => find(undefined)}>
+          All messages
+        </button>
+        {progress.isRunning && (
+          <progress value={progress.searched} max={Math.max(1, progress.total)} aria-label="Searched" />
+        )}
+      </div>
+      {error !== undefined && <ErrorNotice error={error} />}
+      {lacksSchemas && (
+        <p className="notice warning">
+          The schema registry is unavailable, so keys and values of 8 bytes were searched as bytes. If they have a
+          schema, matches may be missing.
+        </p>
+      )}
+      <RecordList
+        {...list}
+        rows={rows}
+        isLive={false}
+        beginsAtTop
+        load={nothing}
+        jump={nothing}
+        jumpToRow={nothing}
+        setAtBottom={nothing}
+        setPointedAt={nothing}
+      />
+    </div>
+  );
+}
+
+function formatProgress(found: number, at: LogPosition, { searched, total, time, isRunning }: SearchProgress): string {
+  if (total === 0 && isRunning) return "Searching …";
+  const since = typeof at === "object" && "time" in at ? ` since ${formatTime(at.time)}` : "";
+  const words = `${formatCount(found)} found`;
+  const order = found > 1 ? ", newest first" : "";
+  if (searched === total) return `${words} in ${formatCount(total)} messages${since}${order}`;
+  const back = time === null ? "" : `, back to ${formatTime(time)}`;
+  const left = `${formatCount(total - searched)} are left${since}`;
+  return `${words}${order}. ${formatCount(searched)} messages searched${back}; ${left}`;
+}

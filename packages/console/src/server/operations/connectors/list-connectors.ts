@@ -1,0 +1,20 @@
+/** All connectors of the Connect worker by name, with their state and their lag. */
+import { Type } from "typebox";
+import { requireConnectWorker } from "../../connect-worker.ts";
+import { defineApiOperation } from "../../operation.ts";
+import { permittedTopics } from "../../platform/topic-permissions.ts";
+
+export const listConnectors = defineApiOperation({
+  access: "read",
+  input: Type.Object({}),
+  needs: () => ({ cluster: ["Describe"] }),
+  async handle(context) {
+    const connectors = await requireConnectWorker(context).list();
+    const named = connectors.flatMap(({ topics }) => topics);
+    const visible = await permittedTopics(context.admin, named, "DESCRIBE");
+    return connectors.map(({ deadLetterTopic: _, ...connector }) => ({
+      ...connector,
+      topics: connector.topics.filter((topic) => visible.has(topic)),
+    }));
+  },
+});

@@ -1,0 +1,20 @@
+/** All topics of the cluster, with the columns that need no further requests. */
+import { Type } from "typebox";
+import { defineApiOperation } from "../../operation.ts";
+import { isInternalTopic } from "../../topics/internal-topics.ts";
+
+export const listTopics = defineApiOperation({
+  access: "read",
+  input: Type.Object({}),
+  async handle({ admin }) {
+    const topics = await admin.topics.list();
+    return topics.map(({ name, isInternal, partitions }) => ({
+      name,
+      isInternal: isInternalTopic({ name, isInternal }),
+      partitions: partitions.length,
+      replicationFactor: partitions[0]?.replicas.length ?? 0,
+      withoutLeader: partitions.filter(({ leader }) => leader < 0).length,
+      notInSync: partitions.filter(({ replicas, inSyncReplicas }) => inSyncReplicas.length < replicas.length).length,
+    }));
+  },
+});
