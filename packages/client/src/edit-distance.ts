@@ -1,13 +1,16 @@
-/** Counts the letters that have to be added, removed or changed. For suggestions after a typo. */
+/** Counts the letters to add, remove or change; swapping two neighbours is one edit. For suggestions after a typo. */
 export function editDistance(from: string, to: string): number {
-  let above = Array.from({ length: to.length + 1 }, (_, column) => column);
+  const rows = [Array.from({ length: to.length + 1 }, (_, column) => column)];
+  const cell = (row: number, column: number): number => rows[row]?.[column] ?? 0;
   for (let row = 1; row <= from.length; row++) {
     const current = [row];
+    rows.push(current);
     for (let column = 1; column <= to.length; column++) {
-      const exchanged = (above[column - 1] ?? 0) + (from[row - 1] === to[column - 1] ? 0 : 1);
-      current.push(Math.min(exchanged, (above[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
+      const exchanged = cell(row - 1, column - 1) + (from[row - 1] === to[column - 1] ? 0 : 1);
+      const isSwapped = row > 1 && column > 1 && from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1];
+      const swapped = isSwapped ? cell(row - 2, column - 2) + 1 : exchanged;
+      current.push(Math.min(exchanged, swapped, cell(row - 1, column) + 1, cell(row, column - 1) + 1));
     }
-    above = current;
   }
-  return above[to.length] ?? 0;
+  return cell(from.length, to.length);
 }

@@ -2,10 +2,13 @@
  * `samsa groups reset-offsets`: changes the committed offsets of a group without members. By default it only shows the
  * changes; --execute applies them.
  */
+
 import { readFileSync } from "node:fs";
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
+import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { parseWholeNumber } from "../cluster-command/connection.ts";
 import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
 import { formatResetOffsets } from "../kafka-output/groups.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
@@ -186,4 +189,23 @@ function offsetsOfFile(file: string, group: string): NewOffset[] {
       throw new StartError(`${file}: "${line}" is not in the format topic,partition,offset`);
     return ofGroup === group ? [{ topic, partition: Number(partition), offset: Number(offset) }] : [];
   });
+}
+
+export function addResetOptions(command: Command): Command {
+  return command
+    .option("--all-topics", "reset-offsets: all topics for which the group has offsets")
+    .option("--to-earliest", "reset-offsets: to the earliest offset")
+    .option("--to-latest", "reset-offsets: to the latest offset")
+    .option("--to-current", "reset-offsets: to the current offset, or to the latest where the group has none")
+    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
+    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
+    .option(
+      "--to-datetime <time>",
+      "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
+    )
+    .option("--by-duration <duration>", "reset-offsets: to the first record since this duration ago, such as PT1H30M")
+    .option("--from-file <file>", "reset-offsets: to the offsets in a CSV file, as written by --export")
+    .option("--dry-run", "reset-offsets: show the new offsets without applying them (default)")
+    .option("--execute", "reset-offsets: apply the new offsets")
+    .option("--export", "reset-offsets: print the new offsets as CSV");
 }

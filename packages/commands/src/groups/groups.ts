@@ -12,7 +12,6 @@ import {
   addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
-  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
@@ -21,7 +20,7 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
-import { type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
+import { addResetOptions, type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
 
 interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOffsetsOptions {
   readonly group?: readonly string[];
@@ -48,26 +47,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "delete-offsets, reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
       collectRepeatedOption,
     )
-    .option("--member <id>", "remove-member: the member id; may be repeated", collectRepeatedOption)
-    .option("--all-topics", "reset-offsets: all topics with committed offsets")
-    .option("--to-earliest", "reset-offsets: to the earliest offset")
-    .option("--to-latest", "reset-offsets: to the latest offset")
-    .option("--to-current", "reset-offsets: to the current offset")
-    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
-    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
-    .option(
-      "--to-datetime <time>",
-      "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
-    )
-    .option("--by-duration <duration>", "reset-offsets: to the first record since this duration ago, such as PT1H30M")
-    .option("--from-file <file>", "reset-offsets: to the offsets in a CSV file, as written by --export")
-    .option("--dry-run", "reset-offsets: show the new offsets without applying them (default)")
-    .option("--execute", "reset-offsets: apply the new offsets")
-    .option("--export", "reset-offsets: print the new offsets as CSV")
-    .option(
-      "--validate-regex <pattern>",
-      "check whether this regular expression is valid for subscriptions of consumer groups",
-    );
+    .option("--member <id>", "remove-member: the member id; may be repeated", collectRepeatedOption);
+  addResetOptions(command).option(
+    "--validate-regex <pattern>",
+    "check whether this regular expression is valid for subscriptions of consumer groups",
+  );
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: GroupsOptions) => {

@@ -9,13 +9,12 @@ import {
   addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
-  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
+import { addResetOptions, type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
 import {
   type DescribeShareGroupOptions,
   describeShareGroups,
@@ -42,22 +41,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "--topic <topic>",
       "delete-offsets: a topic; reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
       collectRepeatedOption,
-    )
-    .option("--all-topics", "reset-offsets: all topics that the group has read")
-    .option("--to-earliest", "reset-offsets: to the earliest offset")
-    .option("--to-latest", "reset-offsets: to the latest offset")
-    .option("--to-current", "reset-offsets: to the current offset, or to the latest where the group has none")
-    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
-    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
-    .option(
-      "--to-datetime <time>",
-      "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
-    )
-    .option("--by-duration <duration>", "reset-offsets: to the first record since this duration ago, such as PT1H30M")
-    .option("--from-file <file>", "reset-offsets: to the offsets in a CSV file, as written by --export")
-    .option("--export", "reset-offsets: print the new offsets as CSV without applying them")
-    .option("--dry-run", "reset-offsets: show the new offsets without applying them (default)")
-    .option("--execute", "reset-offsets: apply the new offsets");
+    );
+  addResetOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: ShareGroupsOptions) => {
