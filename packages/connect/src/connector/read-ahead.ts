@@ -1,6 +1,7 @@
 /** Lets a sink read later records of a partition before they are delivered, and what other tasks have done. */
-import type { IdentifiedTopic } from "./deleted-topics.ts";
+
 import type { PartitionOffset, SinkRecord } from "./index.ts";
+import type { IdentifiedTopic } from "./topics/deleted-topics.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {

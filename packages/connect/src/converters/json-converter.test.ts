@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Data, Schema } from "../connector/index.ts";
-import { dateSchema, logicalTypeNames, timestampSchema } from "../connector/logical-names.ts";
+import { dateSchema, logicalTypeNames, timestampSchema } from "../connector/values/logical-names.ts";
 import { JsonConverter } from "./json-converter.ts";
 import { plainConverter } from "./plain-converter.ts";
 

@@ -1,8 +1,8 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
 import { isPlainObject, isRawJsonNumber, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { decimalBytesToText, decimalScaleOf, formatDecimalAtScale } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
 import {

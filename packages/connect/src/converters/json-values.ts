@@ -12,8 +12,8 @@ import {
   toRawJsonNumber,
 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { decimalScaleOf, decimalToBytes, decimalToJsonNumber } from "./decimals.ts";
 import { isDate, toPlainForm } from "./plain-forms.ts";
 import {

@@ -1,8 +1,8 @@
 /** Values as text, for `StringConverter`, headers, files and `Cast`. */
 import { formatIsoDate, formatIsoTime, formatIsoTimestamp, toBufferView } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
-import { requireWellFormedText } from "../connector/well-formed-text.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
+import { requireWellFormedText } from "../connector/values/well-formed-text.ts";
 import { toJsonValue } from "./json-values.ts";
 import { toPlainForm } from "./plain-forms.ts";
 

@@ -1,5 +1,12 @@
 /** The problems that outlast their task. Each is a note of its connector in `connect-offsets`. */
-import { isProblemCode, mergeProblems, type Problem, problemIfAny, problemKinds } from "@samsa/health/problems";
+import {
+  isProblemCode,
+  mergeProblems,
+  type Problem,
+  problemIfAny,
+  problemKey,
+  problemKinds,
+} from "@samsa/health/problems";
 import { earlierSentencesOf } from "../compat/earlier-problems.ts";
 import type { SourceOffset } from "../connector/records.ts";
 import { problemNoteKind } from "../storage/notes.ts";
@@ -24,12 +31,15 @@ export function readStoredProblems(notes: readonly StoredOffset[]): StoredProble
         : problemIfAny("other", "", earlierSentencesOf(note));
     return problems.map((problem) => ({ ...note, task: Number(task) || 0, problem }));
   });
-// The notes are in several partitions, so their order differs after each replay.
-return all.sort((a, b) => problemKey(a.problem).localeCompare(problemKey(b.problem), "en"));
+  // The notes are in several partitions, so their order differs after each replay.
+  return all.sort(
+    (a, b) =>
+      Number(problemKey(a.problem) > problemKey(b.problem)) - Number(problemKey(a.problem) < problemKey(b.problem)),
+  );
 }
 
 /** The next record would raise the problem of a setting again, so its note stays. */
-export function acknowledgedOffset({ problem, offset }: StoredProblem): SourceOffset | undefined {
+function acknowledgedOffset({ problem, offset }: StoredProblem): SourceOffset | undefined {
   if (problemKinds[problem.code].ends !== "settings") return undefined;
   const acknowledged = [...parseSentences(offset.acknowledged), ...problem.details];
   return { settings: offset.settings, acknowledged: JSON.stringify(acknowledged) };

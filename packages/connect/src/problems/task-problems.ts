@@ -20,7 +20,7 @@ import type { ProblemReporter } from "./problem-reporter.ts";
 import { parseSentences, readStoredProblems, type StoredProblem } from "./stored-problems.ts";
 
 /** Further ones are stored without their subject. */
-const storedMax = 1000;
+const storedMax = 200;
 /** Of a status, which is one record. */
 const currentMax = 100;
 const tracedMax = 10;

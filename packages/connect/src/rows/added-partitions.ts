@@ -1,8 +1,8 @@
 /** Added partitions take over keys. A sink that begins one before it has the older records of the others reorders rows. */
 import { formatTopicPartition } from "@samsa/client/internals";
 import { createProblem } from "@samsa/health/problems";
-import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { PartitionOffset, SinkPartition } from "../connector/index.ts";
+import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import { noteKeys, type SinkStateStorage } from "../storage/notes.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 

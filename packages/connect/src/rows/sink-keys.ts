@@ -14,10 +14,10 @@ import {
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import type { SourcePartition } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
-import { unquoteJsonString } from "../connector/quoted-keys.ts";
-import { parseSourceTable, type SourceTable } from "../connector/source-table.ts";
-import { tableHeaderName } from "../connector/truncate-header.ts";
-import { sinkRecordTypesOf, valueTypeOfConnectData } from "../connector/types.ts";
+import { unquoteJsonString } from "../connector/rows/quoted-keys.ts";
+import { parseSourceTable, type SourceTable } from "../connector/rows/source-table.ts";
+import { tableHeaderName } from "../connector/rows/truncate-header.ts";
+import { sinkRecordTypesOf, valueTypeOfConnectData } from "../connector/values/types.ts";
 import { plainConverter } from "../converters/index.ts";
 import { noteKeys, type SinkStateStorage } from "../storage/notes.ts";
 import type { ConnectRecord } from "../transforms/index.ts";

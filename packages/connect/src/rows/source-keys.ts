@@ -9,9 +9,9 @@ import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/pr
 import { parseExactJson, printType, typesHeaderName } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import type { SourcePartition, TopicRouting } from "../connector/index.ts";
-import { listTopicPartitions, topicHasRecords } from "../connector/topic-records.ts";
-import { mergedTablesHeaderName, shardedTableHeaderName } from "../connector/truncate-header.ts";
-import { encodedTypeOfConnectSchema } from "../connector/types.ts";
+import { mergedTablesHeaderName, shardedTableHeaderName } from "../connector/rows/truncate-header.ts";
+import { listTopicPartitions, topicHasRecords } from "../connector/topics/topic-records.ts";
+import { encodedTypeOfConnectSchema } from "../connector/values/types.ts";
 import { plainConverter } from "../converters/index.ts";
 import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";

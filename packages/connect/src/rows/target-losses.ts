@@ -10,7 +10,7 @@ import { sleep, type Timer } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
 import { messageWithCauses } from "../connect-error.ts";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../connector/index.ts";
-import type { TargetMark, TargetMarks } from "../connector/target-mark.ts";
+import type { TargetMark, TargetMarks } from "../connector/rows/target-mark.ts";
 import { noteKeys, type SinkStateStorage } from "../storage/notes.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import { settingsMatchingPattern, shortJsonHash } from "./key-formats.ts";

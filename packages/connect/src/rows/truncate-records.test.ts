@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 import { isRedisValueSinkRow } from "../connectors/redis/stored-rows.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { transformsDroppedBeforeImage, transformsDroppedTruncate } from "./truncate-records.ts";

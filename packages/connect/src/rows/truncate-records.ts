@@ -3,7 +3,7 @@
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { isDebeziumEnvelope, isPlainObject, placeholderPredicate } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../transforms/index.ts";

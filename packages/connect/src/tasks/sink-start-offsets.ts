@@ -5,9 +5,9 @@
 import type { Consumer } from "@samsa/client";
 import { formatTopicPartition } from "@samsa/client/internals";
 import { createProblem } from "@samsa/health/problems";
-import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type { SinkPartition } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
+import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import { noteKeys, type SinkStateStorage } from "../storage/notes.ts";
 import type { TaskContext } from "./task-context.ts";
 

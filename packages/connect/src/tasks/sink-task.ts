@@ -7,8 +7,6 @@ import type { Consumer, KafkaError, Producer, TopicPartition } from "@samsa/clie
 import { ReplacedLogDetector } from "@samsa/client/internals";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { typesHeaderName } from "@samsa/values";
-import { filterOfDeletedTopics } from "../connector/deleted-topics.ts";
-import { fetchGroupOffsets } from "../connector/group-offsets.ts";
 import type {
   OpenSink,
   PartitionOffset,
@@ -19,7 +17,9 @@ import type {
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
-import { computeRecordFingerprint, type FingerprintingSink } from "../connector/record-fingerprint.ts";
+import { computeRecordFingerprint, type FingerprintingSink } from "../connector/rows/record-fingerprint.ts";
+import { filterOfDeletedTopics } from "../connector/topics/deleted-topics.ts";
+import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import { withPlainValues } from "../transforms/custom-transform.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";

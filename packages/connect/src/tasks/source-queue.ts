@@ -7,7 +7,7 @@
 import { json } from "@samsa/client";
 import { parseRoundedJson } from "@samsa/values";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
-import { estimateValueBytes } from "../connector/value-bytes.ts";
+import { estimateValueBytes } from "../connector/values/value-bytes.ts";
 import { copyData, copyMembers } from "../converters/copy-data.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { TaskStopped } from "./task-context.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createDecoder, printType } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Data, Schema } from "../connector/index.ts";
-import { sinkRecordTypesOf } from "../connector/types.ts";
+import { sinkRecordTypesOf } from "../connector/values/types.ts";
 import { createEnvelopeSchema, createKeySchema } from "../connectors/debezium/envelope-schema.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";

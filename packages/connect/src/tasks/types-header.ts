@@ -18,9 +18,9 @@ import {
 } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import type { Data, Schema } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
-import { encodedTypeOfConnectSchema } from "../connector/types.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
+import { encodedTypeOfConnectSchema } from "../connector/values/types.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { decodeKeyColumns, readWindowedKey } from "./key-columns.ts";

@@ -14,9 +14,9 @@ import {
   typeOfConnectLogicalName,
 } from "@samsa/values";
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
 import { memoize } from "../connector/memoize.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
+import { valueTypeOfConnectData } from "../connector/values/types.ts";
 import { isDate } from "../converters/plain-forms.ts";
 import { dateValueMapper } from "../converters/value-mappers.ts";
 import { formatLogicalTime, valueToText } from "../converters/value-text.ts";

@@ -1,8 +1,8 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
 import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson, type Type } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
-import { physicalTableFieldName } from "../connector/source-table.ts";
-import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/types.ts";
+import { physicalTableFieldName } from "../connector/rows/source-table.ts";
+import { encodedTypeOfConnectSchema, valueTypeOfConnectData } from "../connector/values/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { isBlankText } from "./cast-values.ts";
 import { dayMs } from "./date-patterns/calendar.ts";

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, withoutProtobufWrapper } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
-import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 import {
   fieldDataAtPath,
   getStructFieldData,

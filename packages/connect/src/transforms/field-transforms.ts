@@ -2,7 +2,7 @@
 import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
-import { timestampSchema } from "../connector/logical-names.ts";
+import { timestampSchema } from "../connector/values/logical-names.ts";
 import { toPlainForm } from "../converters/plain-forms.ts";
 import {
   getStructFieldData,

@@ -1,8 +1,8 @@
 /** Kafka's `MaskField`. */
 import { envelopeOperationOf, isRawJsonNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { logicalTypeNames } from "../connector/logical-names.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { logicalTypeNames } from "../connector/values/logical-names.ts";
+import { valueTypeOfConnectData } from "../connector/values/types.ts";
 import { hasToJson, isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { castValue } from "./cast-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";

@@ -7,7 +7,7 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
-import { valueTypeOfConnectData, valueTypeOfConnectSchema } from "../connector/types.ts";
+import { valueTypeOfConnectData, valueTypeOfConnectSchema } from "../connector/values/types.ts";
 import { isClassInstance, readFromProperties, toPlainForm } from "../converters/plain-forms.ts";
 import type { ReportProblem } from "./transform.ts";
 

@@ -9,8 +9,8 @@ import {
   type Type,
 } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
-import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
-import { valueTypeOfConnectData } from "../connector/types.ts";
+import { dateSchema, timeSchema, timestampSchema } from "../connector/values/logical-names.ts";
+import { valueTypeOfConnectData } from "../connector/values/types.ts";
 import { isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { toPrintedInteger } from "../converters/value-mappers.ts";
 import { isBlankText, numberOfObject } from "./cast-values.ts";

@@ -1,6 +1,6 @@
 /** Transforms change single records between a connector and Kafka. */
 import type { Data, Header, SettingDefinitions, Settings } from "../connector/index.ts";
-import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 
 /** The common part of the records of sources and sinks. */
 export interface ConnectRecord {

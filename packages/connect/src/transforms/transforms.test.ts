@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { parseLosslessJson, parseType } from "@samsa/values";
 import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
-import { truncateHeaderName } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 import { rowToDocument } from "../connectors/row-changes/document.ts";
 import { sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
 import { simpleHeaderConverter } from "../converters/header-converter.ts";

@@ -260,8 +260,6 @@ for (const [cause, removeTombstone] of Object.entries(tombstoneRemovals)) {
 
 /** Makes one commit, dated back by ten seconds and without the properties about late records. */
 class EarlierReleaseVersions extends FileMetadataStore {
-  /** The age of its snapshot. */
-  ageMs = 0;
   #hasCommitted = false;
 
   override create(...[metadata]: Parameters<TableMetadataStore["create"]>) {
@@ -274,7 +272,7 @@ class EarlierReleaseVersions extends FileMetadataStore {
     this.#hasCommitted = true;
     const updates = change.updates.map((update) => {
       if (update.action === "add-snapshot")
-        return { ...update, snapshot: { ...update.snapshot, "timestamp-ms": nowMs - this.ageMs } };
+        return { ...update, snapshot: { ...update.snapshot, "timestamp-ms": nowMs } };
       if (update.action !== "set-properties") return update;
       const kept = Object.entries(update.updates).filter(([name]) => name.startsWith("samsa.offset."));
       return { ...update, updates: Object.fromEntries(kept) };
@@ -299,13 +297,13 @@ for (const [time, aheadMs] of [
     assert(!(await hasKey(topic, "a")));
   });
 
-for (const [cause, ageMs, lateAgeMs, warns] of [
+for (const [cause, ageMs, lateAgeMs, isBack] of [
   ["retention", 5000, 6000, true],
   ["retention", -600_000, -300_000, true],
   ["compaction", 5000, 6000, true],
   ["nothing", 5000, 6000, false],
 ] as const)
-  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if ${cause} removed a tombstone from the ${ageMs > 0 ? "past" : "future"} before an older record`, async () => {
+  test(`an Iceberg table of an earlier release ${isBack ? "gets" : "does not get"} a deleted key back if ${cause} removed a tombstone from the ${ageMs > 0 ? "past" : "future"} before an older record`, async () => {
     const [topic, nowMs] = [`forgotten-${cause}-${ageMs}`, Date.now()];
     await admin.topics.create([{ name: topic, partitions: 2 }]);
     await producer.send(topic, { partition: 0, key: "a", value: null, timestamp: nowMs - ageMs });
@@ -313,8 +311,8 @@ for (const [cause, ageMs, lateAgeMs, warns] of [
     await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
     if (cause !== "nothing") await tombstoneRemovals[cause](topic);
     await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp: nowMs - lateAgeMs });
-    assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), warns);
-    assert.equal(await hasKey(topic, "a"), warns);
+    await writeTable(topic);
+    assert.equal(await hasKey(topic, "a"), isBack);
   });
 
 for (const [name, configs, removed] of [
@@ -330,70 +328,6 @@ for (const [name, configs, removed] of [
     await producer.send(topic, { partition: 1, key: "a", value: "{}" });
     assert.deepEqual((await writeTable(topic)).warnings, []);
     assert(await hasKey(topic, "a"));
-  });
-
-for (const [key, value] of [
-  ["message.timestamp.after.max.ms", "1000"],
-  ["message.timestamp.type", "LogAppendTime"],
-] as const)
-  test(`an Iceberg table of an earlier release warns of deleted keys if a tombstone of its last seconds was removed (${key}=${value})`, async () => {
-    const topic = `last-seconds-${value}`;
-    await admin.topics.create([{ name: topic, partitions: 2, configs: { [key]: value } }]);
-    await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
-      await transaction.send(topic, { partition: 1, key: "a", value: "{}" });
-      await producer.send(topic, { partition: 0, key: "a", value: null });
-      await writeTable(topic, { versions: new EarlierReleaseVersions(warehouse, topic) });
-      await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
-    });
-    while (!(await hasKey(topic, "a"))) await writeTable(topic);
-    assert.match((await writeTable(topic)).warnings.join(), /deleted keys/);
-  });
-
-for (const [removed, ageSeconds, warns] of [
-  [1, 4200, false],
-  [1, 3591, true],
-  [3, 4200, true],
-] as const)
-  test(`an Iceberg table of an earlier release ${warns ? "warns" : "does not warn"} of deleted keys if a snapshot of ${ageSeconds} seconds ago has 2 records and ${removed} were removed`, async () => {
-    const topic = `snapshot-${removed}-${ageSeconds}`;
-    await admin.topics.create([{ name: topic, partitions: 2 }]);
-    for (const ageMs of [ageSeconds * 1000, 0]) {
-      for (const key of ["b", "d"])
-        await producer.send(topic, { partition: 0, key, value: "{}", timestamp: Date.now() - ageMs });
-      await writeTable(topic, { versions: Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs }) });
-    }
-    await admin.records.delete([{ topic, partition: 0, offset: removed }]);
-    for (const key of ["a", "c"]) {
-      await producer.send(topic, { partition: 1, key, value: "{}" });
-      assert.equal(/deleted keys/.test((await writeTable(topic)).warnings.join()), warns);
-      assert(await hasKey(topic, key));
-    }
-  });
-
-for (const [newRecords, ageMs] of [
-  [4, 0],
-  [1, 7_200_000],
-  [5, 7_200_000],
-] as const)
-  test(`an Iceberg table of an earlier release warns of deleted keys if an old snapshot has the offsets of another topic (new records: ${newRecords})`, async () => {
-    const topic = `foreign-rows-${newRecords}`;
-    const versions = (ageMs: number) => Object.assign(new EarlierReleaseVersions(warehouse, topic), { ageMs });
-    await admin.topics.create([topic, `${topic}-before`].map((name) => ({ name, partitions: 2 })));
-    for (const key of "bcd") await producer.send(`${topic}-before`, { partition: 0, key, value: "{}" });
-    await writeTable(`${topic}-before`, { versions: versions(4_200_000) });
-    const store = new FileMetadataStore(warehouse, topic);
-    const before = (await store.load()) ?? assert.fail();
-    await writeTable(topic, { rebuild: true, versions: Object.assign(versions(0), { commit: () => assert.fail() }) });
-    const replaced = (await store.load()) ?? assert.fail();
-    await store.replace(replaced, { ...replaced.metadata, snapshots: before.metadata.snapshots });
-    const timestamp = Date.now() + 600_000;
-    await producer.send(topic, { partition: 0, key: "a", value: null, timestamp });
-    for (let index = 0; index < newRecords; index++)
-      await producer.send(topic, { partition: 0, key: "e", value: "{}", timestamp: Date.now() - ageMs });
-    await writeTable(topic, { versions: versions(0) });
-    await admin.records.delete([{ topic, partition: 0, offset: 1 }]);
-    await producer.send(topic, { partition: 1, key: "a", value: "{}", timestamp: timestamp - 300_000 });
-    assert.match((await writeTable(topic)).warnings.join(), /deleted keys/);
   });
 
 test("an Iceberg table accepts an old record without a warning if no removed record can have been its key's tombstone", async () => {

@@ -114,10 +114,7 @@ test("a DATE with an ENVELOPE reports a string field whose digits it reads as da
   assert.deepEqual(reasons, ['`V` is DATE, so the string "20240101" is read as a number of days.']);
 });
 
-const untyped = [
-  ["BYTES", "hexadecimal", "616263", ["YWJj", "", "ab=="]],
-  ["TIMESTAMP", "microseconds", 1704070923456000, [1704070923456, "9999-12-31T23:59:59Z"]],
-] as const;
+const untyped = [["TIMESTAMP", "microseconds", 1704070923456000, [1704070923456, "9999-12-31T23:59:59Z"]]] as const;
 
 for (const [column, encoding, misread, others] of untyped)
   test(`${column} with an ENVELOPE reports ${encoding} in a record without types`, async (context) => {
@@ -133,7 +130,7 @@ for (const [column, encoding, misread, others] of untyped)
       const value = Buffer.from(JSON.stringify({ after: { v }, source: {}, op: "c" }));
       service.write("t", { key: null, value, timestamp: 0 });
     }
-    assert.match(service.problems.map(({ reason }) => reason).join(), new RegExp(`may be ${encoding}`));
+    assert.match(service.problems.map(({ reason }) => reason).join(), /a year after 9999/);
   });
 
 for (const [field, withValue] of [

@@ -12,7 +12,6 @@ import { startNode } from "samsa";
 import { type SqlFunction, scalar } from "../functions/sql-function.ts";
 import { partitionOfKey } from "../graph/partition-samples.ts";
 import { openSql } from "../program/open-sql.ts";
-import { avroRecordSchema } from "./schema-records.ts";
 
 const node = await startNode({
   properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
@@ -44,15 +43,6 @@ async function open(serviceId: string, functions: SqlFunction[] = []) {
     },
     [Symbol.asyncDispose]: () => db[Symbol.asyncDispose](),
   };
-}
-
-async function register(topic: string, schemaType: string, schema: object): Promise<number> {
-  const response = await fetch(`${url}/subjects/${topic}-value/versions`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ schemaType, schema: JSON.stringify(schema) }),
-  });
-  return ((await response.json()) as { id: number }).id;
 }
 
 test("a query reports a user-defined overload that was added after its creation", async () => {

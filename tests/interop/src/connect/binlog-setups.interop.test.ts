@@ -113,7 +113,9 @@ const cases: Cases = {
     await shop.sql.query("SET default_storage_engine = MEMORY; CREATE TABLE c (id int PRIMARY KEY)");
     await shop.untilStatus(/^RUNNING The binlog can lack changes of engines.a \(MyISAM\), engines.c \(MEMORY\), /);
     await shop.sql.query("ALTER TABLE a ENGINE InnoDB; REPAIR TABLE b; DROP TABLE c");
-    await shop.untilStatus(/^RUNNING .*rows of engines.a .*\n.*\n.*rows of engines.b .*\n.*\nengines.c was dropped.*\n.*$/);
+    await shop.untilStatus(
+      /^RUNNING .*rows of engines.a .*\n.*\n.*rows of engines.b .*\n.*\nengines.c was dropped.*\n.*$/,
+    );
   },
 
   async "the status names a truncate record that may be for a temporary table"(services) {

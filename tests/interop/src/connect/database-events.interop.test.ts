@@ -273,7 +273,10 @@ cases.set(
     await shop.operations("routed", "t");
     await shop.sql.unsafe("INSERT INTO log VALUES (2)");
     await shop.untilCopied("log");
-    assert.match(await shop.status(), /"trace":"[^\\]*public.items has earlier records[^\\]*\\n[^\\]*\(changes-missing\)"/);
+    assert.match(
+      await shop.status(),
+      /"trace":"[^\\]*public.items has earlier records[^\\]*\\n[^\\]*\(changes-missing\)"/,
+    );
     assert.doesNotMatch(await shop.sinkStatus(), /trace/);
     const mask = { "transforms.b.type": "MaskField$Key", "transforms.b.fields": "id" };
     const sink = {

@@ -2,8 +2,8 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SettingDefinitions, SourceContext } from "../../connector/index.ts";
-import { knownTablesKind, tablesBeforeResetKind } from "../../connector/table-lists.ts";
-import { topicHasRecords } from "../../connector/topic-records.ts";
+import { knownTablesKind, tablesBeforeResetKind } from "../../connector/rows/table-lists.ts";
+import { topicHasRecords } from "../../connector/topics/topic-records.ts";
 import { type TopicRoutingContext, tableTopicsHaveRecords } from "./earlier-rows.ts";
 import { sanitizeTopicName } from "./envelope-schema.ts";
 import { SnapshottedTables } from "./known-tables.ts";

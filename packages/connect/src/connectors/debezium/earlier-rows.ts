@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { TopicRouting } from "../../connector/index.ts";
-import { isTopicCompacted, listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
+import { isTopicCompacted, listTopicPartitions, topicHasRecords } from "../../connector/topics/topic-records.ts";
 
 export type TopicRoutingContext = TopicRouting & { readonly kafka: Kafka };
 

@@ -7,7 +7,7 @@
  */
 import { compress, compression, decompress } from "@samsa/protocol/records";
 import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../../connector/index.ts";
-import { knownTablesKind } from "../../connector/table-lists.ts";
+import { knownTablesKind } from "../../connector/rows/table-lists.ts";
 import { noteKeys } from "../../storage/notes.ts";
 
 type Offsets = Pick<SourceContext<SettingDefinitions>, "offsetOf">;

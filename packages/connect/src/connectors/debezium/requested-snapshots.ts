@@ -2,7 +2,7 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SnapshotRequest } from "../../connector/index.ts";
-import { topicHasRecords } from "../../connector/topic-records.ts";
+import { topicHasRecords } from "../../connector/topics/topic-records.ts";
 import { findTruncateProblem, type TopicRoutingContext } from "./earlier-rows.ts";
 
 const listedMax = 10;

@@ -13,7 +13,7 @@ import {
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SettingDefinitions, SinkConnector, SinkContext, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
-import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";

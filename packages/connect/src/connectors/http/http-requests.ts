@@ -1,8 +1,8 @@
 /** Records as HTTP requests. */
 import { printJson } from "@samsa/values";
 import type { SinkRecord } from "../../connector/index.ts";
-import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
-import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/rows/record-fingerprint.ts";
+import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { serializeOrRefuse } from "../serialize-or-refuse.ts";
 

@@ -7,7 +7,7 @@
 import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
+import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
 import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint, validateHttpUrl } from "./http-endpoint.ts";
 import { buildRequestBody, groupRecordsIntoRequests, type HttpBodyFormat, idempotencyKey } from "./http-requests.ts";
 

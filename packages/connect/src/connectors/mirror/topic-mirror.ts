@@ -8,7 +8,7 @@ import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
-import { topicHasRecords } from "../../connector/topic-records.ts";
+import { topicHasRecords } from "../../connector/topics/topic-records.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
 import { createHeaderCopier } from "./copied-headers.ts";

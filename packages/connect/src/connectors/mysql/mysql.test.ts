@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printType } from "@samsa/values";
-import { valueTypeOfConnectSchema } from "../../connector/types.ts";
+import { valueTypeOfConnectSchema } from "../../connector/values/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
 import { addGtidToSet, emptyGtidSet, hasGtidsMissingFrom } from "./gtids.ts";
 import {

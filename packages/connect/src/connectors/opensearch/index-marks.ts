@@ -1,6 +1,6 @@
 /** An index that is recreated or restored from a snapshot has another UUID or history UUID, so nothing is written. */
 import type { Clock } from "@samsa/env";
-import type { TargetMark, TargetMarks } from "../../connector/target-mark.ts";
+import type { TargetMark, TargetMarks } from "../../connector/rows/target-mark.ts";
 import type { OpenSearchApi } from "./search-api.ts";
 import type { OpenSearchIndex } from "./search-index.ts";
 

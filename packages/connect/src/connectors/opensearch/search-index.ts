@@ -14,7 +14,7 @@
 import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import { getOwnField, printJson } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
-import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
+import { appendFingerprint, fingerprintOfSinkRecord } from "../../connector/rows/record-fingerprint.ts";
 import { fetchPartitionOffset } from "../partition-offset.ts";
 import {
   type DocumentFields,

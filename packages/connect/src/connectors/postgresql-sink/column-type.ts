@@ -1,7 +1,7 @@
 /** Chooses the SQL type of a new column. */
 import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { logicalTypeNames } from "../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../connector/values/logical-names.ts";
 import type { TypedColumnValue } from "../row-changes/row-change.ts";
 
 /** For the names of schemas that specify more than a type of `values` can. */

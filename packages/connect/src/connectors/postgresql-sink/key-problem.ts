@@ -2,7 +2,7 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
-import { unquoteJsonString } from "../../connector/quoted-keys.ts";
+import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
 import { defaultKeyColumnName, type RowChange } from "../row-changes/row-change.ts";
 import { numberColumns, toPostgresValue } from "./sql-value.ts";
 import type { TargetColumns } from "./target-columns.ts";

@@ -3,7 +3,7 @@
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { PartitionOffset, SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
-import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/record-fingerprint.ts";
+import { computeRecordFingerprint, fingerprintOfSinkRecord } from "../../connector/rows/record-fingerprint.ts";
 import { fetchPartitionOffset } from "../partition-offset.ts";
 
 export type SinkTopicAccess = Pick<SinkContext<SettingDefinitions>, "kafka"> & ReadAheadContext;

@@ -3,8 +3,8 @@
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord } from "../../connector/index.ts";
-import type { FingerprintingSink } from "../../connector/record-fingerprint.ts";
-import { isTopicCompacted } from "../../connector/topic-records.ts";
+import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
+import { isTopicCompacted } from "../../connector/topics/topic-records.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseExactJson, parseType } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { valueTypeOfConnectSchema } from "../../connector/types.ts";
+import { valueTypeOfConnectSchema } from "../../connector/values/types.ts";
 import { isBase64OfText, isValueReplaced } from "./coercions.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { isDecimalGuessed, isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";

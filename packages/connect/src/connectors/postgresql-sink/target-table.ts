@@ -4,8 +4,8 @@ import { createProblem } from "@samsa/health/problems";
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
-import { physicalTableFieldName } from "../../connector/source-table.ts";
-import { hasSupersededHeader } from "../../connector/superseded-header.ts";
+import { physicalTableFieldName } from "../../connector/rows/source-table.ts";
+import { hasSupersededHeader } from "../../connector/rows/superseded-header.ts";
 import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import {
   defaultKeyColumnName,

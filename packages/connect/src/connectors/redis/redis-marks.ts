@@ -1,7 +1,7 @@
 /** Counts the written batches in a hash. Redis saves and replicates commands in order, so it loses counts with the rows. */
 import type { Logger } from "@samsa/env";
 import type { Redis } from "ioredis";
-import type { TargetMark, TargetMarks } from "../../connector/target-mark.ts";
+import type { TargetMark, TargetMarks } from "../../connector/rows/target-mark.ts";
 
 export const batchCountsRedisKey = "samsa:batches";
 

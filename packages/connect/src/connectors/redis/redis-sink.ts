@@ -6,8 +6,8 @@ import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/value
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
-import type { MarkingSink } from "../../connector/target-mark.ts";
-import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import type { MarkingSink } from "../../connector/rows/target-mark.ts";
+import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import {

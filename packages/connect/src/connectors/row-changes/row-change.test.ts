@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, parseType, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
-import { listedTypesLossOf } from "../../connector/types.ts";
+import { listedTypesLossOf } from "../../connector/values/types.ts";
 import { formatSourceColumnsField } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
 import { formatRowKey, rowToDocument } from "./document.ts";

@@ -15,15 +15,15 @@ import {
 } from "@samsa/values";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
-import { unquoteJsonString } from "../../connector/quoted-keys.ts";
-import { parseSourceTable, type SourceTable, sourceTypesOf } from "../../connector/source-table.ts";
+import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
+import { parseSourceTable, type SourceTable, sourceTypesOf } from "../../connector/rows/source-table.ts";
 import {
   mergedTablesHeaderName,
   shardedTableHeaderName,
   tableHeaderName,
   truncateHeaderName,
-} from "../../connector/truncate-header.ts";
-import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/types.ts";
+} from "../../connector/rows/truncate-header.ts";
+import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/values/types.ts";
 
 export interface TypedColumnValue {
   readonly value: unknown;

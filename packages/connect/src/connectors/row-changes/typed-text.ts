@@ -19,7 +19,7 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import { RecordRefused, type Schema } from "../../connector/index.ts";
-import { logicalTypeNames } from "../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../connector/values/logical-names.ts";
 import type { TypedColumnValue } from "./row-change.ts";
 
 const variableDecimal: Type = { kind: "numeric", encoding: "message" };

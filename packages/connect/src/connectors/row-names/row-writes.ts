@@ -9,9 +9,9 @@
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { getOwnField, printJson } from "@samsa/values";
-import { unquoteJsonString } from "../../connector/quoted-keys.ts";
-import { hasSupersededHeader } from "../../connector/superseded-header.ts";
-import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
+import { hasSupersededHeader } from "../../connector/rows/superseded-header.ts";
+import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { repeatedNamesProblem } from "../row-changes/repeated-names.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";

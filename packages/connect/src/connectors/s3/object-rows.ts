@@ -4,7 +4,7 @@ import { compress, compression } from "@samsa/protocol/records";
 import { getOwnField, isPlainObject, parseExactJson, printJson } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
-import { requireWellFormedText } from "../../connector/well-formed-text.ts";
+import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { escapeCsvFormula } from "../files/csv-formulas.ts";
 import { serializeOrRefuse } from "../serialize-or-refuse.ts";

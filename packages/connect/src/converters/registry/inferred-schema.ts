@@ -5,7 +5,7 @@
 import { sanitizeName } from "@samsa/registry/types";
 import { isRawJsonNumber } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
-import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
+import { logicalTypeNames, timestampSchema } from "../../connector/values/logical-names.ts";
 import { isDate } from "../plain-forms.ts";
 import { mapEntriesOf, namedEntriesOf } from "../value-mappers.ts";
 

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import type { Data } from "../../connector/index.ts";
-import { logicalTypeNames } from "../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../connector/values/logical-names.ts";
 import { RegistryConverter } from "./registry-converter.ts";
 
 const registry = new FakeRegistry();

@@ -5,7 +5,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { createDecoder } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
-import { sinkRecordTypesOf } from "../../connector/types.ts";
+import { sinkRecordTypesOf } from "../../connector/values/types.ts";
 import { DeclaredTypesReader, TypesHeaderCache } from "../../tasks/types-header.ts";
 import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { plainConverter } from "../plain-converter.ts";

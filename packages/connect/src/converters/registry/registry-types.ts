@@ -2,7 +2,7 @@
 import { type AnnotatedField, type AnnotatedType, withoutDebeziumLogicalType } from "@samsa/registry/types";
 import { type DecimalEncoding, type Type, typeOfConnectLogicalName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
-import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
+import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/values/logical-names.ts";
 import { decimalScaleOf } from "../decimals.ts";
 
 const unknownSchema: Schema = { type: "string", optional: true };

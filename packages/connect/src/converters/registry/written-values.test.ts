@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
-import { logicalTypeNames } from "../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../connector/values/logical-names.ts";
 import { RegistryConverter } from "./registry-converter.ts";
 import type { RegistryFormat } from "./schema-writers.ts";
 

@@ -1,5 +1,5 @@
 /** Lets the console list and change the connectors of a Connect worker, Samsa's or Kafka's. */
-import { createProblemsClient } from "@samsa/commands/problems-client";
+
 import { KafkaError } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import {
@@ -16,6 +16,7 @@ import {
   serverUrl,
   WorkerResponseError,
 } from "@samsa/commands/connect-service";
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import {
   type ConfigValidationResult,
   type ConnectError,

@@ -4,11 +4,12 @@
  * Invariant: a user who has signed in never gets more permissions than their own. If the server does not authenticate
  * them, statements have the server's permissions, so the user needs ALTER on the cluster, as for connectors.
  */
-import { createProblemsClient } from "@samsa/commands/problems-client";
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
 import { StartError } from "@samsa/commands/calling";
 import { type ServerAccess, serverUrl } from "@samsa/commands/connect-service";
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import { formatSqlType, SqlRestClient, sendServerRequest, sqlKeywords } from "@samsa/commands/sql-service";
 import type { PersistentQuerySummary, SharedConsoleContext, SqlServer } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";

@@ -1,7 +1,8 @@
 /** Lets the console show and rebuild the tables of topics. */
-import { createProblemsClient } from "@samsa/commands/problems-client";
+
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
+import { createProblemsClient } from "@samsa/commands/problems-client";
 import { CatalogResponseError, CatalogUnreachableError, TablesRestClient } from "@samsa/commands/tables-service";
 import type { SharedConsoleContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";

@@ -44,7 +44,7 @@ export function isCompressedFileName(filename: string, original: string): boolea
 }
 
 /** Returns `app.log` for winston's `app1.log`. */
-export const stripCounter = (filename: string): string => filename.replace(/(?<=[a-z])\d+(?=\.log$)/i, "");
+const stripCounter = (filename: string): string => filename.replace(/(?<=[a-z])\d+(?=\.log$)/i, "");
 
 /** Returns the names that a file may have had before it was rotated or compressed, the longest first. */
 export function possibleOriginalNames(filename: string): string[] {

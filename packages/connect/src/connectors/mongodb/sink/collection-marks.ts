@@ -1,6 +1,6 @@
 /** A collection that is dropped or restored from a dump gets another UUID. Older files of the server have lower counts. */
 import type { CollectionInfo, Db, Document } from "mongodb";
-import type { TargetMark, TargetMarks } from "../../../connector/target-mark.ts";
+import type { TargetMark, TargetMarks } from "../../../connector/rows/target-mark.ts";
 import { mongoErrorCodeOf, mongoUnauthorizedCode } from "../connection.ts";
 import { runWriteCommand } from "./collection-writes.ts";
 

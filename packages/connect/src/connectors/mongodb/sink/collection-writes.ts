@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import type { Db, Document } from "mongodb";
 import { RecordRefused } from "../../../connector/index.ts";
-import { hasSupersededHeader } from "../../../connector/superseded-header.ts";
+import { hasSupersededHeader } from "../../../connector/rows/superseded-header.ts";
 import { type MongoDriver, mongoErrorCodeOf } from "../connection.ts";
 import type { DocumentWrite } from "./row-documents.ts";
 

@@ -11,8 +11,8 @@ import type {
   SinkContext,
   SinkRecord,
 } from "../../../connector/index.ts";
-import type { MarkingSink, TargetMarks } from "../../../connector/target-mark.ts";
-import { listTopicPartitions } from "../../../connector/topic-records.ts";
+import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-mark.ts";
+import { listTopicPartitions } from "../../../connector/topics/topic-records.ts";
 import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { rowSink } from "../../../rows/row-sink.ts";
 import { reportUnorderedEqualKeys } from "../../row-changes/equal-keys.ts";

@@ -17,7 +17,7 @@ import {
   type Value,
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
-import { requireWellFormedText } from "../../../connector/well-formed-text.ts";
+import { requireWellFormedText } from "../../../connector/values/well-formed-text.ts";
 import { parseJsonOrRejectRecord } from "../../row-changes/document.ts";
 import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
 import { hasRepeatedName } from "../../row-changes/repeated-names.ts";

@@ -15,7 +15,7 @@ import {
   type SourceContext,
   type SourceRecord,
 } from "../../../connector/index.ts";
-import { isTopicCompacted, topicHasRecords } from "../../../connector/topic-records.ts";
+import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/topic-records.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";

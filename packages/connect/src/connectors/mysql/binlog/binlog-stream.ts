@@ -2,7 +2,7 @@
 import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { estimateValueBytes } from "../../../connector/value-bytes.ts";
+import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
 import { mysqlConnectionOptions, sessionTimeoutVariablesSql } from "../database.ts";
 import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";

@@ -118,8 +118,8 @@ export class BinlogChangeReader {
       reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
     }
     this.#redefined.clear();
-    yield* reading.storeTables();
     yield reading.batch();
+    yield* reading.storeTables();
   }
 
   /** Writes the transactions that have arrived, and does not wait for more. */

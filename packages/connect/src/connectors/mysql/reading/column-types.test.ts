@@ -1,3 +1,4 @@
+/** Which changes of a column's type are harmless. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keepsAllValues } from "./column-types.ts";

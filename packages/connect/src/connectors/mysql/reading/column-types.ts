@@ -14,6 +14,7 @@ export class ColumnTypeHistory {
   readonly #context: InternalSourceContext;
   readonly #stored: SnapshottedTables<TypesByColumn>;
   readonly #types: Map<string, TypesByColumn>;
+  readonly #compared = new Set<string>();
   #isStored = true;
 
   constructor(context: Pick<SourceContext<never>, "offsetOf"> & InternalSourceContext, prefix: string) {
@@ -22,8 +23,9 @@ export class ColumnTypeHistory {
     this.#types = new Map(this.#stored.tables);
   }
 
-  has(table: string): boolean {
-    return this.#types.has(table);
+  /** Each run compares all tables once, because the previous one may have ended right after a statement. */
+  isCompared(table: string): boolean {
+    return this.#compared.has(table);
   }
 
   /** Takes the columns of the catalog. */
@@ -47,6 +49,7 @@ export class ColumnTypeHistory {
       table,
       columns.map(({ name, type }) => [name, type.text]),
     );
+    this.#compared.add(table);
     this.#isStored = false;
   }
 

@@ -25,7 +25,6 @@ import type { MysqlDatabase } from "../database.ts";
 import {
   initialBinlogPosition,
   isOffsetWrittenByDebezium,
-  resetOffsetsHint,
   type StoredBinlogPosition,
   sourceOffsetToBinlogPosition,
 } from "../position.ts";
@@ -170,7 +169,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   for (const table of tables) {
     const stored = reading.tables.get(fullTableName(table));
     reading.tables.set(fullTableName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
-    if (!reading.columnTypes.has(fullTableName(table)))
+    if (!reading.columnTypes.isCompared(fullTableName(table)))
       reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
   }
   yield* reading.storeTables();
@@ -233,8 +232,7 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
   reading.untrustedEngines.clear();
   for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
-  for (const message of unlogged ?? [])
-    problems.raise(createProblem("changes-missing", "", message));
+  for (const message of unlogged ?? []) problems.raise(createProblem("changes-missing", "", message));
   if (unlogged === undefined)
     reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }

@@ -3,7 +3,7 @@
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
-import { estimateValueBytes } from "../../../connector/value-bytes.ts";
+import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
 import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import type { MysqlServerFlavor } from "../settings.ts";
 import type { MysqlTableMapping } from "./table-mapping.ts";

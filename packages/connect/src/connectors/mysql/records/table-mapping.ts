@@ -2,7 +2,7 @@
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
-import { withLogicalColumnType } from "../../../connector/types.ts";
+import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import {
   createEnvelopeSchema,
   createKeySchema,

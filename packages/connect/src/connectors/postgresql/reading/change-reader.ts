@@ -22,7 +22,7 @@ export interface WalChangeReaderOptions {
   readonly labels: EnumLabels;
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
-isSurveyDue(): boolean;
+  isSurveyDue(): boolean;
   untilVisible(transactionId: number): Promise<unknown>;
   noteTruncate(tableId: number): void;
   readonly raise: RaiseProblem;

@@ -94,7 +94,8 @@ export function createPostgresReaderComponents(
   const changes = new WalChangeReader(position, {
     shapes,
     pending,
-    labels: survey.labels, isSurveyDue: () => survey.isSurveyDue,
+    labels: survey.labels,
+    isSurveyDue: () => survey.isSurveyDue,
     raise,
     writesTruncates: !skipped.has("t"),
     noteTruncate: (tableId) => survey.noteTruncate(tableId),

@@ -156,11 +156,11 @@ export class TableDiscovery {
   }
 
   /** A restart would forget the TRUNCATE, and then report the new files. */
-get isSurveyDue(): boolean {
-return this.#truncated.size > 0 || this.labels.hasUnknown;
-}
+  get isSurveyDue(): boolean {
+    return this.#truncated.size > 0 || this.labels.hasUnknown;
+  }
 
-noteTruncate(tableId: number): void {
+  noteTruncate(tableId: number): void {
     const table = this.#remembered.get(tableId);
     if (this.surveyed(tableId)?.root.isPartitioned) this.#truncated.add(tableId);
     if (!this.#withNewFiles.delete(tableId) || table === undefined) return;
@@ -309,7 +309,7 @@ noteTruncate(tableId: number): void {
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     this.#hasRun = true;
-this.#truncated.clear();
+    this.#truncated.clear();
     problems.setCurrent(current);
     for (const name of requests.keys()) if (!marks.has(name)) problems.raise(droppedSnapshotRequestProblem(name));
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);

@@ -10,7 +10,7 @@
  *    snapshot after the first, so a restart may forget them.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
-import { estimateValueBytes } from "../../../connector/value-bytes.ts";
+import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import type { MappedColumn, PostgresTableMapping } from "../records/table-mapping.ts";

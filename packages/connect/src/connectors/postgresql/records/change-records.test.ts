@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Problem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
-import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { CatalogColumn } from "../catalog/table-catalog.ts";
 import { fitsPlaceholder, PostgresRecordBuilder } from "./change-records.ts";

@@ -3,7 +3,7 @@
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder, normalizeInteger, placeholderPredicate, setOwnField } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../../connector/index.ts";
-import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";

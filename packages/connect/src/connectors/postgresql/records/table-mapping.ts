@@ -1,7 +1,7 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
-import { logicalTypeNames } from "../../../connector/logical-names.ts";
-import { withLogicalColumnType } from "../../../connector/types.ts";
+import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
+import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import { decimalScaleOf, decimalToBytes } from "../../../converters/decimals.ts";
 import {
   createEnvelopeSchema,

@@ -1,6 +1,6 @@
 /** numeric and money. */
 import { parseDecimal, type Type, toTwosComplement } from "@samsa/values";
-import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { doubleCodec, type PostgresCodec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 const variableScaleSchema: PostgresCodec["schema"] = {

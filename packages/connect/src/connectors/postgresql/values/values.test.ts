@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createDecoder, parseLosslessJson, parseType, printType } from "@samsa/values";
-import { encodedTypeOfConnectSchema } from "../../../connector/types.ts";
+import { encodedTypeOfConnectSchema } from "../../../connector/values/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
 import type { ValueHandlingModes } from "./codec.ts";

@@ -4,7 +4,7 @@ import { Deadline } from "@samsa/client/internals";
 import { errorCode } from "@samsa/protocol";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import type { PartitionOffset } from "./index.ts";
+import type { PartitionOffset } from "../index.ts";
 
 /** Older versions create the requested topics. */
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 4 };

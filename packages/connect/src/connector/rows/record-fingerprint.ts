@@ -1,6 +1,6 @@
 /** Distinguishes records at the same offset of a topic, which a data directory has if it is restored from an older copy. */
 import { crc32c } from "@samsa/protocol/records";
-import type { OpenSink, SinkRecord } from "./index.ts";
+import type { OpenSink, SinkRecord } from "../index.ts";
 
 /** The worker adds a fingerprint to the records of such a sink. This is not public. */
 export interface FingerprintingSink extends OpenSink {

@@ -1,5 +1,5 @@
 /** Keys that are JSON strings. */
-import type { Data } from "./index.ts";
+import type { Data } from "../index.ts";
 
 /** The default converter reads a JSON string as text with its quotes. */
 export function unquoteJsonString({ value }: Pick<Data, "value">): string | undefined {

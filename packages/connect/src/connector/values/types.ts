@@ -10,10 +10,10 @@ import {
   type Type,
   typeOfConnectLogicalName,
 } from "@samsa/values";
+import { memoize } from "../memoize.ts";
+import type { SinkRecord } from "../records.ts";
+import type { Data, Schema } from "../schema.ts";
 import { logicalTypeNames } from "./logical-names.ts";
-import { memoize } from "./memoize.ts";
-import type { SinkRecord } from "./records.ts";
-import type { Data, Schema } from "./schema.ts";
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 

@@ -1,5 +1,5 @@
 /** Lets the worker notice that the target of a sink has lost acknowledged writes. It is not public. */
-import type { OpenSink } from "./index.ts";
+import type { OpenSink } from "../index.ts";
 
 /** The state of a target. A field is missing if the target or its user cannot tell. */
 export interface TargetMark {

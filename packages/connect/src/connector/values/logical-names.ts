@@ -1,5 +1,5 @@
 /** Connect's logical types: schemas whose numbers and bytes stand for something else. */
-import type { Schema } from "./schema.ts";
+import type { Schema } from "../schema.ts";
 
 export const logicalTypeNames = {
   decimal: "org.apache.kafka.connect.data.Decimal",
