@@ -1,3 +1,4 @@
+/** How the steps of a page are found, and how their output is compared. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hasLines, stepsOf } from "./steps.ts";

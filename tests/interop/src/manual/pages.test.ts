@@ -1,0 +1,44 @@
+/** The manual stays short, and its guides stay tested. tools/house-rules.test.ts checks its links. */
+import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { test } from "node:test";
+import { stepsOf } from "./steps.ts";
+
+const root = join(import.meta.dirname, "../../../..");
+const read = (page: string): string => readFileSync(join(root, page), "utf8");
+const wordCount = (text: string): number => text.trim().split(/\s+/).length;
+const docs = globSync("docs/**/*.md", { cwd: root }).map((page) => page.replaceAll("\\", "/"));
+const pages = ["README.md", "CHANGELOG.md", ...docs];
+const outsideReference = pages.filter((page) => !page.startsWith("docs/reference/"));
+
+test("outside the reference, the manual has at most 70,000 words", () => {
+  const count = wordCount(outsideReference.map(read).join("\n"));
+  assert(count <= 70_000, `${count} words`);
+});
+
+test("outside the reference, only the pages that are a package's whole manual exceed 2,000 words", () => {
+  const long = outsideReference.filter((page) => wordCount(read(page).replaceAll("|", "")) > 2000);
+  assert.deepEqual(long.sort(), ["docs/develop/client.md", "docs/develop/moving.md"]);
+});
+
+test("paragraphs, list items and table cells have fewer than 100 words", () => {
+  for (const page of pages) {
+    const prose = read(page).replaceAll(/^```.*?^```/gms, "");
+    for (const part of prose.split(/\n\n|\n *(?:-|\d+\.) |\|/)) assert(wordCount(part) < 100, `${page}: ${part}`);
+  }
+});
+
+test("the README links to every page", () => {
+  const readme = read("README.md");
+  for (const page of docs) assert(readme.includes(`(${page})`), page);
+});
+
+test("each guide has tested steps, unless it is listed here", () => {
+  const examplesInOtherTests = ["client", "moving", "streams", "streams-examples", "streams-processors", "testing"];
+  const needOtherSystems = ["docker", "platforms", "production", "apache-kafka"];
+  const withoutSteps = ["concepts", "health", "server-access", "streams-running"];
+  const listed = [...examplesInOtherTests, ...needOtherSystems, ...withoutSteps];
+  for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))
+    assert(stepsOf(read(page)).length > 0 || listed.includes(basename(page, ".md")), page);
+});
