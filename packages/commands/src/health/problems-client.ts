@@ -19,8 +19,9 @@ export function createProblemsClient(
     const { status, body } = await sendServerRequest(target, access, sent).catch((error: NodeJS.ErrnoException) => {
       throw new StartError(`${target.origin} does not respond: ${error.message || error.code}.`);
     });
-    // Kafka Connect, ksqlDB and earlier releases lack the route. Later releases can have other codes.
-    if (status === 404 && method === "GET") return [];
+    // Kafka Connect, ksqlDB and earlier releases lack the route, and a proxy may answer for any path.
+    if (method === "GET" && (status === 404 || (status === 200 && !body.startsWith("[")))) return [];
+    // Later releases can have other codes.
     if (status === 200)
       return (JSON.parse(body) as OwnedProblem[]).map((each) =>
         isProblemCode(each.code) ? each : { ...each, code: "other" },

@@ -1,0 +1,36 @@
+/** Who may see and acknowledge the problems of a query. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import { createQueryProblemSource } from "./query-problems.ts";
+
+function problemsFor(principal: string, operations: readonly string[]) {
+  const problems = new QueryErrorLog("Q", { clock: { nowMs: () => 0, monotonicMs: () => 0 }, logger: silentLogger });
+  problems.note({ doing: "evaluating N", reason: "4111 is too large" });
+  const query = { id: "Q", author: { principal: "User:ann" } };
+  const running = { query, problems, target: { topic: "out" }, listProblems: () => problems.unacknowledged };
+  const state = {
+    catalogue: { queries: new Map([["Q", query]]) },
+    queries: new Map([["Q", running]]),
+    mayReadInputOf: () => operations.includes("READ"),
+  };
+  const acls = { authorizedOperations: async () => [{ name: "out", operations: new Set(operations) }] };
+  return createQueryProblemSource(async () => state as never, {
+    principal,
+    kafka: { admin: () => ({ acls }) },
+  } as never);
+}
+
+test("the details of a query's problem are shown only to users who may read its input", async () => {
+  assert.match(JSON.stringify(await problemsFor("User:bob", ["READ"]).list()), /row-errors.*4111/);
+  assert.match(JSON.stringify(await problemsFor("User:bob", []).list()), /row-errors(?!.*4111)/);
+});
+
+test("a query's problem can be acknowledged by its author, or with WRITE on its topic", async () => {
+  await assert.rejects(problemsFor("User:bob", ["READ"]).acknowledge("Q", {}), /no permission to WRITE/);
+  for (const source of [problemsFor("User:ann", []), problemsFor("User:bob", ["WRITE"])]) {
+    assert.equal((await source.acknowledge("q", {})).length, 1);
+    assert.deepEqual(await source.list(), []);
+  }
+});
