@@ -91,6 +91,11 @@ export class NodeCluster implements AsyncDisposable {
     const assignments = Array.from({ length: partitions }, (_, index) =>
       ids.map((_, at) => ids[(index + at) % ids.length]!),
     );
+    // A fenced broker would not become a leader.
+    await this.#until("all brokers are ready", async () => {
+      const { brokers } = await this.#kafka.admin().cluster.describe();
+      return brokers.length === ids.length;
+    });
     await this.#create(name, assignments);
     const leaders = Map.groupBy(
       assignments.keys(),

@@ -6,7 +6,13 @@ import type { PartitionsByLeader } from "../node-cluster.ts";
 import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
 import { Orders, writeOrdersFile } from "./orders.ts";
 
-const codecs = { lz4: compression.LZ4, snappy: compression.SNAPPY, zstd: compression.ZSTD, gzip: compression.GZIP };
+const codecs = {
+  none: compression.NONE,
+  lz4: compression.LZ4,
+  snappy: compression.SNAPPY,
+  zstd: compression.ZSTD,
+  gzip: compression.GZIP,
+};
 export type CodecName = keyof typeof codecs;
 
 export type Load = (

@@ -27,6 +27,7 @@ interface Workload {
 
 const workloads: readonly Workload[] = [
   ...codecs.flatMap((codec) => ([10, 100, 1200, "clients"] as const).map((batch) => ({ nodes: 1, codec, batch }))),
+  { nodes: 1, codec: "none", batch: 100 },
   ...codecs.map((codec) => ({ nodes: 3, codec, batch: 100 })),
   { nodes: 3, codec: "lz4", batch: 1200 },
   { nodes: 3, codec: "lz4", batch: "clients" },
@@ -38,7 +39,7 @@ export async function runProductionBench(words: readonly string[]): Promise<void
     words.every((word) => ["quick", `nodes=${nodes}`, `codec=${codec}`, `batch=${batch}`].includes(word)),
   );
   if (chosen.length === 0) {
-    console.error(`production takes: quick, nodes=1|3, codec=${codecs.join("|")}, batch=10|100|1200|clients`);
+    console.error(`production takes: quick, nodes=1|3, codec=none|${codecs.join("|")}, batch=10|100|1200|clients`);
     process.exit(2);
   }
   install(["kafka", "python"]);
