@@ -15,11 +15,21 @@ export const hasSocketLocks: boolean = isWindows || process.platform === "linux"
 export async function lockWithSocket(path: string): Promise<FileLock | undefined> {
   const { dev, ino } = fs.statSync(path, { bigint: true });
   const name = `samsa-lock-${dev}-${ino}`;
+  if (isWindows) return listen(`\\\\.\\pipe\\${name}`);
+  // Node 20 pads every address to 108 bytes, and Bun accepts at most 107. Each takes its own before it looks for the
+  // other, so two that start together cannot both succeed.
+  const [ownBytes, otherBytes] = process.versions.bun === undefined ? [108, 107] : [107, 108];
+  const lock = await listen(`\0${name}`.padEnd(ownBytes, "-"));
+  const sockets = await fs.promises.readFile("/proc/net/unix", "latin1").catch(() => "");
+  if (!sockets.includes(`${`@${name}`.padEnd(otherBytes, "-")}\n`)) return lock;
+  await lock?.release();
+  return undefined;
+}
+
+function listen(address: string): Promise<FileLock | undefined> {
   const server = net.createServer((socket) => socket.destroy());
   return new Promise((resolve, reject) => {
     server.on("error", (error) => (readSystemErrorCode(error) === "EADDRINUSE" ? resolve(undefined) : reject(error)));
-    // Some releases of Node pad a shorter name to these 108 bytes, and others do not.
-    const address = isWindows ? `\\\\.\\pipe\\${name}` : `\0${name}`.padEnd(108, "-");
     server.listen({ path: address, exclusive: true }, () => {
       server.unref();
       resolve({ release: () => new Promise((closed) => server.close(() => closed())) });
