@@ -108,7 +108,7 @@ def orders(bootstrap, topic, path, records, codec):
     values, total = lines_of(path), int(records)
     group = {"bootstrap.servers": bootstrap, "group.id": topic, "auto.offset.reset": "earliest", "heartbeat.interval.ms": 100, "fetch.queue.backoff.ms": 10}
     consumers = [Consumer(group) for _ in range(2)]
-    producing = {"bootstrap.servers": bootstrap, "enable.idempotence": True, "compression.type": codec, "linger.ms": 50, "delivery.report.only.error": True}
+    producing = {"bootstrap.servers": bootstrap, "enable.idempotence": True, "compression.type": codec, "linger.ms": 50, "queue.buffering.max.messages": total, "delivery.report.only.error": True}
     producers = [Producer(producing) for _ in range(4)]
 
     def consume_some(timeout):
