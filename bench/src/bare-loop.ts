@@ -1,7 +1,7 @@
 /**
  * The least that a Node process can do with such requests: frames of one known size are received, checked, written and
  * acknowledged with four bytes; or a range of a file is sent for each. No protocol, no log. What Samsa costs above it
- * is the distance to the limit (docs/reference/benchmarks.md).
+ * is the distance to the limit (bench/README.md).
  *
  *   bare-loop.ts receive FRAME_BYTES FILE    frames with their length in front; one byte more or less and it ends
  *   bare-loop.ts send RESPONSE_BYTES FILE    a response of so many bytes of the file for every 4 bytes

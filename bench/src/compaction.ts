@@ -2,7 +2,7 @@
  * `npm run bench -- compaction`: Samsa and Apache Kafka compact the same keyed records, each from a copy of one
  * directory with its active segments rolled. Measures the time from the change of the topics' dirty ratio to the last
  * checkpoint, the CPU, and the peak of anonymous memory above idle; the remaining batches must be identical.
- * docs/reference/benchmarks.md explains each result.
+ * bench/README.md explains each result.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -183,8 +183,7 @@ function report(
   console.log(`\n${table}\n\n${same}\n${caption}`);
   if (name === "full") {
     mkdirSync(join(page, ".."), { recursive: true });
-    const head =
-      "Written by `npm run bench -- compaction`. How each figure is taken: [benchmarks](../../docs/reference/benchmarks.md).";
+    const head = "Written by `npm run bench -- compaction`. How each figure is taken: [benchmarks](../README.md).";
     writeFileSync(
       page,
       ["# Compaction beside Apache Kafka 4.3.1", "", head, "", caption, "", table, "", same, ""].join("\n"),

@@ -69,7 +69,7 @@ export function writeResults(results: Results, order: readonly string[]): void {
   const head = [
     "# Side by side with Apache Kafka 4.3.1",
     "",
-    "Written by `npm run bench`. How each figure is taken: [benchmarks](../../docs/reference/benchmarks.md). Each group of work is a run of its own (`npm run bench -- side-by-side load`);",
+    "Written by `npm run bench`. How each figure is taken: [benchmarks](../README.md). Each group of work is a run of its own (`npm run bench -- side-by-side load`);",
     "the figures of each round are in [results.json](results.json).",
     "",
     "![ratios](side-by-side.svg)",

@@ -1,5 +1,5 @@
 /**
- * Compares Samsa and Apache Kafka 4.3.1 on the same machine in one run, alternating. docs/reference/benchmarks.md
+ * Compares Samsa and Apache Kafka 4.3.1 on the same machine in one run, alternating. bench/README.md
  * explains each result.
  *
  * The workloads are divided into groups with separate brokers, so that each can be measured again alone. The results of
