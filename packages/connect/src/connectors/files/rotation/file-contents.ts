@@ -5,7 +5,12 @@ import { crc32c } from "@samsa/protocol/records";
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import { type FilePosition, fileChunkBytes, TailedFile } from "../followed-file.ts";
-import { isCompressedFileName, rotatedNameMatcher, stripCompressionSuffix } from "./rotated-names.ts";
+import {
+  isCompressedFileName,
+  rotatedNameMatcher,
+  stripCompressionSuffix,
+  stripRotationSuffix,
+} from "./rotated-names.ts";
 
 /**
  * Returns the position after the content, or after `bytesMax` of it. Returns undefined if the file is unreadable, half compressed, or
@@ -43,32 +48,42 @@ export async function isContentKnown(
   return false;
 }
 
-/** Returns the name of a gzip file with unread lines: the one that a gone file has become, or a later rotation. */
-export async function findCompressedRest(
+/**
+ * Returns the name of a file with unread lines: the gzip file that a gone file has become, or a later rotation.
+ * `isRead`: whether the source reads an uncompressed file anyway.
+ */
+export async function findUnreadRotation(
   files: FileSystem,
   reading: FileReader,
   listed: ReadonlyMap<string, ListedFile>,
+  isRead: (filename: string) => boolean,
 ): Promise<string | undefined> {
-  const { origin, position, modifiedMs = 0 } = reading;
+  const { origin, position, isOpen, isRotated, modifiedMs = 0 } = reading;
+  if (isOpen && isRotated) return undefined;
   // The prefix is compared first, because thousands of files can be compressed at once.
   const isRelated = rotatedNameMatcher([origin]);
   const rotations = [...listed.values()]
-    .filter(
-      (file) =>
-        isRelated(file.filename) && isCompressedFileName(file.filename, origin) && file.modifiedMs >= modifiedMs,
-    )
+    .filter((file) => isRelated(file.filename) && file.modifiedMs >= modifiedMs)
     .sort((a, b) => a.modifiedMs - b.modifiedMs);
   let hasPassedOwn = false;
+  let newest: string | undefined;
   for (const file of rotations) {
+    const { filename } = file;
+    const isSkipped = hasPassedOwn && stripRotationSuffix(filename) === origin && !isRead(filename);
+    if (!isSkipped && !isCompressedFileName(filename, origin)) continue;
     const end = await contentEndOf(files, file);
     if (end === undefined) continue;
-    if (hasPassedOwn && end.position > 0) return reading.isRotated ? undefined : file.filename;
-    hasPassedOwn ||= await reading.hasBytesUpTo(end);
+    if (await reading.hasBytesUpTo(end)) hasPassedOwn = true;
+    else if (hasPassedOwn && end.position > 0) return isRotated ? undefined : filename;
+    // The rest of an open file is still read.
+    if (isOpen || end.position <= position) continue;
+    if (file.modifiedMs > modifiedMs) newest = filename;
     // The file may be an earlier rotation that was compressed late.
-    const start = position > 0 && end.position > position ? await contentEndOf(files, file, position) : undefined;
-    if (start !== undefined && (await reading.hasBytesUpTo(start))) return file.filename;
+    const start = position > 0 ? await contentEndOf(files, file, position) : undefined;
+    if (start !== undefined && (await reading.hasBytesUpTo(start))) return filename;
   }
-  return undefined;
+  // Only the time identifies a file that was empty.
+  return position === 0 && !hasPassedOwn && !isRotated ? newest : undefined;
 }
 
 async function gunzippedEndOf(file: TailedFile, size: number, bytesMax: number): Promise<FilePosition | undefined> {

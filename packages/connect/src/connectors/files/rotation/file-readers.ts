@@ -12,7 +12,7 @@ import { resolveFileFormat } from "../file-formats.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
 import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
 import { FileChanged, fileStartPosition } from "../followed-file.ts";
-import { findCompressedRest, isContentKnown } from "./file-contents.ts";
+import { findUnreadRotation, isContentKnown } from "./file-contents.ts";
 import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
 import {
   duplicateCopyProblem,
@@ -326,7 +326,7 @@ export class RotatingFileReaders {
       this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
       if (renamed === undefined) problem = await this.#findUnreadRest(reading, files);
       else if (position > 0) problem = duplicateLinesProblem(reading, renamed.filename);
-    }
+    } else if (!isKnown) problem = await this.#findUnreadRest(reading, files);
     if (problem !== undefined) this.#problems.raise(problem);
     reading.isOffsetDue ||= problem !== undefined;
     if (!reading.isOpen && (problem !== undefined || !mayReturn)) reading.setGone();
@@ -342,9 +342,10 @@ export class RotatingFileReaders {
   }
 
   async #findUnreadRest(reading: FileReader, files: Files): Promise<Problem | undefined> {
-    const compressed = await findCompressedRest(this.#context.files, reading, files);
-    if (compressed !== undefined) return unreadRestProblem(reading, `was rotated and compressed to ${compressed}`);
-    if (!reading.isBehind) return undefined;
+    const isRead = (filename: string): boolean => this.#pattern.includes(filename);
+    const unread = await findUnreadRotation(this.#context.files, reading, files, isRead);
+    if (unread !== undefined) return unreadRestProblem(reading, `was rotated to ${unread}`);
+    if (reading.isOpen || !reading.isBehind) return undefined;
     return unreadRestProblem(
       reading,
       files.has(reading.filename) ? "was replaced or truncated" : "was deleted or moved",

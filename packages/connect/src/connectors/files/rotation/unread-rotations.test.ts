@@ -31,6 +31,37 @@ test("the file source reports a rotated log that is compressed during a stop onl
     }
 });
 
+test("the file source reports the lines that logrotate's compress hides during a stop or a backlog, and no others", async () => {
+  for (let bits = 0; bits < 64; bits++) {
+    const [isStopped, isDelayed, isTwice, hasFirst, hasLate, hasEarlier] = [1, 2, 4, 8, 16, 32].map(
+      (bit) => bits & bit,
+    );
+    await using folder = new Folder("app.log");
+    let lines = 0;
+    const log = (): void => folder.write("app.log", `${lines++}\n`);
+    const rotate = (): void => {
+      folder.compress("app.log.1");
+      for (const age of [2, 1]) folder.rename(`app.log.${age}.gz`, `app.log.${age + 1}.gz`);
+      folder.rename("app.log", "app.log.1");
+      folder.write("app.log", "");
+      if (!isDelayed) folder.compress("app.log.1");
+    };
+    if (hasEarlier) log();
+    await folder.poll();
+    rotate();
+    if (hasFirst) log();
+    await idle(folder);
+    if (isStopped) await folder.stop();
+    if (hasLate) log();
+    for (const _ of isTwice ? [1, 2] : [1]) {
+      rotate();
+      log();
+    }
+    await idle(folder);
+    assert.equal(folder.problem !== "", folder.values.length < lines, `${bits}: ${folder.values} ${folder.problem}`);
+  }
+});
+
 test("the file source continues after a damaged compressed rotation", async () => {
   const whole = gzipSync(randomBytes(600_000));
   for (const bytes of [
