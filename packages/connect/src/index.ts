@@ -14,6 +14,7 @@ export type { WorkerAddress } from "./group/group-messages.ts";
 export { NotOwnerError } from "./group/worker-group.ts";
 export type { ConfiguredConnector, StringMap, TargetState } from "./storage/configurations.ts";
 export { asJsonObject, type JsonObject, toStringMap } from "./storage/json-objects.ts";
+export { isProblemNote } from "./storage/notes.ts";
 export type { ConnectorOrTaskStatus } from "./storage/statuses.ts";
 export type { StorageTopics } from "./storage/storage.ts";
 export { type CustomTransform, customTransformPlugin } from "./transforms/custom-transform.ts";

@@ -2,7 +2,7 @@
  * What users without ALTER on the cluster get from a worker. Configurations have passwords, and traces may quote records
  * of topics that the user may not read. Both are found in any response, so that no route can forget them.
  */
-import { type JsonObject, type PluginRegistry, toStringMap, withoutSecrets } from "@samsa/connect";
+import { isProblemNote, type JsonObject, type PluginRegistry, toStringMap, withoutSecrets } from "@samsa/connect";
 import type { ConnectAuthorizer } from "./permissions.ts";
 
 const hiddenTrace =
@@ -25,6 +25,9 @@ async function redacted(value: unknown, plugins: PluginRegistry | undefined): Pr
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return Promise.all(value.map((item) => redacted(item, plugins)));
   if ("details" in value && Array.isArray(value.details)) return { ...value, details: [hiddenTrace] };
+  // A source's offsets include its stored problems.
+  const { partition } = value as { readonly partition?: JsonObject | null };
+  if (partition && isProblemNote(partition)) return { partition, offset: { details: JSON.stringify([hiddenTrace]) } };
   const { "connector.class": connector, "task.class": task } = value as JsonObject;
   const className = connector ?? task;
   if (typeof className === "string") {
