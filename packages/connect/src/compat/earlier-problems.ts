@@ -1,5 +1,5 @@
 /** Up to 0.5, problems were lists of sentences. A restart cleared those of sinks and workers, and a deleted offset those of sources. */
-import type { ProblemCode } from "@samsa/health/problems";
+import { type Problem, type ProblemCode, problemIfAny } from "@samsa/health/problems";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import type { SourcePartition } from "../connector/records.ts";
 
@@ -9,11 +9,12 @@ import type { OffsetEntry } from "../worker/connector-offsets.ts";
 export const isEarlierProblemNote = ({ samsa }: SourcePartition): boolean =>
   samsa === "problems" || samsa === "differences";
 
-/** The newest first. */
-export function earlierSentencesOf({ partition, offset }: StoredOffset): string[] {
+/** They are notices, because many were guesses, and `samsa health` of their release passed with them. The newest first. */
+export function earlierProblemsOf({ partition, offset }: StoredOffset): Problem[] {
   if (!isEarlierProblemNote(partition)) return [];
   const { problems = "[]", differences = "[]" } = offset;
-  return [...JSON.parse(String(problems)), ...JSON.parse(String(differences)).reverse()];
+  const sentences = [...JSON.parse(String(problems)), ...JSON.parse(String(differences)).reverse()];
+  return problemIfAny("other", "earlier release", sentences).map((each) => ({ ...each, severity: "notice" }));
 }
 
 /** Whether a change of a source's offsets is the former command to clear its problems. */

@@ -7,7 +7,7 @@ import {
   problemKey,
   problemKinds,
 } from "@samsa/health/problems";
-import { earlierSentencesOf } from "../compat/earlier-problems.ts";
+import { earlierProblemsOf } from "../compat/earlier-problems.ts";
 import type { SourceOffset } from "../connector/records.ts";
 import { problemNoteKind } from "../storage/notes.ts";
 import type { StoredOffset } from "../storage/offsets.ts";
@@ -28,7 +28,7 @@ export function readStoredProblems(notes: readonly StoredOffset[]): StoredProble
     const problems =
       samsa === problemNoteKind && isProblemCode(code)
         ? problemIfAny(code, String(subject), parseSentences(note.offset.details))
-        : problemIfAny("other", "", earlierSentencesOf(note));
+        : earlierProblemsOf(note);
     return problems.map((problem) => ({ ...note, task: Number(task) || 0, problem }));
   });
   // The notes are in several partitions, so their order differs after each replay.
@@ -38,9 +38,9 @@ export function readStoredProblems(notes: readonly StoredOffset[]): StoredProble
   );
 }
 
-/** The next record would raise the problem of a setting again, so its note stays. */
+/** The next record would raise the problem of a setting or of a column's values again, so its note stays. */
 function acknowledgedOffset({ problem, offset }: StoredProblem): SourceOffset | undefined {
-  if (problemKinds[problem.code].ends !== "settings") return undefined;
+  if (problemKinds[problem.code].ends !== "settings" && problem.code !== "values-changed") return undefined;
   const acknowledged = [...parseSentences(offset.acknowledged), ...problem.details];
   return { settings: offset.settings, acknowledged: JSON.stringify(acknowledged) };
 }

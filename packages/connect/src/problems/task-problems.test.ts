@@ -128,6 +128,18 @@ test("an acknowledged loss returns with the next one, and a setting's notice onl
   assert.deepEqual(await codes(), ["records-missed"]);
 });
 
+test("acknowledged values-changed does not return with the next row, but with another column", async () => {
+  const { start, codes, acknowledge } = openConnector();
+  const raise = (column: string) => {
+    start().problems.raise(createProblem("values-changed", "orders", `${column} has zero dates.`));
+    return codes();
+  };
+  await raise("paid");
+  await acknowledge();
+  assert.deepEqual(await raise("paid"), []);
+  assert.deepEqual(await raise("sent"), ["values-changed"]);
+});
+
 test("a problem whose write has failed is stored by the next flush", async () => {
   const { start, codes, storage } = openConnector();
   const { storeOffsets } = storage;
@@ -138,7 +150,7 @@ test("a problem whose write has failed is stored by the next flush", async () =>
   assert.deepEqual(await codes(), ["records-missed"]);
 });
 
-test("the stored sentences of 0.5 have the code other, also those of a task that no longer exists", async () => {
+test("the stored sentences of 0.5 are notices with the code other, also those of a task that no longer exists", async () => {
   const { start, codes, trace, storage, acknowledge } = openConnector();
   storage.offsets.replay(
     '["shop",{"server":"shop","samsa":"differences"}]',
@@ -147,6 +159,7 @@ test("the stored sentences of 0.5 have the code other, also those of a task that
   start();
   storage.offsets.replay('["shop",{"samsa":"problems","task":3}]', JSON.stringify({ problems: '["Two."]' }));
   assert.deepEqual(await codes(), ["other"]);
+  assert.equal(connectorProblems(storage, "shop", 0)[0]?.severity, "notice");
   assert.match(trace() ?? "", /^One\.\nTwo\./);
   await acknowledge();
   assert.deepEqual(storage.offsets.of("shop"), []);
