@@ -194,7 +194,12 @@ test("a node under a fake Date in the past accepts records with the real time, b
 });
 
 test("a node with users starts where clients are not disposable, as in Jest 29 on Node 22", async (context) => {
-  context.mock.method(Kafka.prototype, Symbol.asyncDispose, () => assert.fail("Object not disposable"));
+  // Node's mocks do not restore a method whose name is a symbol.
+  const dispose = Kafka.prototype[Symbol.asyncDispose];
+  Kafka.prototype[Symbol.asyncDispose] = () => assert.fail("Object not disposable");
+  context.after(() => {
+    Kafka.prototype[Symbol.asyncDispose] = dispose;
+  });
   await using node = await startNode({ users: { shop: "secret" } });
   assert.notEqual(node.clientOptions.sasl, undefined);
 });
@@ -204,6 +209,7 @@ test("a node syncs a given directory, but not a temporary one", async (context) 
   const called = () => spies.map(({ mock }) => mock.callCount() > 0);
   await using node = await startNode({ topics: { orders: 1 } });
   assert.deepEqual(called(), [false, false]);
+  context.after(() => rmSync(`${node.directory}-kept`, { recursive: true }));
   await using _kept = await startNode({ directory: `${node.directory}-kept`, topics: { orders: 1 } });
   assert.deepEqual(called(), [true, true]);
 });
