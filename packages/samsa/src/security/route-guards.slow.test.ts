@@ -42,7 +42,7 @@ const facts: Readonly<Record<string, readonly [text: string, shownTo: RegExp]>> 
 /** Requests that change something, and who may do that. These users do not send them. */
 const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/^connect (?!GET|HEAD)|(add|change|check|edit)Connector|DROP CONNECTOR/, /^CLUSTER-ALTER$/],
-  [/measureDisk/, /^CLUSTER-ALTER$/],
+  [/measureDisk|acknowledgeProblems/, /^CLUSTER-ALTER$/],
   [/addRules|removeRule|removeUser|setPassword/, /^CLUSTER-ALTER$/],
   [/^registry (POST .*versions |DELETE|PUT .*config).*/, /^TOPIC-WRITE$/],
   [/registerSchema|setCompatibility/, /^TOPIC-WRITE$/],
@@ -72,6 +72,7 @@ const consoleInput = {
   ...{ schemaType: "AVRO", schema: avro("new"), references: [] },
 };
 const consoleInputs: Readonly<Record<string, object>> = {
+  acknowledgeProblems: { kind: "connector", name: "out", code: "other" },
   addPartitions: { partitions: 2 },
   createTopic: { partitions: 1 },
   findPositions: { partitions: [0] },

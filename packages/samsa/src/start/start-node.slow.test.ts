@@ -209,7 +209,6 @@ test("a node syncs a given directory, but not a temporary one", async (context) 
   const called = () => spies.map(({ mock }) => mock.callCount() > 0);
   await using node = await startNode({ topics: { orders: 1 } });
   assert.deepEqual(called(), [false, false]);
-  context.after(() => rmSync(`${node.directory}-kept`, { recursive: true }));
   await using _kept = await startNode({ directory: `${node.directory}-kept`, topics: { orders: 1 } });
   assert.deepEqual(called(), [true, true]);
 });

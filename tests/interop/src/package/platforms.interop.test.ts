@@ -47,7 +47,7 @@ test("the libraries pass the scenario on ARM under qemu, which cannot start chil
 });
 
 test("the executable runs every server and a cluster without Node on the PATH", () => {
-  const variables = ["PATH=", `XDG_CACHE_HOME=${folder}`, `SAMSA_EXECUTABLE=${join(folder, "samsa")}`];
+  const variables = ["PATH=", `XDG_CACHE_HOME=${join(folder, "cache")}`, `SAMSA_EXECUTABLE=${join(folder, "samsa")}`];
   return runScenario(project, [...variables, process.execPath], ["command", "cluster"]);
 });
 
