@@ -57,14 +57,15 @@ async function withDatabases(page: string): Promise<string> {
 /** A node replaces the previous one, unless it joins it or has another port. */
 async function start(line: string): Promise<string> {
   if (node !== undefined && !/--join|--port/.test(line)) assert.equal(await node.end("SIGINT"), 0, node.output());
-  node = startDaemon("bash", ["-c", `. ./exports; exec env ${line}`], { env });
+  node = startDaemon("bash", ["--norc", "-c", `. ./exports; exec env ${line}`], { env });
   await node.printed(line.includes("--brokers") ? /All nodes are ready/ : /Samsa is ready/);
   return node.output();
 }
 
 async function execute(code: string): Promise<string> {
   const script = [". ./exports", "exec 2>&1", code.replace(startLine, ""), "export -p > exports"].join("\n");
-  const { stdout } = await run("bash", ["-eo", "pipefail", "-c", script], { env, timeoutMs: 90_000 });
+  // With a socket as its input, bash can read the user's .bashrc, which may change PATH.
+  const { stdout } = await run("bash", ["--norc", "-eo", "pipefail", "-c", script], { env, timeoutMs: 90_000 });
   const line = startLine.exec(code)?.[0];
   return `${stdout}${line === undefined ? "" : await start(line)}`;
 }
