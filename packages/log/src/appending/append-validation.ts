@@ -217,8 +217,12 @@ export function mayHaveInvalidRecords(b: Buffer, walk: RecordFindings, context: 
   const isCreateTime = config.messageTimestampType === "CreateTime";
   if (!isCreateTime) return !walk.ok || recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
   const earliest = nowMs - config.messageTimestampBeforeMaxMs;
-  const latest = Math.max(nowMs, context.realNowMs ?? nowMs) + config.messageTimestampAfterMaxMs;
+  const latest = latestValidTimestamp(context);
   return !walk.ok || isBefore(walk.minTimestamp, earliest) || walk.maxTimestamp > latest;
+}
+
+function latestValidTimestamp({ config, nowMs, realNowMs = nowMs }: AppendValidationContext): number {
+  return Math.max(nowMs, realNowMs) + config.messageTimestampAfterMaxMs;
 }
 
 /** Collects the errors of individual records. */
@@ -238,7 +242,7 @@ export class RecordErrorCollector {
     const { config, nowMs } = context;
     this.#context = context;
     this.#earliest = nowMs - config.messageTimestampBeforeMaxMs;
-    this.#latest = Math.max(nowMs, context.realNowMs ?? nowMs) + config.messageTimestampAfterMaxMs;
+    this.#latest = latestValidTimestamp(context);
     this.#isCreateTime = config.messageTimestampType === "CreateTime";
     this.#recordBytesMax = isCompressedBatch(b) ? config.maxDecompressedMessageBytes : Number.POSITIVE_INFINITY;
     this.#claimsAppendTime = recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
