@@ -76,8 +76,10 @@ async function measure(server: SourceDatabase, name: keyof typeof sizes): Promis
 
 const json = "org.apache.kafka.connect.json.JsonConverter";
 const converters = {
-  ...{ "key.converter": json, "key.converter.schemas.enable": "false" },
-  ...{ "value.converter": json, "value.converter.schemas.enable": "false" },
+  "key.converter": json,
+  "key.converter.schemas.enable": "false",
+  "value.converter": json,
+  "value.converter.schemas.enable": "false",
 };
 
 /** A connector that follows a table of its own. */

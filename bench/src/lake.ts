@@ -98,7 +98,10 @@ async function startSamsa(fixture: TableFixture): Promise<Writer> {
   const topic = "orders";
   await fixture.topics("create", topic, "--table");
   return {
-    ...{ name: "Samsa", topic, pid: await fixture.writer(), merges: true },
+    name: "Samsa",
+    topic,
+    pid: await fixture.writer(),
+    merges: true,
     async rows() {
       await fixture.commit(topic);
       return rowsIn(join(fixture.location, topic));
@@ -127,7 +130,10 @@ async function startSink({ kafka, setup }: TableFixture): Promise<Writer> {
     "iceberg.catalog.warehouse": `file://${warehouse}`,
   });
   return {
-    ...{ name: "the sink", topic, pid: worker.daemon.process.pid ?? 0, merges: false },
+    name: "the sink",
+    topic,
+    pid: worker.daemon.process.pid ?? 0,
+    merges: false,
     async rows() {
       if (/Task threw an uncaught/.test(worker.daemon.output())) throw new Error(worker.daemon.output().slice(-6000));
       return rowsIn(join(warehouse, "shop", "orders"));

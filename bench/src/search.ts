@@ -44,8 +44,11 @@ async function fill(bootstrap: string, records: number): Promise<void> {
   for (let index = 0; index < records; index++) {
     const group = String(index % 10_000).padStart(4, "0");
     const value = JSON.stringify({
-      ...{ orderId: `ORD-${index}`, customer: { id: index % 5000, city: cities[index % cities.length] } },
-      ...{ total: index, note: `${group}-${group}`, lines: [{ article: "A-1", count: 3 }] },
+      orderId: `ORD-${index}`,
+      customer: { id: index % 5000, city: cities[index % cities.length] },
+      total: index,
+      note: `${group}-${group}`,
+      lines: [{ article: "A-1", count: 3 }],
     });
     producer.send(topic, { key: `customer-${index % 5000}`, value });
     if (index % 10_000 === 0) await producer.flush();

@@ -37,7 +37,9 @@ async function startPostgres(cleanups) {
   const port = await freePort();
   const settings = ["-c", "wal_level=logical", "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories="];
   await start(cleanups, postgres, ["-D", "data", "-p", port, ...settings], {
-    ...{ ...user, cwd, env: { ...process.env, LC_ALL: "C" } },
+    ...user,
+    cwd,
+    env: { ...process.env, LC_ALL: "C" },
     ready: /ready to accept connections/,
     stopSignal: "SIGINT",
   });
@@ -49,7 +51,8 @@ async function startRedis(cleanups) {
   const redis = find("redis-server", "The shop needs Redis. Install it, or set SHOP_REDIS_URL=redis://HOST:PORT.");
   const port = await freePort();
   await start(cleanups, redis, ["--bind", "127.0.0.1", "--port", port, "--save", ""], {
-    ...{ ...user, cwd: temporaryFolder(cleanups) },
+    ...user,
+    cwd: temporaryFolder(cleanups),
     ready: /Ready to accept connections/,
   });
   return `redis://127.0.0.1:${port}`;

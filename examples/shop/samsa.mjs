@@ -20,7 +20,9 @@ export async function startSamsa(cleanups, folder, options, signal) {
   // Data and tables go to the directory that npm was called from, if this variable names one.
   const env = { ...process.env, INIT_CWD: folder };
   const readyLine = await start(cleanups, process.execPath, [program, ...args], {
-    ...{ cwd: folder, env, ready: /Samsa is ready/ },
+    cwd: folder,
+    env,
+    ready: /Samsa is ready/,
     printed: (line) => / (WARN|ERROR) /.test(line) && console.error(line),
   });
   const addresses = Object.fromEntries(

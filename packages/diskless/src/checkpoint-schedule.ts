@@ -104,7 +104,11 @@ export class CheckpointScheduler {
     this.#replaced = { number, objects: this.objects, bytes: this.journalBytes };
     let uploaded = 0;
     const checkpoint = await writeCheckpoint({
-      ...{ files: this.#world.files, directory, tree: position.tree, number, previous: this.#checkpoint },
+      files: this.#world.files,
+      directory,
+      tree: position.tree,
+      number,
+      previous: this.#checkpoint,
       nextName: () => packObjectName(fence, ++this.#sequence),
       async put(key, content) {
         await writer.put(key, content);

@@ -24,8 +24,13 @@ export class TestBucket {
   open(host: string, options: Partial<DisklessOptions> = {}): Promise<DisklessDirectory> {
     const world = this.simulation.world(host);
     return openDisklessDirectory(world, {
-      ...{ store: this.wrap(this.bucket.from(world.clock)), prefix: "shop/", directory: testDirectoryPath },
-      ...{ intervalMs: 10, checkpointObjects: 4, beforeFence: async () => {}, ...options },
+      store: this.wrap(this.bucket.from(world.clock)),
+      prefix: "shop/",
+      directory: testDirectoryPath,
+      intervalMs: 10,
+      checkpointObjects: 4,
+      beforeFence: async () => {},
+      ...options,
     });
   }
 

@@ -124,8 +124,11 @@ export function loadZlibWithZstdErrors() {
   const failLater = (_bytes, _options, done) => process.nextTick(done, failure());
   return {
     ...zlib,
-    ...{ zstdCompressSync: fail, zstdDecompressSync: fail, createZstdDecompress: fail },
-    ...{ zstdCompress: failLater, zstdDecompress: failLater },
+    zstdCompressSync: fail,
+    zstdDecompressSync: fail,
+    createZstdDecompress: fail,
+    zstdCompress: failLater,
+    zstdDecompress: failLater,
   };
 }
 

@@ -34,7 +34,8 @@ export function resolveS3Location(name: string, settings: S3Settings, environmen
     settings.sessionToken ??
     (accessKeyId === variable("AWS_ACCESS_KEY_ID") ? variable("AWS_SESSION_TOKEN") : undefined);
   return {
-    ...{ bucket, endpoint },
+    bucket,
+    endpoint,
     region: settings.region ?? variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? "us-east-1",
     // Few servers but AWS's have a host name for each bucket, and its certificates do not cover names with more dots.
     isPathStyle: settings.isPathStyle ?? (endpoint !== undefined || bucket.includes(".")),

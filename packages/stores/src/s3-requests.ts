@@ -86,14 +86,23 @@ export class S3HttpClient {
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
     const { region } = this.#location;
     const signer = new AwsV4Signer({
-      ...{ method, url: url.href, headers: { ...headers }, region, service: "s3", cache: this.#keys },
+      method,
+      url: url.href,
+      headers: { ...headers },
+      region,
+      service: "s3",
+      cache: this.#keys,
       accessKeyId: credentials.accessKeyId,
       secretAccessKey: credentials.secretAccessKey,
       ...(credentials.sessionToken === undefined ? {} : { sessionToken: credentials.sessionToken }),
     });
     const signed = await signer.sign();
     return this.#world.http.request({
-      ...{ method, url: signed.url, body, idleTimeoutMs, responseBytesMax },
+      method,
+      url: signed.url,
+      body,
+      idleTimeoutMs,
+      responseBytesMax,
       headers: { ...Object.fromEntries(signed.headers), "content-length": String(body?.length ?? 0) },
       pool: this.#pool,
     });

@@ -168,7 +168,11 @@ export class Balancer {
         const isMoving =
           reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
         return {
-          ...{ topic, partition, replicas, inSyncReplicas: isr, hasLeader: leader !== noLeader },
+          topic,
+          partition,
+          replicas,
+          inSyncReplicas: isr,
+          hasLeader: leader !== noLeader,
           isTiered: isRemoteStorageEnabled(overrides),
           isTable,
           mobility: isExcluded || isMoving ? ("fixed" as const) : ("movable" as const),

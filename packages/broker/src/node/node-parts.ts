@@ -121,7 +121,10 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   const requested = { controller: channel.controller, quorum: channel.quorum };
   const joined = { configuration, listeners, raft, ...requested, partitions, replication, brokerEpoch };
   const remoteStorage = openRemoteStorage(world, {
-    ...{ config, clusterId: startup.options.clusterId, ...joined, watch: opened.watch },
+    config,
+    clusterId: startup.options.clusterId,
+    ...joined,
+    watch: opened.watch,
     security: startup.options.interNodeSecurity.atBrokers,
   });
   if (remoteStorage !== undefined) {

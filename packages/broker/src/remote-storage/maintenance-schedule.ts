@@ -94,7 +94,9 @@ export class RemoteLogTaskScheduler {
     this.#tasks = new RemoteLogTaskQueue({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskFullForecast({
-      ...{ world, logger, directories },
+      world,
+      logger,
+      directories,
       problem: `Segments cannot be copied to ${store.location} and stay on the local disk`,
       recovery: `Segments are copied to ${store.location} again`,
     });

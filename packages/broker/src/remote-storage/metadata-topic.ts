@@ -160,13 +160,18 @@ export class RemoteLogMetadataTopic {
     const { partitions: numPartitions, replicationFactor, minInSyncReplicas } = settings();
     const configs = {
       // Kept forever: remote segments are only known from its records.
-      ...{ "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
+      "cleanup.policy": "delete",
+      "retention.ms": "-1",
+      "retention.bytes": "-1",
       "min.insync.replicas": String(minInSyncReplicas),
       // Files and objects are deleted because of a record, so a power failure must not lose it.
       "flush.messages": "1",
     };
     const topic = {
-      ...{ name: remoteLogMetadataTopic, numPartitions, replicationFactor, assignments: [] },
+      name: remoteLogMetadataTopic,
+      numPartitions,
+      replicationFactor,
+      assignments: [],
       configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
     };
     const request = { topics: [topic], timeoutMs: requestTimeoutMs, validateOnly: false };

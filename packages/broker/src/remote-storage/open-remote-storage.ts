@@ -45,7 +45,13 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
   });
   const { topic } = remoteStorage;
   return new RemoteStorage({
-    ...{ world, nodeId, clusterId, requestTimeoutMs, controller, partitions, brokerEpoch },
+    world,
+    nodeId,
+    clusterId,
+    requestTimeoutMs,
+    controller,
+    partitions,
+    brokerEpoch,
     logger: world.logger.child("RemoteStorage"),
     leaders: new InternalTopicLeaderClient(world.clock, brokers),
     store: remoteStorage.open(world),

@@ -23,7 +23,10 @@ export function createRecoveredTopicAdmin({
     async create({ topic: name, topicId, leaderEpoch, partitions: numPartitions, settings }: TopicToCreate, options) {
       const configs = Object.entries({ ...settings, ...recoveredTopicSettings({ topicId, leaderEpoch }) });
       const topic = {
-        ...{ name, numPartitions, replicationFactor: -1, assignments: [] },
+        name,
+        numPartitions,
+        replicationFactor: -1,
+        assignments: [],
         configs: configs.map(([key, value]) => ({ name: key, value })),
       };
       const request = { topics: [topic], timeoutMs: requestTimeoutMs, validateOnly: options.validateOnly };

@@ -105,7 +105,10 @@ export class RemoteStorage implements RemoteLogAccess {
       unknownTransactions: (partition) => this.#lostLogs.unknownTransactions(partition),
     });
     this.#lostLogs = new LostLogRecovery({
-      ...{ nodeId, clock: world.clock, logger: options.logger, reader: this.#reader },
+      nodeId,
+      clock: world.clock,
+      logger: options.logger,
+      reader: this.#reader,
       remoteLogOf: async (partition) => {
         await this.#topic.caughtUp(partition);
         return this.#known.of(partition).remote;

@@ -40,7 +40,9 @@ export class LeaderSharePartitions {
     const broker = () => configuration.current;
     this.#deadLetters = new DeadLetterQueueWriter({ ...options.deadLetters, clock, logger, partitions, broker });
     this.#context = {
-      ...{ clock, logger, store },
+      clock,
+      logger,
+      store,
       deadLetters: this.#deadLetters,
       ended: (share) => this.#forget(share),
     };

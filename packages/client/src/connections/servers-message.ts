@@ -89,7 +89,9 @@ export const describeServersRequest: MessageCodec<DescribeServersRequest> = {
     const includeClusterAuthorizedOperations = reader.bool("includeClusterAuthorizedOperations");
     const text = readTaggedString(reader, tag);
     return {
-      ...{ includeClusterAuthorizedOperations, endpointType: brokerEndpoints, includeFencedBrokers: false },
+      includeClusterAuthorizedOperations,
+      endpointType: brokerEndpoints,
+      includeFencedBrokers: false,
       includeServers: text !== undefined,
       ...(text === healthText && { includeHealth: true }),
     };

@@ -32,7 +32,9 @@ export class AcknowledgementFailures {
     if (this.#onRefused !== undefined) void this.#call(this.#onRefused, records, refusal);
     else
       this.#logger.warn("Records may be delivered again, because their acknowledgement failed", {
-        ...{ partition: `${topic}-${partition}`, offset: records[0]?.offset, records: records.length },
+        partition: `${topic}-${partition}`,
+        offset: records[0]?.offset,
+        records: records.length,
         error: refusal.message,
       });
   }

@@ -222,7 +222,9 @@ export class ShareLeaderFetcher {
         partition,
         records: records ?? Buffer.alloc(0),
         ranges: acquiredRecords.map(({ firstOffset, lastOffset, deliveryCount }) => ({
-          ...{ first: Number(firstOffset), last: Number(lastOffset), deliveryCount },
+          first: Number(firstOffset),
+          last: Number(lastOffset),
+          deliveryCount,
         })),
         lockedUntilMs: this.#options.cluster.world.clock.monotonicMs() + this.#locks.lockMs,
         acknowledge: (range) => this.#acknowledge(locked, range),

@@ -47,7 +47,9 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
       const requested = names.join();
       const isNew = isJoining || (epoch > 0 && (requested !== subscribed || owned !== null));
       const message = {
-        ...{ groupId, memberId, memberEpoch: epoch },
+        groupId,
+        memberId,
+        memberEpoch: epoch,
         rackId: isJoining ? rack || null : null,
         subscribedTopicNames: isNew ? [...names] : null,
       };

@@ -87,7 +87,10 @@ export async function sendShareFetch(
     { broker },
     api,
     (version) => ({
-      ...{ groupId, memberId, ...session, ...limits },
+      groupId,
+      memberId,
+      ...session,
+      ...limits,
       ...(version >= renewVersion ? { shareAcquireMode: acquireModes[acquireMode] } : {}),
     }),
     { deadline, purpose: `fetches of consumer ${settings.number}`, requestTimeoutMs: waitMsMax + responseMsMax },
@@ -118,7 +121,9 @@ export async function sendShareAcknowledge(
     { broker },
     isRenewal ? { ...acknowledgeApi, lowestVersion: renewVersion } : acknowledgeApi,
     (version) => ({
-      ...{ groupId: settings.group, memberId, ...session },
+      groupId: settings.group,
+      memberId,
+      ...session,
       ...(version >= renewVersion ? { isRenewAck: isRenewal } : {}),
     }),
     { deadline, purpose: `fetches of consumer ${settings.number}` },

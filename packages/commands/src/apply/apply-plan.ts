@@ -186,7 +186,10 @@ async function aclChanges(admin: Admin, acls: ClusterSpecFile["acls"], fail: Fai
     .filter(({ acl, isAbsent }) => existing.has(formatAcl(acl)) === isAbsent)
     .toSorted((a, b) => Number(a.isAbsent) - Number(b.isAbsent))
     .map(({ acl, line, isAbsent }) => ({
-      ...{ name: formatAcl(acl), line, details: [], warnings: [] },
+      name: formatAcl(acl),
+      line,
+      details: [],
+      warnings: [],
       type: "acl",
       action: isAbsent ? "delete" : "create",
       execute: () => (isAbsent ? admin.acls.delete([acl]) : admin.acls.create([acl])),

@@ -172,7 +172,10 @@ function metadataOf({
   const ofTopics = byResource("topic");
   const unfinished = configs.filter(({ name, value }) => name === unfinishedRestoreKey && value !== "");
   return {
-    ...{ clusterId, hasRemoteStorage, topicDefaults, nextProducerId: Number(response.nextProducerId) },
+    clusterId,
+    hasRemoteStorage,
+    topicDefaults,
+    nextProducerId: Number(response.nextProducerId),
     coordinatorTopics: response.topics.filter(({ name }) => coordinatorTopics.test(name)),
     lastBackupTimestamp: configs.find(({ name }) => name === lastBackupKey)?.value,
     unfinishedRestores: new Map(unfinished.map(({ resourceName, value }) => [resourceName, value])),

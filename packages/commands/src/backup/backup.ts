@@ -92,9 +92,15 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     return 0;
   });
   const result = {
-    ...{ backup: backup.number, location: location.url, timestamp: manifest.timestamp },
-    ...{ topics: manifest.topics.length, groups: manifest.groups.length },
-    ...{ sizeInBytes: backupSizeInBytes(manifest.topics), copiedBytes, deletedBackups, warnings },
+    backup: backup.number,
+    location: location.url,
+    timestamp: manifest.timestamp,
+    topics: manifest.topics.length,
+    groups: manifest.groups.length,
+    sizeInBytes: backupSizeInBytes(manifest.topics),
+    copiedBytes,
+    deletedBackups,
+    warnings,
   };
   printResult(terminal, options, result, () => {
     const deleted = deletedBackups === 0 ? "" : ` Older backups deleted: ${deletedBackups}.`;
@@ -157,7 +163,11 @@ async function copyTopics(
     const previous = previousById.get(topic.id);
     const partitions = new Map<number, PartitionBackup>();
     const sources = endOffsets.map((endOffset, partition) => ({
-      ...{ topic, partition, endOffset, partitions, startOffset: startOffsets.get(topic.id)?.[partition] ?? 0 },
+      topic,
+      partition,
+      endOffset,
+      partitions,
+      startOffset: startOffsets.get(topic.id)?.[partition] ?? 0,
       previous: previous?.isCompacted === topic.isCompacted ? previous.partitions[partition] : undefined,
     }));
     return { topic, partitions, sources };

@@ -33,13 +33,15 @@ export async function describeClusterLoad(admin: Admin): Promise<ClusterLoad> {
     brokers,
     topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas, inSyncReplicas, leader }) => ({
-        ...{ topic, partition, replicas, inSyncReplicas },
-        ...{
-          hasLeader: leader >= 0,
-          isTiered: tiered.has(topic),
-          isTable: tables.has(topic),
-          mobility: "movable" as const,
-        },
+        topic,
+        partition,
+        replicas,
+        inSyncReplicas,
+
+        hasLeader: leader >= 0,
+        isTiered: tiered.has(topic),
+        isTable: tables.has(topic),
+        mobility: "movable" as const,
       })),
     ),
   );

@@ -32,20 +32,32 @@ export interface SidecarServerKind {
 
 export const sidecarServerKinds = {
   registry: {
-    ...{ name: "registry", title: "schema registry", defaultUrl: "http://localhost:8081" },
-    ...{ flag: "--registry", passwordVariable: "SAMSA_REGISTRY_PASSWORD" },
+    name: "registry",
+    title: "schema registry",
+    defaultUrl: "http://localhost:8081",
+    flag: "--registry",
+    passwordVariable: "SAMSA_REGISTRY_PASSWORD",
   },
   connect: {
-    ...{ name: "connect", title: "Connect worker", defaultUrl: "http://localhost:8083" },
-    ...{ flag: "--connect", passwordVariable: "SAMSA_CONNECT_PASSWORD" },
+    name: "connect",
+    title: "Connect worker",
+    defaultUrl: "http://localhost:8083",
+    flag: "--connect",
+    passwordVariable: "SAMSA_CONNECT_PASSWORD",
   },
   sql: {
-    ...{ name: "sql", title: "SQL server", defaultUrl: "http://localhost:8088" },
-    ...{ flag: "--sql", passwordVariable: "SAMSA_SQL_PASSWORD" },
+    name: "sql",
+    title: "SQL server",
+    defaultUrl: "http://localhost:8088",
+    flag: "--sql",
+    passwordVariable: "SAMSA_SQL_PASSWORD",
   },
   tables: {
-    ...{ name: "tables", title: "catalog of tables", defaultUrl: "http://localhost:8181" },
-    ...{ flag: "--tables LOCATION", passwordVariable: "SAMSA_TABLES_PASSWORD" },
+    name: "tables",
+    title: "catalog of tables",
+    defaultUrl: "http://localhost:8181",
+    flag: "--tables LOCATION",
+    passwordVariable: "SAMSA_TABLES_PASSWORD",
   },
 } as const satisfies Record<string, SidecarServerKind>;
 

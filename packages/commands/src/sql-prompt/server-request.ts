@@ -33,7 +33,11 @@ export async function sendServerRequest(
     ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
   };
   const response = await createRealWorld({ logger: silentLogger }).http.request({
-    ...{ method, url, headers, body, responseBytesMax },
+    method,
+    url,
+    headers,
+    body,
+    responseBytesMax,
     tls: { ca, checksHost },
     timeoutMs: responseMsMax,
     pool: "process",

@@ -28,7 +28,11 @@ function schemaJson(schema: Schema, field?: string): Record<string, unknown> {
     ...(items && { items: schemaJson(items) }),
     ...(keys && { keys: schemaJson(keys) }),
     ...(values && { values: schemaJson(values) }),
-    ...{ optional, name, version, doc, parameters },
+    optional,
+    name,
+    version,
+    doc,
+    parameters,
     default: schema.default === undefined ? undefined : toJsonValue(schema, schema.default, "BASE64"),
     field,
   };

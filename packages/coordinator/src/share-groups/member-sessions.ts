@@ -16,7 +16,9 @@ export function setSessionTimeout(state: GroupCoordinatorState, groupId: string,
     const member = group instanceof ShareGroup ? group.members.get(memberId) : undefined;
     if (group instanceof ShareGroup && member !== undefined) {
       services.logger.info("Removing a member from its share group after its session timeout", {
-        ...{ groupId, memberId, sessionTimeoutMs },
+        groupId,
+        memberId,
+        sessionTimeoutMs,
       });
       removeShareMember(state, group, member, change);
     }

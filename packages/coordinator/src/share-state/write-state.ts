@@ -52,7 +52,11 @@ export function shareStateChangeRecord(
     const nowMs = services.nowMs();
     return nextShareSnapshotRecord({
       ...before,
-      ...{ leaderEpoch, finishedCount, startOffset: start, createdMs: nowMs, writtenMs: nowMs },
+      leaderEpoch,
+      finishedCount,
+      startOffset: start,
+      createdMs: nowMs,
+      writtenMs: nowMs,
       batches: mergeShareStateBatches(before.batches, batches, start),
     });
   }

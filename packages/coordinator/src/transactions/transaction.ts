@@ -68,19 +68,19 @@ function changed(
 
 export function newTransaction(transactionalId: string, producerId: number): TransactionMetadata {
   return {
-    ...{
-      transactionalId,
-      producerId,
-      previousProducerId: unsetTransactionField,
-      nextProducerId: unsetTransactionField,
-    },
-    ...{ producerEpoch: unsetTransactionField, lastProducerEpoch: unsetTransactionField, timeoutMs: 0, version: 0 },
-    ...{
-      status: "Empty",
-      partitions: emptyPartitionSet,
-      startMs: unsetTransactionField,
-      lastUpdateMs: unsetTransactionField,
-    },
+    transactionalId,
+    producerId,
+    previousProducerId: unsetTransactionField,
+    nextProducerId: unsetTransactionField,
+    producerEpoch: unsetTransactionField,
+    lastProducerEpoch: unsetTransactionField,
+    timeoutMs: 0,
+    version: 0,
+
+    status: "Empty",
+    partitions: emptyPartitionSet,
+    startMs: unsetTransactionField,
+    lastUpdateMs: unsetTransactionField,
   };
 }
 

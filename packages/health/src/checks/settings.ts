@@ -45,7 +45,9 @@ export function checkBrokerSettingsMatch({ brokerConfigs }: ClusterState): Healt
     const value = chosen.value.includes(",") ? `[${chosen.value}]` : chosen.value;
     const target = own === undefined ? "--broker-defaults" : `--broker ${own.id}`;
     return createFinding("settings-differ", "warning", {
-      ...{ cause, nodes, advice: "Give all nodes the same value:" },
+      cause,
+      nodes,
+      advice: "Give all nodes the same value:",
       command: `samsa configs alter ${target} ${quoteShellArgument(`${brokerKey}=${value}`)}`,
     });
   });

@@ -41,7 +41,13 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
   const quorum = await reader.quorum();
   const reassignments = KafkaError.is(quorum) ? undefined : await reader.reassignments();
   return {
-    ...{ ...replicas, quorum, topicConfigs, brokerConfigs, logDirectories, reassignments, hangingTransactions },
+    ...replicas,
+    quorum,
+    topicConfigs,
+    brokerConfigs,
+    logDirectories,
+    reassignments,
+    hangingTransactions,
     clusterConfigs,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
@@ -76,7 +82,12 @@ class StateReader {
     const partitions = topics.flatMap(({ name: topic, partitions: ofTopic }) => {
       const configured = topicConfigs.get(topic)?.get("min.insync.replicas");
       return ofTopic.map(({ partition, leader, replicas, inSyncReplicas, offlineReplicas }) => ({
-        ...{ topic, partition, leader, replicas, inSyncReplicas, offlineReplicas },
+        topic,
+        partition,
+        leader,
+        replicas,
+        inSyncReplicas,
+        offlineReplicas,
         minInSyncReplicas: configured === undefined ? undefined : Math.min(Number(configured), replicas.length),
       }));
     });

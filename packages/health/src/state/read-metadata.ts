@@ -74,8 +74,11 @@ async function topicsOf({ cluster }: Kafka, broker: number, timeoutMs: number): 
     name: name ?? "",
     partitions: partitions
       .map(({ partitionIndex: partition, leaderId: leader, replicaNodes, isrNodes, offlineReplicas }) => ({
-        ...{ partition, leader, offlineReplicas },
-        ...{ replicas: replicaNodes, inSyncReplicas: isrNodes },
+        partition,
+        leader,
+        offlineReplicas,
+        replicas: replicaNodes,
+        inSyncReplicas: isrNodes,
       }))
       .toSorted((a, b) => a.partition - b.partition),
   }));

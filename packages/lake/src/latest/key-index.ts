@@ -221,7 +221,8 @@ export class KeyIndex {
     const position = location % rowsPerFileMax;
     if (file === undefined || file.deleted[position] !== 0) return undefined;
     return {
-      ...{ path: file.path, position },
+      path: file.path,
+      position,
       partition: file.partitions[position] ?? 0,
       timestampMs: file.timestampsMs[position] ?? -1,
       isUnfit: file.unfit[position] === 1,

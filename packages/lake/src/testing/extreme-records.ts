@@ -23,10 +23,20 @@ const logical = (type: string, logicalType: string, more = {}) => ({ type, logic
 const decimal = (precision: number, scale: number) => logical("bytes", "decimal", { precision, scale });
 const nullable = (type: unknown) => ["null", type];
 const avroTypes: Readonly<Record<string, unknown>> = {
-  ...{ boolean: "boolean", int32: "int", int64: "long", float32: "float", float64: "double" },
-  ...{ string: "string", bytes: "bytes", uuid: logical("string", "uuid"), date: logical("int", "date") },
-  ...{ decimal: decimal(10, 2), decimal38: decimal(38, 18), decimal60: decimal(60, 0) },
-  ...{ time3: logical("int", "time-millis"), time6: logical("long", "time-micros") },
+  boolean: "boolean",
+  int32: "int",
+  int64: "long",
+  float32: "float",
+  float64: "double",
+  string: "string",
+  bytes: "bytes",
+  uuid: logical("string", "uuid"),
+  date: logical("int", "date"),
+  decimal: decimal(10, 2),
+  decimal38: decimal(38, 18),
+  decimal60: decimal(60, 0),
+  time3: logical("int", "time-millis"),
+  time6: logical("long", "time-micros"),
   timestamp3: logical("long", "local-timestamp-millis"),
   timestamp6: logical("long", "local-timestamp-micros"),
   timestamp9: logical("long", "local-timestamp-nanos"),
@@ -36,7 +46,8 @@ const avroTypes: Readonly<Record<string, unknown>> = {
   lists: { type: "array", items: { type: "array", items: "string" } },
   map: { type: "map", values: decimal(10, 2) },
   struct: {
-    ...{ type: "record", name: "Inner" },
+    type: "record",
+    name: "Inner",
     fields: [
       { name: "price", type: nullable(decimal(10, 2)) },
       { name: "at", type: nullable(logical("long", "timestamp-micros")) },
@@ -46,12 +57,23 @@ const avroTypes: Readonly<Record<string, unknown>> = {
   union: ["long", "string"],
 };
 const protobufTypes: Readonly<Record<string, string>> = {
-  ...{ boolean: "bool", int32: "sint32", int64: "int64", uint32: "uint32", uint64: "fixed64" },
-  ...{ float32: "optional float", float64: "optional double", string: "string", bytes: "bytes" },
-  ...{ time9: "google.type.TimeOfDay", timestamptz6: "google.protobuf.Timestamp", intmap: "map<int32, string>" },
+  boolean: "bool",
+  int32: "sint32",
+  int64: "int64",
+  uint32: "uint32",
+  uint64: "fixed64",
+  float32: "optional float",
+  float64: "optional double",
+  string: "string",
+  bytes: "bytes",
+  time9: "google.type.TimeOfDay",
+  timestamptz6: "google.protobuf.Timestamp",
+  intmap: "map<int32, string>",
 };
 const jsonTypes: Readonly<Record<string, unknown>> = {
-  ...{ boolean: { type: "boolean" }, int64: { type: "integer" }, string: { type: "string" } },
+  boolean: { type: "boolean" },
+  int64: { type: "integer" },
+  string: { type: "string" },
   uuid: { type: "string", format: "uuid" },
   timestamptz6: { type: "string", format: "date-time" },
   list: { type: "array", items: { type: ["integer", "null"] } },

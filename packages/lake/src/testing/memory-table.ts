@@ -65,8 +65,13 @@ export class MemoryTable {
       return { id: Number(id), guid: undefined, source };
     };
     this.#appender = new RecordAppender({
-      ...{ name: memoryTableTopic, topic: memoryTableTopic, listedColumns: options.listedColumns ?? "" },
-      ...{ versions: this.#versions, clock: this.#world.clock, random: this.#world.random, logger: silentLogger },
+      name: memoryTableTopic,
+      topic: memoryTableTopic,
+      listedColumns: options.listedColumns ?? "",
+      versions: this.#versions,
+      clock: this.#world.clock,
+      random: this.#world.random,
+      logger: silentLogger,
       reader: {
         read: (from, how) => this.#read(from, how),
         offsetsAt: async (timestampMs) =>
@@ -186,7 +191,9 @@ export class MemoryTable {
   merge(): Promise<number> {
     const { random, clock } = this.#world;
     return mergeDataFiles({
-      ...{ warehouse: this.store.warehouse, versions: this.#versions, random },
+      warehouse: this.store.warehouse,
+      versions: this.#versions,
+      random,
       clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
       exclusively: (work) => work(),
     });

@@ -112,13 +112,19 @@ export class RecordAppender {
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const compaction = await compactionLossProperties(metadata, {
-      ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, readStartMs, nowMs: clock.nowMs() },
+      ends: progress.ends,
+      gapEnds,
+      writerStartMs: this.#startMs,
+      readStartMs,
+      nowMs: clock.nowMs(),
       unfilled,
       deleteRetentionMs: async () => Number(await reader.config("delete.retention.ms")),
       brokerCount: () => reader.brokerCount(),
     });
     const change = {
-      ...{ ...toTableRows(columns, records), ...deletions, scanned },
+      ...toTableRows(columns, records),
+      ...deletions,
+      scanned,
       lastColumnId: lastId,
       offsets: new Map(Array.from(positions, ([partition, { offset }]) => [partition, offset])),
       properties: {

@@ -106,7 +106,11 @@ export async function buildTableState({
   const ofListed = problemIfAny("types-differ", "--columns", [unlisted.length > 0 ? listedWarning : undefined]);
   const ofRows = version ? tableProblemsOf(version.metadata, ofListed) : [];
   return {
-    ...{ name, topic, topicId, lag, listedColumns },
+    name,
+    topic,
+    topicId,
+    lag,
+    listedColumns,
     hasOutdatedColumns:
       version !== undefined && (typeMappingVersionOf(version.metadata) < writer.newTableMapping || unlisted.length > 0),
     location: writer.versions.location,

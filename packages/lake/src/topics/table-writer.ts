@@ -158,7 +158,12 @@ export class TableWriter {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = initialColumns;
     const metadata = createTableMetadata({
-      ...{ topic, topicId, isLatest, mapping, columns, lastColumnId: lastId },
+      topic,
+      topicId,
+      isLatest,
+      mapping,
+      columns,
+      lastColumnId: lastId,
       uuid: randomUuid(random.bytes(16)),
       location: this.versions.location,
       nowMs: this.#clock.nowMs(),

@@ -137,7 +137,14 @@ export class TableService {
     const { world, kafka, versionsOf, values, committed } = this.#options;
     const { name, topic, topicId, isLatest = false, listedColumns = "", isExpected = false } = table;
     const writer: TableWriter = new TableWriter({
-      ...{ name, topic, topicId, isLatest, listedColumns, isExpected, kafka, values },
+      name,
+      topic,
+      topicId,
+      isLatest,
+      listedColumns,
+      isExpected,
+      kafka,
+      values,
       versions: versionsOf(name),
       mapping: this.#options.compatibility === "0.4" && listedColumns === "" ? 1 : 2,
       initialOffsets: previous?.initialOffsets,

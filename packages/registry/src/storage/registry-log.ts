@@ -34,7 +34,9 @@ export class RegistryLog {
       this.resign();
     };
     this.#replayed = new ReplayedTopic({
-      ...{ source: options.topic, clock: options.clock, logger: options.logger },
+      source: options.topic,
+      clock: options.clock,
+      logger: options.logger,
       replay: (record) => this.#replay(record),
       onFailure: { clear },
       errorFor: (reason) =>

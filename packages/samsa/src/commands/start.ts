@@ -124,7 +124,9 @@ async function runNode(
   const real = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
   const world = hasDefaultListeners ? { ...real, network: withIpv6Loopback(real.network) } : real;
   const servers = new SidecarServers({
-    ...{ world, config, requested },
+    world,
+    config,
+    requested,
     folder: dirname(resolve(configuredLogDirectories(config)[0] ?? "")),
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
     howToSet: (setting) => `--override ${setting}`,

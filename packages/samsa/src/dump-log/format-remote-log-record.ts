@@ -30,7 +30,9 @@ function recordText({ type, message }: RemoteLogRecord): string {
     const { topicIdPartition, remotePartitionDeleteState: state, eventTimestampMs, brokerId } = message;
     return javaObject("RemotePartitionDeleteMetadata", {
       topicPartition: partitionText(topicIdPartition),
-      ...{ state: stateText(partitionStates, state), eventTimestampMs, brokerId },
+      state: stateText(partitionStates, state),
+      eventTimestampMs,
+      brokerId,
     });
   }
   const { id, topicIdPartition } = message.remoteLogSegmentId;
@@ -47,8 +49,17 @@ function recordText({ type, message }: RemoteLogRecord): string {
   const epochs = message.segmentLeaderEpochs.toSorted((one, other) => one.leaderEpoch - other.leaderEpoch);
   const segmentLeaderEpochs = `{${epochs.map(({ leaderEpoch, offset }) => `${leaderEpoch}=${offset}`).join(", ")}}`;
   return javaObject("RemoteLogSegmentMetadata", {
-    ...{ remoteLogSegmentId, startOffset, endOffset, brokerId, maxTimestampMs, eventTimestampMs },
-    ...{ segmentLeaderEpochs, segmentSizeInBytes, customMetadata, state, txnIdxEmpty },
+    remoteLogSegmentId,
+    startOffset,
+    endOffset,
+    brokerId,
+    maxTimestampMs,
+    eventTimestampMs,
+    segmentLeaderEpochs,
+    segmentSizeInBytes,
+    customMetadata,
+    state,
+    txnIdxEmpty,
   });
 }
 

@@ -213,7 +213,9 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     };
     const faults = new FaultInjector();
     const servers = new SidecarServers({
-      ...{ world, config, log: undefined },
+      world,
+      config,
+      log: undefined,
       requested: requestedServers(options),
       folder: temporary?.siblingPath ?? `${resolve(directory)}-servers`,
       howToSet: (setting) => `the property ${setting}`,

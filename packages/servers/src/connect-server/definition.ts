@@ -20,27 +20,34 @@ const options = {
   files: {
     flags: "--files <folder>",
     description: "a folder whose files connectors may read and write",
-    ...{ key: "samsa.connect.files", isList: true, isPath: true },
+    key: "samsa.connect.files",
+    isList: true,
+    isPath: true,
   },
   connectors: {
     flags: "--connectors <source>",
     description: "a folder or an installed npm package with custom connectors and transforms",
-    ...{ key: "samsa.connect.connectors", isList: true, isPath: true },
+    key: "samsa.connect.connectors",
+    isList: true,
+    isPath: true,
   },
   webhooks: {
     flags: "--webhooks <[host:]port>",
     description: "a port on which webhook connectors may listen; 127.0.0.1 without a host",
-    ...{ key: "samsa.connect.webhooks", isList: true },
+    key: "samsa.connect.webhooks",
+    isList: true,
   },
   secretEnv: {
     flags: "--secret-env <name>",
     description: "a variable that connectors may use as $" + "{env:NAME}",
-    ...{ key: "samsa.connect.secret.env", isList: true },
+    key: "samsa.connect.secret.env",
+    isList: true,
   },
   secretFile: {
     flags: "--secret-file <name=path>",
     description: "a file of keys and values that connectors may use as $" + "{file:NAME:KEY}",
-    ...{ key: "samsa.connect.secret.files", isList: true },
+    key: "samsa.connect.secret.files",
+    isList: true,
   },
 } as const;
 

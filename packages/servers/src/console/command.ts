@@ -129,7 +129,10 @@ async function pageOf(
   ofSeveral: Pick<ConsoleHttpServerOptions, "clusters" | "loginFile"> = {},
 ): Promise<ConsoleProcess> {
   const server = await createConsoleHttpServer({
-    ...{ login, isReadOnly: options.readOnly ?? false, inside: undefined, ...ofSeveral },
+    login,
+    isReadOnly: options.readOnly ?? false,
+    inside: undefined,
+    ...ofSeveral,
     certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
     bootstrapServers: options.bootstrapServer,
     pagesDirectory: consolePagesDirectory(terminal.writeMessage),
@@ -174,7 +177,9 @@ async function serveClusters(
         ? await loginOf(own)
         : clients.use(
             new Kafka({
-              ...{ clientId: "samsa", allowAutoTopicCreation: false, brokers: bootstrapServers },
+              clientId: "samsa",
+              allowAutoTopicCreation: false,
+              brokers: bootstrapServers,
               ...(await clientOptionsFromFile(file)),
             }),
           );

@@ -54,8 +54,17 @@ export async function createConsoleHttpServer(
   const registries = registry && (await import("./upstream/schema-registry.ts")).createConsoleRegistryClient(registry);
   const sqlServers = sql && (await import("./upstream/sql-server.ts")).createConsoleSqlClient(sql);
   const shared = {
-    ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
-    ...{ ...schemas, ...workers, ...catalogs, ...registries, ...sqlServers },
+    clock,
+    bootstrapServers,
+    inside,
+    isReadOnly,
+    clusters,
+    loginFile,
+    ...schemas,
+    ...workers,
+    ...catalogs,
+    ...registries,
+    ...sqlServers,
   };
   const createServer =
     certificate && ((handler: Parameters<typeof createHttpsServer>[1]) => createHttpsServer(certificate, handler));
@@ -66,8 +75,11 @@ export async function createConsoleHttpServer(
     return server.addHook("onClose", () => sessions.close());
   }
   const context = {
-    ...{ ...shared, kafka: login, admin: login.admin({ brokerTimeoutMs }) },
-    ...{ registry: shared.registryFor?.(login), sql: shared.sqlFor?.(login) },
+    ...shared,
+    kafka: login,
+    admin: login.admin({ brokerTimeoutMs }),
+    registry: shared.registryFor?.(login),
+    sql: shared.sqlFor?.(login),
   };
   return createConsoleServer({ ...page, context });
 }

@@ -20,7 +20,9 @@ export async function openServer(context: ServerContext, { isReadOnly }: Console
   const [registry, connect, sql, tables] = ["registry", "connect", "sql", "tables"].map((name) => siblings.get(name));
   const server = await createConsoleHttpServer({
     login: users.requiresLogin ? createClusterLogin(connection, voucher) : new Kafka(connection()),
-    ...{ isReadOnly, certificate, allowedHosts: hosts },
+    isReadOnly,
+    certificate,
+    allowedHosts: hosts,
     bootstrapServers: String(connection().brokers),
     inside: insideOf(node),
     registry: registry && { url: registry.url, tls: registry.tls(), voucher },

@@ -60,7 +60,10 @@ export async function forwardRequest(
     throw new ForwardingError(`${server} does not use HTTPS, so passwords are not forwarded to it.`);
   try {
     const response = await createRealWorld({ logger: silentLogger }).http.request({
-      ...{ method, url: target, body, responseBytesMax },
+      method,
+      url: target,
+      body,
+      responseBytesMax,
       headers: {
         "content-type": contentType,
         accept: contentType,

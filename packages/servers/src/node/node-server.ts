@@ -170,7 +170,9 @@ export class SidecarServer {
       (value: Value) =>
         void (this.#process === process && handle(value));
     const process: ServerProcess = new ServerProcess({
-      ...{ definition, world, log },
+      definition,
+      world,
+      log,
       setup: () => this.#setup(),
       // In a cluster, the server's topics may have no leader until other nodes have started.
       retries: ({ isOfCluster }) => isRequired && isOfCluster && (node.inspect()?.image.cluster.brokers.size ?? 0) > 1,
@@ -233,7 +235,8 @@ export class SidecarServer {
       this.#certificate ??= NodeCertificatePublisher.of(node, listener.withCertificate);
     const message: ServerSetupMessage = {
       kind: "setup",
-      ...{ settings, isHttps },
+      settings,
+      isHttps,
       address: { ...address, port: this.#port },
       hasCertificate: this.#certificate !== undefined,
       isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),

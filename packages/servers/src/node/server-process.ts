@@ -59,7 +59,9 @@ export class ServerProcess {
     const { definition, world } = this.#options;
     const outcome = Promise.withResolvers<ServerFailureMessage | undefined>();
     this.#supervisor = new NodeProcessSupervisor({
-      ...{ clock: world.clock, logger: world.logger, nodes: [1] },
+      clock: world.clock,
+      logger: world.logger,
+      nodes: [1],
       nameOf: () => `The ${definition.title}`,
       start: () => this.#spawn(),
       allReady: () => outcome.resolve(undefined),

@@ -94,7 +94,9 @@ function setupOf(
   const tls = () => certificate && { ...certificate.clientTls, checksHost: false };
   return {
     ...address,
-    ...{ world, voucher, isPortOptional },
+    world,
+    voucher,
+    isPortOptional,
     hostsSetting: serverAddressKeys({ name }).hosts,
     own:
       own === undefined

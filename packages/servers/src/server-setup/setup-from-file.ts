@@ -23,7 +23,9 @@ export async function serverSetupFromFile(
 ): Promise<ServerSetup> {
   const { commandConfig: file, bootstrapServer: brokers, host, port, hosts = [], endpoint } = options;
   const common = {
-    ...{ world, siblings: new Map(), hostsSetting: "--hosts" },
+    world,
+    siblings: new Map(),
+    hostsSetting: "--hosts",
     hosts: endpoint === undefined ? hosts : [...hosts, endpoint.replace(/^\w+:\/\/|\/$/g, "")],
   };
   if (file === undefined)

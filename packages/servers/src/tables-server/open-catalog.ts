@@ -15,13 +15,17 @@ import { openCatalogTableWarehouse } from "./catalog-files.ts";
 export function openCatalog(settings: CatalogSettings, world: World): (table: string) => TableMetadataStore {
   const login = loginOf(settings.loginFile, process.env[catalogLoginEnvVariable]);
   const catalog = new CatalogClient({
-    ...{ settings, login, clock: world.clock },
+    settings,
+    login,
+    clock: world.clock,
     request: (request) => world.http.request(request),
   });
   const isLocal = isLoopback(new URL(settings.url).hostname.replace(/^\[(.*)\]$/, "$1"));
   return (table) =>
     new CatalogMetadataStore({
-      ...{ catalog, table, random: world.random },
+      catalog,
+      table,
+      random: world.random,
       openFiles: (location, config) => openCatalogTableWarehouse(location, config, { world, isLocal }),
     });
 }

@@ -24,7 +24,10 @@ export async function openServer(
   const registry = configuredRegistryOptions(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new TableService({
-    ...{ world, kafka, commitIntervalMs, logDirectories },
+    world,
+    kafka,
+    commitIntervalMs,
+    logDirectories,
     compatibility: settings.compatibility,
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),

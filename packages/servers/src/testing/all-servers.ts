@@ -80,7 +80,11 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const store = new FolderStore(world.files, join(folder, "tables"));
   const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
   const tables = new TableService({
-    ...{ world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000, committed: () => {} },
+    world,
+    kafka,
+    values: jsonOnlyValueReader,
+    commitIntervalMs: 1_000_000,
+    committed: () => {},
     versionsOf: (table) => new FileMetadataStore(warehouse, table),
   });
   stack.defer(() => tables.close());
@@ -100,9 +104,17 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   await serve("console", () =>
     createConsoleHttpServer({
-      ...{ login: logIn, bootstrapServers: node.bootstrapServers, certificate: undefined, inside: undefined },
-      ...{ isReadOnly: false, pagesDirectory: mkdtempSync(join(folder, "pages-")), allowedHosts: [] },
-      ...{ registry: { url: schemas }, connect: { url: connect }, sql: { url: sql }, tables: { url: catalog } },
+      login: logIn,
+      bootstrapServers: node.bootstrapServers,
+      certificate: undefined,
+      inside: undefined,
+      isReadOnly: false,
+      pagesDirectory: mkdtempSync(join(folder, "pages-")),
+      allowedHosts: [],
+      registry: { url: schemas },
+      connect: { url: connect },
+      sql: { url: sql },
+      tables: { url: catalog },
     }),
   );
 

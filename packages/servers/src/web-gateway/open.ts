@@ -31,7 +31,12 @@ export function openGateway(
   { findBrokers, tls }: GatewayBrokers,
 ): OpenedServer & { readonly gateway: WebGateway } {
   const gateway = new WebGateway({
-    ...{ world, tls, certificate, origins, isBehindProxy, voucher },
+    world,
+    tls,
+    certificate,
+    origins,
+    isBehindProxy,
+    voucher,
     brokers: new KnownBrokers(world.clock, findBrokers),
     hosts: hosts.length === 0 ? undefined : hosts,
     requiresLogin: requiresLogin,

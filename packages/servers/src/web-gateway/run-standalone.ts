@@ -51,7 +51,14 @@ export async function runStandaloneGateway(options: GatewayCommandOptions): Prom
     return new Map(found.map(({ id, ...address }) => [id, address]));
   };
   const setup: ServerSetup = {
-    ...{ world, host, port, own, certificate, hosts: [], hostsSetting: "", siblings: new Map() },
+    world,
+    host,
+    port,
+    own,
+    certificate,
+    hosts: [],
+    hostsSetting: "",
+    siblings: new Map(),
     users: { connection: () => ({ brokers }), requiresLogin },
   };
   await runServer(webGatewayServer, setup, async (context) => {

@@ -33,7 +33,9 @@ export function fixedSizeChunkIndex(sizes: {
   const { chunkBytes, segmentBytes, storedBytes, lastStoredBytes } = sizes;
   const count = countOf(chunkBytes, segmentBytes);
   return {
-    ...{ chunkBytes, segmentBytes, count },
+    chunkBytes,
+    segmentBytes,
+    count,
     rangeOf: (chunk) => {
       const from = chunk * storedBytes;
       return { from, to: from + (chunk === count - 1 ? lastStoredBytes : storedBytes) };
@@ -66,7 +68,9 @@ export function variableSizeChunkIndex(sizes: {
   }
   ends[count - 1] = end + bytes.readInt32BE(bytes.length - 4);
   return {
-    ...{ chunkBytes, segmentBytes, count },
+    chunkBytes,
+    segmentBytes,
+    count,
     rangeOf: (chunk) => ({ from: chunk === 0 ? 0 : (ends[chunk - 1] ?? 0), to: ends[chunk] ?? 0 }),
   };
 }

@@ -121,8 +121,12 @@ export function markersForOpenTransactions(
     const type = committedLater.includes(currentTxnStartOffset) ? "COMMIT" : "ABORT";
     return buildControlBatch({
       records: [{ type, message: { coordinatorEpoch: 0 } }],
-      ...{ baseOffset: log.logEndOffset + index, partitionLeaderEpoch: leaderEpoch, timestamp: nowMs },
-      ...{ producerId, producerEpoch: 0, isTransactional: true },
+      baseOffset: log.logEndOffset + index,
+      partitionLeaderEpoch: leaderEpoch,
+      timestamp: nowMs,
+      producerId,
+      producerEpoch: 0,
+      isTransactional: true,
     });
   });
 }

@@ -34,7 +34,10 @@ export function parseSegmentMetadata(
   }));
   const topicIdPartition = metadata.fields("remoteLogSegmentId").fields("topicIdPartition");
   return {
-    ...{ partition, id, startOffset, endOffset },
+    partition,
+    id,
+    startOffset,
+    endOffset,
     originalTopic: topicIdPartition.fields("topicPartition").text("topic"),
     // Records without a timestamp have -1.
     maxTimestamp: metadata.get("maxTimestampMs") === -1 ? -1 : metadata.wholeNumber("maxTimestampMs"),

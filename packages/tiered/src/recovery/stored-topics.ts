@@ -95,7 +95,9 @@ class Topics {
       partitions: [...partitions]
         .sort(([one], [other]) => one - other)
         .map(([partition, segments]) => ({
-          ...{ topic, topicId, partition },
+          topic,
+          topicId,
+          partition,
           segments: [...segments.values()].sort((one, other) => one.startOffset - other.startOffset),
         })),
     }));

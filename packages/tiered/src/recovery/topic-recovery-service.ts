@@ -102,7 +102,12 @@ export class TopicRecoveryService {
       if (isOver && nowMs - requestedMs > forgottenMs) this.#running.delete(each);
     if (this.#running.size >= recoveriesMax) throw new Error("Too many topics are being recovered: try again later.");
     const recovery: Recovery = {
-      ...{ objectsRead: 0, topics: undefined, schemas: [], failure: undefined, isOver: false, requestedMs: nowMs },
+      objectsRead: 0,
+      topics: undefined,
+      schemas: [],
+      failure: undefined,
+      isOver: false,
+      requestedMs: nowMs,
       done: Promise.resolve().then(() =>
         this.#run(recovery, request)
           .catch((error: unknown) => {

@@ -135,7 +135,9 @@ function copiedRecord({ partition, id, createdMs }: SegmentMetadata): RemoteLogR
     message: {
       remoteLogSegmentId: { topicIdPartition: { name, id: topicId, partition: index }, id },
       brokerId: recoveredSegmentBrokerId,
-      ...{ eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: remoteSegmentState.copied },
+      eventTimestampMs: createdMs,
+      customMetadata: null,
+      remoteLogSegmentState: remoteSegmentState.copied,
     },
   };
 }

@@ -45,7 +45,10 @@ export class ShareCoordinator {
     const image = () => partitions.visible;
     this.#options = options;
     this.#runtime = new CoordinatorRuntime({
-      ...{ clock, random, logger, image },
+      clock,
+      random,
+      logger,
+      image,
       serde: shareStateRecordSerde,
       compression: () =>
         compressionTypeFromId(configuration.current.number("share.coordinator.state.topic.compression.codec")),
@@ -61,7 +64,12 @@ export class ShareCoordinator {
     });
     this.topic = new CoordinatorTopic({
       topic: shareStateTopic,
-      ...{ logger, controller, partitions, nodeId, brokerEpoch, requestTimeoutMs },
+      logger,
+      controller,
+      partitions,
+      nodeId,
+      brokerEpoch,
+      requestTimeoutMs,
       coordinators: {
         begin: (partition, log) => this.#runtime.begin(partition, log),
         end: (partition) => this.#runtime.end(partition),
@@ -78,7 +86,12 @@ export class ShareCoordinator {
     });
     this.brokers = new InterBrokerClient(world, config, { image, security, subject: "share-groups" });
     this.#requests = new ShareStateClient({
-      ...{ world, nodeId, logger, image, brokers: this.brokers, topic: this.topic },
+      world,
+      nodeId,
+      logger,
+      image,
+      brokers: this.brokers,
+      topic: this.topic,
       run: (operation, request, context) => this.run(operation, request, context),
     });
     this.states = this.#requests;

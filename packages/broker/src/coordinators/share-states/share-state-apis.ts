@@ -127,7 +127,8 @@ export const readShareStateApi: ShareStateApi<
   fromPartitionRequest: ({ leaderEpoch }) => ({ leaderEpoch }),
   toPartitionResponse: ({ batches, ...state }) => ({ ...state, stateBatches: fromShareStateBatches(batches) }),
   fromPartitionResponse: ({ errorCode, stateEpoch, startOffset, stateBatches }) => ({
-    ...{ errorCode, stateEpoch },
+    errorCode,
+    stateEpoch,
     startOffset: int64ToOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),
@@ -146,7 +147,10 @@ export const readShareStateSummaryApi: ShareStateApi<
   fromPartitionRequest: readShareStateApi.fromPartitionRequest,
   toPartitionResponse: ({ finishedCount, ...summary }) => ({ ...summary, deliveryCompleteCount: finishedCount }),
   fromPartitionResponse: ({ errorCode, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }) => ({
-    ...{ errorCode, stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
+    errorCode,
+    stateEpoch,
+    leaderEpoch,
+    finishedCount: deliveryCompleteCount,
     startOffset: int64ToOffset(startOffset),
   }),
 };
@@ -161,11 +165,17 @@ export const writeShareStateApi: ShareStateApi<
   request: writeShareGroupStateRequest,
   response: writeShareGroupStateResponse,
   toPartitionRequest: ({ partition, stateEpoch, leaderEpoch, startOffset, finishedCount, batches }) => ({
-    ...{ partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: finishedCount },
+    partition,
+    stateEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount: finishedCount,
     stateBatches: fromShareStateBatches(batches),
   }),
   fromPartitionRequest: ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }) => ({
-    ...{ stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
+    stateEpoch,
+    leaderEpoch,
+    finishedCount: deliveryCompleteCount,
     startOffset: int64ToOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),

@@ -59,7 +59,9 @@ export class TestTransactionalClient {
 
   async write(value: string, { baseSequence = 0, version = this.#isRaised ? 12 : 9 } = {}): Promise<string> {
     const records = buildRecordBatch({
-      ...{ ...this.producer, baseSequence, isTransactional: true },
+      ...this.producer,
+      baseSequence,
+      isTransactional: true,
       records: [{ timestamp: 0, key: null, value: Buffer.from(value) }],
     });
     const topicData = [{ name: "t", partitionData: [{ index: 0, records }] }];

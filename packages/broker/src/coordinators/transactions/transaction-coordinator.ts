@@ -71,8 +71,12 @@ export class TransactionCoordinator {
     });
     this.topic = new CoordinatorTopic({
       topic: transactionsTopic,
-      ...{ logger, controller, partitions, requestTimeoutMs: config.requestTimeoutMs },
-      ...{ nodeId: config.nodeId, brokerEpoch },
+      logger,
+      controller,
+      partitions,
+      requestTimeoutMs: config.requestTimeoutMs,
+      nodeId: config.nodeId,
+      brokerEpoch,
       coordinators: {
         begin: (partition, log) => this.#runtime.begin(partition, log),
         end: (partition) => this.#runtime.end(partition),

@@ -41,7 +41,9 @@ export const shareAcknowledgeHandler = defineHandler({
     }
     const acknowledged = await acknowledgeSharePartitions(
       {
-        ...{ groupId, memberId, connection },
+        groupId,
+        memberId,
+        connection,
         topics: request.topics,
         highestType: version >= renewVersion ? 4 : 3,
         isRenewing: request.isRenewAck,

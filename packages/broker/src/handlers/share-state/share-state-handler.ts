@@ -26,7 +26,9 @@ export function defineShareStateHandler<
 >(name: string, api: ShareStateApi<Request, Response, RequestItem, ResponseItem>): RequestHandler {
   const { operation, request: codec, response, fromPartitionRequest, toPartitionResponse } = api as unknown as AnyApi;
   return defineHandler({
-    ...{ name, request: codec, response },
+    name,
+    request: codec,
+    response,
     versions: { lowest: codec.lowestVersion, highest: codec.highestVersion },
     authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
     refuse: ({ request }, refusal) => ({ results: refused(request, refusal) }),

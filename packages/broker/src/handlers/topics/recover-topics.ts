@@ -61,7 +61,10 @@ function resultOf({ isReading, objectsRead, topics, schemas }: TopicRecoveryResp
       records: records.map(({ key, value }) => ({ key: Buffer.from(key), value: Buffer.from(value) })),
     })),
     topics: topics.map(({ name, found, state, problem, segmentsRead, segmentsDamaged, unknownTransactions }) => ({
-      ...{ name, topicId: found?.stored.topicId ?? noTopicId, segmentsRead, segmentsDamaged },
+      name,
+      topicId: found?.stored.topicId ?? noTopicId,
+      segmentsRead,
+      segmentsDamaged,
       state: states[state],
       errorCode: state === "refused" ? errorCode.INVALID_REQUEST : errorCode.NONE,
       errorMessage: problem ?? null,

@@ -87,7 +87,9 @@ async function admissionError(
   const producerId = Number(request.producerId);
   if (here.log.hasOpenTransaction(producerId, producerEpoch)) return errorCode.NONE;
   const admission = await transactions.admission.admit({
-    ...{ transactionalId, producerId, producerEpoch },
+    transactionalId,
+    producerId,
+    producerEpoch,
     partitions: toPartitionSet([{ name, partitions: [partition] }]),
     isAddedHere: version >= isAddedHereVersion,
     knowsAbortable: version >= knowsAbortableVersion,

@@ -80,11 +80,15 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     }),
     shareCoordinator,
     shareGroups: openShareGroups(startup, {
-      ...{ world, partitions, configuration, store: shareCoordinator.states },
+      world,
+      partitions,
+      configuration,
+      store: shareCoordinator.states,
       deadLetters: { nodeId: config.nodeId, brokers: shareCoordinator.brokers, controller },
     }),
     clientMetrics: new ClientMetrics({
-      ...{ clock, random },
+      clock,
+      random,
       configurations: () => partitions.visible.configurations,
       bytesMax: () => configuration.current.number("telemetry.max.bytes"),
     }),
@@ -93,7 +97,9 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     parkedFetches: new DelayedFetches(clock),
     unsentFetchBytes: new UnsentFetchBytes({ clock, readers: listeners, bytesMax: fetchBytesUnsentMax }),
     fetchSessions: new FetchSessions({
-      ...{ clock, random, slots: config.fetch.sessionCacheSlots },
+      clock,
+      random,
+      slots: config.fetch.sessionCacheSlots,
       permissions: () => authorizer.acls,
     }),
     autoCreation: new AutoTopicCreator({ controller, config, logger: world.logger.child("AutoCreation") }),

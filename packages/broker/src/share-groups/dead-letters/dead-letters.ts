@@ -171,7 +171,10 @@ export class DeadLetterQueueWriter {
     if (partitions.visible.topics.topic(name) !== undefined) return undefined;
     const configs = { "errors.deadletterqueue.group.enable": "true", "message.timestamp.type": "CreateTime" };
     const topic = {
-      ...{ name, numPartitions: -1, replicationFactor: -1, assignments: [] },
+      name,
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments: [],
       configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     };
     const request = { topics: [topic], timeoutMs: requestTimeoutMs, validateOnly: false };
@@ -217,7 +220,9 @@ export class DeadLetterQueueWriter {
     const topicData = [{ name, topicId: topic.id, partitionData: [{ index, records }] }];
     try {
       const { responses } = await brokers.call(leader, "requests", produceApi, {
-        ...{ acks: -1, timeoutMs: requestTimeoutMs, transactionalId: null },
+        acks: -1,
+        timeoutMs: requestTimeoutMs,
+        transactionalId: null,
         topicData,
       });
       return responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;

@@ -104,7 +104,9 @@ export class AclsAdmin {
       deadline: this.#requests.deadline(options),
       message: () => ({
         creations: whole.map(({ resourceName, principal, host, ...acl }) => ({
-          ...{ resourceName, principal, host },
+          resourceName,
+          principal,
+          host,
           resourceType: codeOf(aclResourceType, acl.resourceType),
           resourcePatternType: codeOf(patternTypes, acl.patternType),
           operation: codeOf(aclOperationCodes, acl.operation),

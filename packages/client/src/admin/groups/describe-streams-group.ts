@@ -40,7 +40,12 @@ export async function describeStreamsGroup(
     members: group.members.map((member): GroupMember => {
       const { memberId, instanceId, clientId, clientHost: host, memberEpoch: epoch, isClassic } = member;
       return {
-        ...{ memberId, instanceId, clientId, host, epoch, isClassic },
+        memberId,
+        instanceId,
+        clientId,
+        host,
+        epoch,
+        isClassic,
         partitions: partitionsOf(member.assignment),
         targetPartitions: partitionsOf(member.targetAssignment),
         tasks: tasksOf(member.assignment),

@@ -222,7 +222,11 @@ export class ShareGroupsAdmin {
       targetEpoch: group.assignmentEpoch,
       coordinator: await findGroupCoordinator(this.#requests, groupId, deadline),
       members: group.members.map(({ memberId, clientId, clientHost, rackId, memberEpoch, ...member }) => ({
-        ...{ memberId, clientId, host: clientHost, rack: rackId, epoch: memberEpoch },
+        memberId,
+        clientId,
+        host: clientHost,
+        rack: rackId,
+        epoch: memberEpoch,
         topics: member.subscribedTopicNames,
         partitions: member.assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
           partitions.map((partition) => ({ topic, partition })),

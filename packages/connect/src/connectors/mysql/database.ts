@@ -28,10 +28,17 @@ export function mysqlConnectionOptions({ host, port, user, password, sslMode, ca
     ...(ca === undefined ? {} : { ca }),
   };
   return {
-    ...{ host, port, user, connectTimeout: connectMsMax, enableKeepAlive: true },
+    host,
+    port,
+    user,
+    connectTimeout: connectMsMax,
+    enableKeepAlive: true,
     ...(password === undefined ? {} : { password }),
     ...(sslMode === "disabled" ? {} : { ssl }),
-    ...{ dateStrings: true, jsonStrings: true, supportBigNumbers: true, bigNumberStrings: true },
+    dateStrings: true,
+    jsonStrings: true,
+    supportBigNumbers: true,
+    bigNumberStrings: true,
     timezone: "Z",
     charset: "utf8mb4",
   };

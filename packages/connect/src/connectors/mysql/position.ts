@@ -69,7 +69,9 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
   const isInSnapshot = snapshot !== undefined && snapshot !== null && isRead !== true;
   const isForeign = offset.samsa_prepared === undefined;
   const position: MysqlSourcePosition = {
-    ...{ file, pos, gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "" },
+    file,
+    pos,
+    gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "",
     ...(typeof event === "number" && rows === undefined
       ? { rows: Number(row ?? 0), events: event }
       : // Older versions of Debezium count no events in a compressed transaction.
@@ -99,7 +101,10 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
   const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };
   const within = events === undefined ? { samsa_rows: rows, ...position.forDebezium } : { event: events, row: rows };
   return {
-    ...{ transaction_id: null, ts_sec: Math.floor(timestampMs / 1000), file, pos },
+    transaction_id: null,
+    ts_sec: Math.floor(timestampMs / 1000),
+    file,
+    pos,
     ...(gtids === "" ? {} : { gtids: gtids === emptyGtidSet ? "" : gtids }),
     ...(rows === 0 && events === undefined ? {} : within),
     ...(position.gtidOfRows ? { samsa_gtid: position.gtidOfRows } : {}),

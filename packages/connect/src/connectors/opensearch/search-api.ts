@@ -255,7 +255,12 @@ export class OpenSearchApi {
         ...(authorization === undefined || url.origin !== base.origin ? {} : { authorization }),
       };
       const response = await kafka.cluster.world.http.request({
-        ...{ method, url, headers, body, signal, responseBytesMax },
+        method,
+        url,
+        headers,
+        body,
+        signal,
+        responseBytesMax,
         tls: { ca: this.#ca },
         timeoutMs: httpRequestTimeoutMs,
         pool: "process",

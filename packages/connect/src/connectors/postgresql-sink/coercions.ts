@@ -91,9 +91,21 @@ const interval = new RegExp(
 
 const listedForms: ReadonlyMap<string, RegExp> = new Map(
   Object.entries({
-    ...{ int2: number, int4: number, int8: number, float4: number, float8: number, numeric: number, money: number },
-    ...{ date: timestamp, timestamp, timestamptz: timestamp, time: timeOfDay, timetz: timeOfDay, interval },
-    ...{ bool: /^(?:t|f|true|false|0|1)$/i, uuid: /^[\da-f-]+$/i },
+    int2: number,
+    int4: number,
+    int8: number,
+    float4: number,
+    float8: number,
+    numeric: number,
+    money: number,
+    date: timestamp,
+    timestamp,
+    timestamptz: timestamp,
+    time: timeOfDay,
+    timetz: timeOfDay,
+    interval,
+    bool: /^(?:t|f|true|false|0|1)$/i,
+    uuid: /^[\da-f-]+$/i,
   }),
 );
 

@@ -17,12 +17,29 @@ const typesByName: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 const typesByKind: Readonly<Record<Type["kind"], string>> = {
-  ...{ boolean: "boolean", string: "text", bytes: "bytea", uuid: "uuid" },
-  ...{ int8: "smallint", int16: "smallint", int32: "integer", int64: "bigint" },
-  ...{ uint32: "bigint", uint64: "numeric(20,0)", decimal: "numeric", numeric: "numeric" },
-  ...{ float32: "real", float64: "double precision" },
-  ...{ date: "date", time: "time", timestamp: "timestamp", timestamptz: "timestamptz" },
-  ...{ json: "jsonb", list: "jsonb", map: "jsonb", struct: "jsonb", union: "jsonb" },
+  boolean: "boolean",
+  string: "text",
+  bytes: "bytea",
+  uuid: "uuid",
+  int8: "smallint",
+  int16: "smallint",
+  int32: "integer",
+  int64: "bigint",
+  uint32: "bigint",
+  uint64: "numeric(20,0)",
+  decimal: "numeric",
+  numeric: "numeric",
+  float32: "real",
+  float64: "double precision",
+  date: "date",
+  time: "time",
+  timestamp: "timestamp",
+  timestamptz: "timestamptz",
+  json: "jsonb",
+  list: "jsonb",
+  map: "jsonb",
+  struct: "jsonb",
+  union: "jsonb",
 };
 
 export const numericDigitsMax = 1000;

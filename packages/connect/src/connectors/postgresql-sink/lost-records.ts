@@ -34,7 +34,9 @@ export async function isLastRecordLost(
   if (!lastRecord?.startsWith(`${offset}~`)) return false;
   const consumer = kafka.consumer({
     partitions: [{ topic, partition, offset }],
-    ...{ from: "latest", until: "end", isolation: "read_uncommitted" },
+    from: "latest",
+    until: "end",
+    isolation: "read_uncommitted",
   });
   try {
     for await (const record of consumer) {

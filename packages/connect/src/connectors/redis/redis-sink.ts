@@ -115,7 +115,9 @@ async function connect({ config, logger, signal }: Context): Promise<Redis> {
   const ca = config["ssl.truststore.certificates"];
   const redis = new Redis(config.url, {
     // A command fails at once while the server is away, and the worker writes the batch again.
-    ...{ maxRetriesPerRequest: 0, lazyConnect: true, enableOfflineQueue: false },
+    maxRetriesPerRequest: 0,
+    lazyConnect: true,
+    enableOfflineQueue: false,
     ...(ca === undefined ? {} : { tls: { ca } }),
   });
   let reason: Error | undefined;

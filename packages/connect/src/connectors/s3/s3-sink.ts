@@ -228,8 +228,14 @@ class S3Objects {
       return this.#context.commitOffsets([{ topic, topicId, partition, offset: repeated.endOffset }]);
     }
     object ??= {
-      ...{ ...source, firstTimestampMs: timestampMs, sinceMs: clock.monotonicMs() },
-      ...{ rows: [], sizeInBytes: 0, nextOffset: offset, endOffset: repeated?.endOffset, repeatedKey },
+      ...source,
+      firstTimestampMs: timestampMs,
+      sinceMs: clock.monotonicMs(),
+      rows: [],
+      sizeInBytes: 0,
+      nextOffset: offset,
+      endOffset: repeated?.endOffset,
+      repeatedKey,
     };
     this.#objects.set(name, object);
     this.#added.set(name, { topicId, offset });

@@ -67,8 +67,17 @@ export function withUnmarkedEntries(type: AnnotatedType): AnnotatedType {
 }
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
-  ...{ boolean: "boolean", int8: "int8", int16: "int16", int32: "int32", int64: "int64" },
-  ...{ uint32: "int64", uint64: "int64", float32: "float", float64: "double", string: "string", bytes: "bytes" },
+  boolean: "boolean",
+  int8: "int8",
+  int16: "int16",
+  int32: "int32",
+  int64: "int64",
+  uint32: "int64",
+  uint64: "int64",
+  float32: "float",
+  float64: "double",
+  string: "string",
+  bytes: "bytes",
 };
 
 /**

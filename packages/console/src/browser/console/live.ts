@@ -109,7 +109,10 @@ export function subscribeToJobFeed<Name extends keyof LiveFeeds>(
   failed: (error: RefusedError) => void,
 ): FeedSubscription {
   return connection.follow({
-    ...{ feed: name, input, isOnce: true, failed },
+    feed: name,
+    input,
+    isOnce: true,
+    failed,
     taken: (state) => taken(state as FeedState<Name>),
   });
 }

@@ -116,7 +116,9 @@ async function edgesOf(
     ...outputs
       .filter((topic) => visible.has(topic))
       .map((topic) => ({
-        ...{ from: id, to: flowNodeId("topic", topic), lag: outputs.length === 1 ? outputLag : null },
+        from: id,
+        to: flowNodeId("topic", topic),
+        lag: outputs.length === 1 ? outputLag : null,
         counter: writers.get(topic)?.length === 1 ? (ends.get(topic) ?? null) : null,
       })),
   ]);

@@ -34,7 +34,9 @@ export async function readGroups(admin: Admin, notify: (reason: string) => void)
     // The groups of Connect's workers and of registries read no topics.
     .filter(({ protocolType }) => protocolType !== "connect" && protocolType !== "sr")
     .map(({ groupId, type, state }) => ({
-      ...{ groupId, isShared: type.toLowerCase() === "share", isStreamsGroup: type.toLowerCase() === "streams" },
+      groupId,
+      isShared: type.toLowerCase() === "share",
+      isStreamsGroup: type.toLowerCase() === "streams",
       hasMembers: state !== "Empty" && state !== "Dead",
     }))
     .toSorted((a, b) => Number(b.hasMembers) - Number(a.hasMembers));

@@ -24,13 +24,21 @@ export async function fetchGroupPositions(
   const known = new Set(committed.map(nameOf));
   return [
     ...committed.map(({ topic, partition, offset, endOffset = null, lag = null, error }) => ({
-      ...{ topic, partition, offset, endOffset, lag },
+      topic,
+      partition,
+      offset,
+      endOffset,
+      lag,
       trouble: error === undefined ? null : errorMessageOf(error),
     })),
     ...ends
       .filter((end) => !known.has(nameOf(end)))
       .map(({ topic, partition, offset: endOffset = null, error }) => ({
-        ...{ topic, partition, offset: null, endOffset, lag: null },
+        topic,
+        partition,
+        offset: null,
+        endOffset,
+        lag: null,
         trouble: error === undefined ? null : errorMessageOf(error),
       })),
   ];

@@ -60,8 +60,15 @@ export const runSql = defineLiveFeed({
   input: Type.Object({ statements: Type.String(), fromBeginning: Type.Boolean() }),
   async run(context, { statements, fromBeginning }, push: (state: SqlRunState) => void, signal) {
     let state: SqlRunState = {
-      ...{ texts: [], warnings: [], columns: null, isPush: false, rows: [], rowCount: 0, keptCount: 0 },
-      ...{ status: "running", error: null },
+      texts: [],
+      warnings: [],
+      columns: null,
+      isPush: false,
+      rows: [],
+      rowCount: 0,
+      keptCount: 0,
+      status: "running",
+      error: null,
     };
     const update = (change: Partial<SqlRunState>): void => {
       state = { ...state, rows: [], ...change };

@@ -46,12 +46,17 @@ export async function openRecordSources(
     const offset = offsets.get(partition) ?? start;
     if (direction === "older")
       return new BackwardRecordSource({
-        ...{ reader, partition, start, ...sizes },
+        reader,
+        partition,
+        start,
+        ...sizes,
         before: Math.min(offset, end),
         count: countPerPartition,
       });
     return new ForwardRecordSource({
-      ...{ reader, partition, ...sizes },
+      reader,
+      partition,
+      ...sizes,
       from: Math.max(offset, start),
       end: Math.min(end, ends.get(partition) ?? end),
     });

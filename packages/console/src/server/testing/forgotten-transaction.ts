@@ -15,17 +15,25 @@ export const hangingProducerId = 4000;
 /** Writes a record with that timestamp to partition 0 of the topic, and never ends the transaction. */
 export async function leaveTransactionOpen(port: number, topic: string, timestamp: number): Promise<void> {
   const connections = new ConnectionPool(createRealWorld({ logger: silentLogger }), {
-    ...{ clientId: "forgotten", connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs },
-    ...{ tls: undefined, authenticate: undefined },
+    clientId: "forgotten",
+    connectTimeoutMs: timeoutMs,
+    requestTimeoutMs: timeoutMs,
+    tls: undefined,
+    authenticate: undefined,
   });
   const records = buildRecordBatch({
-    ...{ producerId: hangingProducerId, producerEpoch: 3, baseSequence: 0, isTransactional: true },
+    producerId: hangingProducerId,
+    producerEpoch: 3,
+    baseSequence: 0,
+    isTransactional: true,
     records: [{ timestamp, key: null, value: Buffer.from("forgotten") }],
   });
   try {
     const connection = await connections.to({ host: "127.0.0.1", port });
     const response = await connection.call(api, () => ({
-      ...{ transactionalId: "forgotten", acks: -1, timeoutMs },
+      transactionalId: "forgotten",
+      acks: -1,
+      timeoutMs,
       topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
     }));
     const code = response.responses[0]?.partitionResponses[0]?.errorCode;

@@ -213,14 +213,12 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
 function shownSetting({ definition, value }: ConfigValidationResult["configs"][number]): Setting {
   const { name, type, group, required, importance, documentation } = definition;
   return {
-    ...{
-      name,
-      type,
-      documentation,
-      group: group ?? "Clients",
-      isRequired: required,
-      isImportant: importance === "HIGH",
-    },
+    name,
+    type,
+    documentation,
+    group: group ?? "Clients",
+    isRequired: required,
+    isImportant: importance === "HIGH",
     value: value.value ?? "",
     values: type === "STRING" ? value.recommended_values : [],
     mistakes: value.errors.map((message) => message.replace(/^The '.*?' value is invalid: /, "")),

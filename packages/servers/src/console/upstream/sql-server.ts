@@ -102,7 +102,9 @@ function sqlServerAt(connection: Parameters<typeof createProblemsClient>, author
       const described = [streams, tables].flatMap(({ sourceDescriptions = [] }) => sourceDescriptions);
       return {
         sources: described.map(({ name, type, topic, fields }) => ({
-          ...{ name, topic, kind: type === "TABLE" ? "table" : "stream" },
+          name,
+          topic,
+          kind: type === "TABLE" ? "table" : "stream",
           columns: fields.map((field) => ({ name: field.name, type: formatSqlType(field.schema) })),
         })),
         functions: functions.map(({ name }) => name),
@@ -137,7 +139,9 @@ function summaryOf(
   const lags = tasksMetadata.map(({ lag }) => lag).filter(Number.isFinite);
   const failure = queryErrors.findLast(({ type }) => type !== "USER") ?? queryErrors.at(-1);
   return {
-    ...{ id, statement: statementText, state: state ?? "RUNNING" },
+    id,
+    statement: statementText,
+    state: state ?? "RUNNING",
     groupId: query.consumerGroupId ?? applicationIdOf(groupPrefix, id),
     inputTopics: topicsOf(sources),
     outputTopics: topicsOf(sinks),

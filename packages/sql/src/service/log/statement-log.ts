@@ -73,7 +73,9 @@ export class StatementLog<Outcome> {
   constructor(options: StatementLogOptions<Outcome>) {
     this.#options = options;
     this.#replayed = new ReplayedTopic({
-      ...{ source: options.topic, clock: options.clock, logger: options.logger },
+      source: options.topic,
+      clock: options.clock,
+      logger: options.logger,
       replay: (record) => this.#take(record),
       // Queries that run cannot be undone, so the log is not replayed again.
       onFailure: { stop: (error) => this.#fail(error) },

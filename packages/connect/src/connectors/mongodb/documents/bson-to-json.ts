@@ -17,9 +17,27 @@ export const extendedJsonKeyPattern =
   /^\$(?:oid|date|number(?:Int|Long|Double|Decimal)|binary|regex|regularExpression|timestamp|code|symbol|m(?:in|ax)Key|undefined|dbPointer)$/;
 
 const bsonType = {
-  ...{ double: 1, string: 2, document: 3, array: 4, binary: 5, undefined: 6, objectId: 7, boolean: 8, date: 9 },
-  ...{ null: 10, regex: 11, dbPointer: 12, code: 13, symbol: 14, codeWithScope: 15, int32: 16, timestamp: 17 },
-  ...{ int64: 18, decimal: 19, maxKey: 127, minKey: 255 },
+  double: 1,
+  string: 2,
+  document: 3,
+  array: 4,
+  binary: 5,
+  undefined: 6,
+  objectId: 7,
+  boolean: 8,
+  date: 9,
+  null: 10,
+  regex: 11,
+  dbPointer: 12,
+  code: 13,
+  symbol: 14,
+  codeWithScope: 15,
+  int32: 16,
+  timestamp: 17,
+  int64: 18,
+  decimal: 19,
+  maxKey: 127,
+  minKey: 255,
 } as const;
 
 const fixedSizes: ReadonlyMap<number, number> = new Map([

@@ -160,7 +160,10 @@ class MongoWriter {
     const { "collection.format": format, "tables.merge": isMerged } = this.#context.config;
     const { value } = await runWriteCommand(this.#database, {
       findAndModify: topicsCollection,
-      ...{ query: { _id: collection }, update: { $addToSet: { topics: topic } }, upsert: true, new: true },
+      query: { _id: collection },
+      update: { $addToSet: { topics: topic } },
+      upsert: true,
+      new: true,
     });
     if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
       this.#report(tableNameCollisionProblem(`the collection ${collection}`, value.topics, "collection.format"));

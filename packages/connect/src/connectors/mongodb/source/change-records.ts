@@ -26,7 +26,8 @@ const topicsMax = 10_000;
 const idField = createSchemaField("id", "string", false);
 const jsonField = (field: string): SchemaField => ({
   ...createSchemaField(field, "string", true),
-  ...{ name: "io.debezium.data.Json", version: 1 },
+  name: "io.debezium.data.Json",
+  version: 1,
 });
 
 const ownSourceFields = [
@@ -39,14 +40,17 @@ const ownSourceFields = [
 
 const updateDescriptionField: SchemaField = {
   ...createSchemaField("updateDescription", "struct", true),
-  ...{ name: "io.debezium.connector.mongodb.changestream.updatedescription", version: 1 },
+  name: "io.debezium.connector.mongodb.changestream.updatedescription",
+  version: 1,
   fields: [
     { ...createSchemaField("removedFields", "array", true), items: { type: "string", optional: false } },
     jsonField("updatedFields"),
     {
       ...createSchemaField("truncatedArrays", "array", true),
       items: {
-        ...{ type: "struct", optional: false, version: 1 },
+        type: "struct",
+        optional: false,
+        version: 1,
         name: "io.debezium.connector.mongodb.changestream.truncatedarray",
         fields: [createSchemaField("field", "string", false), createSchemaField("size", "int32", false)],
       },
@@ -181,7 +185,9 @@ export class MongoRecordBuilder {
       before: before === null && op !== "d" ? null : { id, document: before },
       after: after === null ? null : { id, document: after },
       source: { ...source, schema: namespace.db, table: namespace.coll, columns: "text|jsonb" },
-      ...{ transaction: null, op, ...timeFields(nowMs) },
+      transaction: null,
+      op,
+      ...timeFields(nowMs),
     };
   }
 
@@ -192,9 +198,18 @@ export class MongoRecordBuilder {
       return value === undefined ? null : Number(value.bytes.readBigInt64LE());
     };
     return {
-      ...{ version, connector: "mongodb", name: prefix, ...timeFields(time.t * 1000), snapshot: String(isSnapshot) },
-      ...{ db: namespace.db, sequence: null, collection: namespace.coll, ord: time.i },
-      ...{ lsid: this.#json(event?.get("lsid")), txnNumber: longOf("txnNumber"), wallTime: longOf("wallTime") },
+      version,
+      connector: "mongodb",
+      name: prefix,
+      ...timeFields(time.t * 1000),
+      snapshot: String(isSnapshot),
+      db: namespace.db,
+      sequence: null,
+      collection: namespace.coll,
+      ord: time.i,
+      lsid: this.#json(event?.get("lsid")),
+      txnNumber: longOf("txnNumber"),
+      wallTime: longOf("wallTime"),
     };
   }
 

@@ -57,9 +57,20 @@ const threadSpecificFlag = 4;
 /** The codes are those of MariaDB's `Log_event_type`. */
 const harmlessCodes: ReadonlySet<number> = new Set(
   Object.values({
-    ...{ stop: 3, heartbeat: 27, ignorable: 28, annotateRows: 160, checkpoint: 161, gtidList: 163, encryption: 164 },
+    stop: 3,
+    heartbeat: 27,
+    ignorable: 28,
+    annotateRows: 160,
+    checkpoint: 161,
+    gtidList: 163,
+    encryption: 164,
     // These belong to a following statement, which is checked itself.
-    ...{ intVariable: 5, appendBlock: 9, deleteFile: 11, random: 13, userVariable: 14, beginLoad: 17 },
+    intVariable: 5,
+    appendBlock: 9,
+    deleteFile: 11,
+    random: 13,
+    userVariable: 14,
+    beginLoad: 17,
   }),
 );
 const [query, rotate, format, xid, executeLoad, tableMap, xaPrepare, gtid] = [2, 4, 15, 16, 18, 19, 38, 162];

@@ -24,8 +24,15 @@ const eucJp = ["8e-8e a1-df", "a1-fe a1-fe", "8f-8f a1-fe a1-fe"];
 const gbk = ["81-fe 40-7e,80-fe"];
 const multiByteForms: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
-    ...{ sjis: shiftJis, cp932: shiftJis, ujis: eucJp, eucjpms: eucJp, euckr: ["81-fe 41-5a,61-7a,81-fe"] },
-    ...{ big5: ["a1-f9 40-7e,a1-fe"], gb2312: ["a1-f7 a1-fe"], gbk, gb18030: gbk },
+    sjis: shiftJis,
+    cp932: shiftJis,
+    ujis: eucJp,
+    eucjpms: eucJp,
+    euckr: ["81-fe 41-5a,61-7a,81-fe"],
+    big5: ["a1-f9 40-7e,a1-fe"],
+    gb2312: ["a1-f7 a1-fe"],
+    gbk,
+    gb18030: gbk,
   }),
 );
 

@@ -79,7 +79,11 @@ export class MysqlEventDecoder {
     const [, verb, xid] = /^XA (START|COMMIT|ROLLBACK) (X'\w*',X'\w*',-?\d+)/.exec(sql) ?? [];
     const isStandalone = sql !== "BEGIN" && verb !== "START";
     const begin: BinlogEvent = {
-      ...{ type: "begin", gtid: pending.gtid, isStandalone, xid, timestampMs: event.timestampMs },
+      type: "begin",
+      gtid: pending.gtid,
+      isStandalone,
+      xid,
+      timestampMs: event.timestampMs,
       end: (isStandalone ? 0 : event.end) || pending.end,
       writer: { serverId: packet.readUInt32LE(serverIdAt), threadId },
     };

@@ -108,7 +108,11 @@ export function buildMysqlTableMapping(
       `The rows of ${name} lack the key column ${keys.find((key) => !present.includes(key))}. Set message.key.columns to some of these: ${fields.map(({ field }) => field).join(", ")}. The connector continues with these rows.`,
     );
   return {
-    ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
+    database,
+    table,
+    topic,
+    columns: shaped,
+    periodEnd: periodEnd?.name,
     keySchema: createKeySchema(topic, fields, keys),
     envelope: createEnvelopeSchema(topic, fields, createSourceInfoField(flavor, ownFields, namesTypes)),
     columnTypes: namesTypes ? formatSourceColumnsField(types) : undefined,

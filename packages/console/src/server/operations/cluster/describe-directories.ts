@@ -19,7 +19,9 @@ export const describeDirectories = defineApiOperation({
           ? []
           : [
               {
-                ...{ broker, path, isCordoned },
+                broker,
+                path,
+                isCordoned,
                 replicas: replicas.length,
                 replicaBytes: replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0),
                 /** Null for brokers before Kafka 3.3, which do not return it. */

@@ -22,7 +22,10 @@ export const describeQuorum = defineApiOperation({
       leaderEpoch,
       highWatermark,
       replicas: replicas.map(({ id, directoryId, role, logEndOffset, lastCaughtUpTimestamp }) => ({
-        ...{ id, directoryId, role, logEndOffset },
+        id,
+        directoryId,
+        role,
+        logEndOffset,
         lag: end - logEndOffset,
         /** How long the replica has been behind; null if the leader does not know. */
         behindForMs: lastCaughtUpTimestamp < 0 ? null : Math.max(0, nowMs - lastCaughtUpTimestamp),

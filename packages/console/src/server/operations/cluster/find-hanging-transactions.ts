@@ -31,7 +31,9 @@ export const findHangingTransactions = defineApiOperation({
     });
     return {
       hanging: hanging.map(({ topic, partition, producerId, transactionStartOffset, lastTimestamp }) => ({
-        ...{ topic, partition, producerId },
+        topic,
+        partition,
+        producerId,
         startOffset: transactionStartOffset,
         lastTimestamp,
         silentForMs: nowMs - lastTimestamp,

@@ -10,7 +10,10 @@ export const describeConsole = defineApiOperation({
     const { bootstrapServers, isReadOnly, userName = null, loginFile = null } = context;
     const { schemas, connect, tables, registry, sql } = context;
     return {
-      ...{ bootstrapServers, isReadOnly, userName, loginFile },
+      bootstrapServers,
+      isReadOnly,
+      userName,
+      loginFile,
       hasSchemas: schemas !== undefined,
       registryAddress: registry?.address ?? null,
       sqlAddress: sql?.address ?? null,

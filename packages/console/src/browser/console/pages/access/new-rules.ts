@@ -34,8 +34,15 @@ export interface AclForm {
 }
 
 export const emptyAclForm: AclForm = {
-  ...{ user: "", task: "consume", name: "", group: "*", isPrefix: false, host: "" },
-  ...{ operation: "READ", resourceType: "TOPIC", permissionType: "ALLOW" },
+  user: "",
+  task: "consume",
+  name: "",
+  group: "*",
+  isPrefix: false,
+  host: "",
+  operation: "READ",
+  resourceType: "TOPIC",
+  permissionType: "ALLOW",
 };
 
 interface NewRules {

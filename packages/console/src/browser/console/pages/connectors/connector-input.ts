@@ -75,7 +75,8 @@ export function buildConnectorRequest(
   const wrong = lines.find((_, index) => written[index]?.[0] === "");
   return {
     input: {
-      ...{ connector, plugin },
+      connector,
+      plugin,
       settings: Object.fromEntries(given.filter(([key]) => !isPassword.has(key))),
       passwords: Object.fromEntries(given.filter(([key]) => isPassword.has(key))),
       ...(remaining === undefined ? {} : { kept: remaining }),

@@ -43,7 +43,9 @@ export function layOutDataFlow(
   const centreOf = ({ x = 0, y = 0 }: { readonly x?: number; readonly y?: number }): Point => ({ x, y });
   const { width = 0, height = 0 } = graph.graph();
   return {
-    ...{ isVertical, width, height },
+    isVertical,
+    width,
+    height,
     nodes: new Map(ids.map((id) => [id, centreOf(graph.node(numberOf(id)))])),
     edges: new Map(
       edges.map(([from, to]) => {

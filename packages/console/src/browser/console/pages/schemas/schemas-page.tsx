@@ -87,7 +87,8 @@ function Subjects() {
 
 function columnsWith(details: ReadonlyMap<string, Summary>): readonly TableColumn<Row>[] {
   const detail = (title: string, width: string, cell: TableColumn<Summary>["cell"]): TableColumn<Row> => ({
-    ...{ title, width },
+    title,
+    width,
     cell({ name }) {
       const summary = details.get(name);
       return summary && cell(summary);

@@ -5,8 +5,15 @@ import type { FeedInput } from "../../api.ts";
 import { type FeedSubscription, subscribeToJobFeed } from "../../live.ts";
 
 const started: SqlRunState = {
-  ...{ texts: [], warnings: [], columns: null, isPush: false, rows: [], rowCount: 0, keptCount: 0 },
-  ...{ status: "running", error: null },
+  texts: [],
+  warnings: [],
+  columns: null,
+  isPush: false,
+  rows: [],
+  rowCount: 0,
+  keptCount: 0,
+  status: "running",
+  error: null,
 };
 /** Below the server's limit for a message, at which it closes the connection. */
 const statementBytesMax = 1_000_000;

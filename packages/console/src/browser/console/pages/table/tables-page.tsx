@@ -72,7 +72,9 @@ function Health({ table: { problem, warnings = [], unfitRows } }: { readonly tab
 
 const columns: readonly TableColumn<Table>[] = [
   {
-    ...{ title: "Table", width: "minmax(0, 2fr)", sortName: "name" },
+    title: "Table",
+    width: "minmax(0, 2fr)",
+    sortName: "name",
     cell: ({ name, topic }) => <Link href={`/tables/${nameToPathSegment(topic)}`}>{name}</Link>,
   },
   { title: "State", width: "minmax(0, 3fr)", sortName: "state", cell: (table) => <Health table={table} /> },
@@ -80,7 +82,10 @@ const columns: readonly TableColumn<Table>[] = [
   { title: "A row for each", width: "7rem", cell: ({ isLatest }) => (isLatest ? "key" : "record") },
   { title: "Rows", width: "7rem", isAmount: true, sortName: "rows", cell: ({ rows }) => formatCount(rows) },
   {
-    ...{ title: "Lag", width: "6rem", isAmount: true, sortName: "lag" },
+    title: "Lag",
+    width: "6rem",
+    isAmount: true,
+    sortName: "lag",
     cell: ({ lag }) => (lag === null ? "unknown" : formatCount(lag)),
   },
   { title: "Size", width: "6rem", isAmount: true, sortName: "bytes", cell: ({ bytes }) => formatBytes(bytes) },

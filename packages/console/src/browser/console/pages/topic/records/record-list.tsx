@@ -72,8 +72,10 @@ export function RecordList(props: RecordListProps) {
     else if (rows.moved !== moved) list.scrollTop += (rows.moved - moved) * rowPixels;
     else if (isAtBottom && isLive && rows.isNearEnd) list.scrollTop = list.scrollHeight;
     last.current = {
-      ...{ moved: rows.moved, target: rows.target },
-      ...{ top: list.scrollTop, isAtBottom: isAtBottom && !isJump },
+      moved: rows.moved,
+      target: rows.target,
+      top: list.scrollTop,
+      isAtBottom: isAtBottom && !isJump,
     };
     // The scroll event may come so late that the list would load the rows where it was before.
     look();
