@@ -20,6 +20,7 @@ import {
   RawJsonText,
   UnconvertibleFieldValue,
 } from "../columns/decoded-record.ts";
+import { fillNestedPlaceholders, hasNestedPlaceholder } from "../compat/rows-as-text.ts";
 import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -32,7 +33,6 @@ import {
 } from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
 import { isRecordNewerThan, type RecordPosition } from "./latest-records.ts";
-import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
 import { isRecordTruncated } from "./truncations.ts";
 
 export interface LatestRowsTable {
