@@ -1,7 +1,7 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
-import { isPlainObject, withoutProtobufWrapper } from "@samsa/values";
+import { isDebeziumEnvelope, isPlainObject, withoutProtobufWrapper } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/rows/truncate-header.ts";
 import {
@@ -52,8 +52,9 @@ function addedOf(text: string, prefix: string): Added {
   return { path: [ofTransaction.has(first) ? "transaction" : "source", first], name };
 }
 
+/** An envelope with all of Debezium's fields. Transforms leave other envelopes unchanged, as in all releases. */
 export function isChangeEvent({ value }: Data): boolean {
-  return isPlainObject(value) && typeof value.op === "string" && isPlainObject(value.source) && "after" in value;
+  return isDebeziumEnvelope(value) && typeof value.op === "string" && isPlainObject(value.source) && "after" in value;
 }
 
 /**
