@@ -53,3 +53,13 @@ test("a new flag is no break, but a removed flag and a changed default are", asy
   assert.deepEqual(findBreaks(slow, without), ["command samsa --rate is gone"]);
   assert.deepEqual(findBreaks(slow, fast), ['command samsa --rate has changed from default "1" to default "2"']);
 });
+
+test("a new member of a connector's context is a break unless it is optional", () => {
+  const contextWith = (member: string): Report => {
+    const report = new Report();
+    addTypes(report, "connect", `export interface SinkContext { name: string; ${member} }`);
+    return report;
+  };
+  assert.deepEqual(findBreaks(contextWith(""), contextWith("place?: string")), []);
+  assert.match(findBreaks(contextWith(""), contextWith("place: string")).join(), /place is required now/);
+});

@@ -30,6 +30,9 @@ export class Report {
   }
 }
 
+/** Users receive these types, but also implement them to test their connectors. */
+const mocked = /^type connect (ConnectorContext|SinkContext|SourceContext|MachineAccess|TopicRouting) /;
+
 const parentOf = (name: string): string => name.slice(0, name.lastIndexOf(" "));
 
 /** An item may gain facts, such as a further member of a union, but may lose none and must not become required. */
@@ -47,8 +50,11 @@ export function findBreaks({ items: released }: Report, { items: current }: Repo
     if (lost.length > 0)
       breaks.push(`${name} has changed from ${lost.join(", ")} to ${gained.join(", ") || "nothing"}`);
   }
-  for (const [name, facts] of current)
-    if (facts.has(required) && !released.get(name)?.has(required) && released.get(parentOf(name))?.has(input))
-      breaks.push(`${name} is required now`);
+  for (const [name, facts] of current) {
+    const isNewInput =
+      facts.has(required) && !released.get(name)?.has(required) && released.get(parentOf(name))?.has(input);
+    const isNewInMock = mocked.test(name) && facts.has("(never missing)") && !released.has(name);
+    if (isNewInput || (isNewInMock && released.has(parentOf(name)))) breaks.push(`${name} is required now`);
+  }
   return breaks;
 }

@@ -1,14 +1,16 @@
 /** Connectors of 0.4 in today's worker. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { ObjectStore } from "@samsa/env";
 import { toRawJsonNumber } from "@samsa/values";
 import { findPlugin } from "../configuration/plugins.ts";
 import { toSettingDefinition } from "../configuration/read-settings.ts";
-import { type SinkConnector, type SinkRecord, sink } from "../connector/index.ts";
+import { type ConnectorContext, type SinkConnector, type SinkRecord, sink } from "../connector/index.ts";
 import { builtInConnectors } from "../connectors/built-in.ts";
 import { S3ObjectKeys } from "../connectors/s3/object-names.ts";
 import { createTestPlugin } from "../testing/open-worker.ts";
 import { pluginsAsInRelease04 } from "./plugins.ts";
+import { withPlace } from "./store-place.ts";
 
 const recordOf = (value: unknown) =>
   ({
@@ -31,6 +33,15 @@ async function writeObject(keys: string[], isUpgraded: boolean, settings = {}): 
   keys.push(await names.keyOf({ folder, topic: "shop.orders", topicId: "a", partition: 0, firstOffset: 1 }));
   return folder;
 }
+
+test("a context's store needs no place in a mock of 0.5, and has one for a program of 0.4", async () => {
+  const openObjectStore = async () => ({ location: "/data" }) as ObjectStore;
+  const mock: Pick<ConnectorContext<never>, "openObjectStore"> = { openObjectStore };
+  const store = await mock.openObjectStore({ folder: "/data" });
+  withPlace(store);
+  const place: string = store.place;
+  assert.equal(place, "/data");
+});
 
 const objectOf04 = "topics/shop.orders/partition=0/shop.orders+0+0000000000.json";
 

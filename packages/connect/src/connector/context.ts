@@ -47,7 +47,8 @@ export interface ConnectorContext<Definitions extends SettingDefinitions> extend
   openObjectStore(location: ObjectStoreLocation): Promise<
     ObjectStore & {
       /** @deprecated Use `location`. */
-      readonly place: string;
+      // biome-ignore lint/suspicious/noExplicitAny: programs of 0.4 read a string, and mocks of 0.5 have none.
+      readonly place?: any;
     }
   >;
   /** The connector's name. */
