@@ -29,8 +29,12 @@ export async function checkConditionalWrites({ clock, random }: World, store: Jo
 
 async function race(store: JournalStore, key: string): Promise<number> {
   const writes = Array.from({ length: racingWrites }, (_, index) => store.putNew(key, Buffer.from([index])));
-  await Promise.allSettled(writes);
-  return (await Promise.all(writes)).filter((isWritten) => isWritten).length;
+  const results = await Promise.allSettled(writes);
+  const winners = results.filter((result) => result.status === "fulfilled" && result.value).length;
+  if (results.every(({ status }) => status === "fulfilled")) return winners;
+  if (winners === 0) await Promise.all(writes);
+  // A store may allow one write a second for a key, so that the losers fail. A later write must lose, too.
+  return winners + Number(await store.untilAvailable(() => store.putNew(key, Buffer.from([racingWrites]))));
 }
 
 /** Rejects with `ObjectStoreError`. */

@@ -18,8 +18,11 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   const isOfAll = args[0] === "completion";
   // The name may follow `help`.
   const program = await buildCommandLine((name) => isOfAll || args.slice(0, 2).includes(name));
+  // A command may wait for work that only has background timers. Node would end it with exit code 13.
+  const alive = setInterval(() => {}, 3_600_000);
   try {
     await program.parseAsync(args, { from: "user" });
+    clearInterval(alive);
   } catch (thrown) {
     const error = unwrapSuppressedError(thrown);
     console.error(isUserFacingError(error) ? escapeControlsKeepingLines(error.message) : error);

@@ -4,7 +4,13 @@ import { resolve } from "node:path";
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { fileUrlOfFolder, folderOfFileUrl } from "@samsa/env/platform";
 import { FolderStore } from "./folder-store.ts";
-import { type EnvironmentVariables, resolveS3Location, type S3Settings } from "./s3-location.ts";
+import {
+  type EnvironmentVariables,
+  resolveS3Location,
+  resolveS3LocationWithProfile,
+  type S3Settings,
+} from "./s3-location.ts";
+import type { OutagePolicy } from "./s3-requests.ts";
 import { S3Store } from "./s3-store.ts";
 
 export interface StoreLocation {
@@ -24,12 +30,14 @@ export interface StoreLocationOptions {
   readonly environment: EnvironmentVariables;
   /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
   readonly s3?: () => S3Settings;
+  /** Only for a bucket: the errors of a folder do not pass by themselves. */
+  readonly outage?: OutagePolicy | undefined;
 }
 
 /** Throws `ObjectStoreError` for another scheme, and for invalid settings. Sends no request. */
 export function parseStoreLocation(
   text: string,
-  { environment, s3 = () => ({}) }: StoreLocationOptions,
+  { environment, s3 = () => ({}), outage }: StoreLocationOptions,
 ): StoreLocation {
   const plain = folderOfFileUrl(text);
   const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(plain) ?? [];
@@ -43,10 +51,11 @@ export function parseStoreLocation(
   const folders = path.filter((folder) => folder !== "");
   const location = resolveS3Location(bucket, s3(), environment);
   const credentials = () => resolveS3Location(bucket, s3(), environment).credentials();
+  const withProfile = async () => ({ ...(await resolveS3LocationWithProfile(bucket, s3(), environment)), credentials });
   return {
     url: ["s3:/", bucket, ...folders].join("/"),
     bucket,
     prefix: folders.map((folder) => `${folder}/`).join(""),
-    open: (world) => new S3Store(world, { ...location, credentials }),
+    open: (world) => new S3Store(world, { ...location, credentials }, { withProfile, outage }),
   };
 }

@@ -1,44 +1,72 @@
 /**
  * An object store in a bucket of an S3 server. Large objects are sent in parts, each with its CRC-32C, which the server
- * checks; a part that failed is read and sent again.
+ * checks; a part that failed is read and sent again. A server that refuses CRC-32C gets MD5.
  */
+import { hash } from "node:crypto";
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { S3HttpClient, type S3Location, xmlElementTexts } from "./s3-requests.ts";
+import { notImplemented, S3ResponseError, xmlElementTexts } from "./s3-failures.ts";
+import { type S3ClientOptions, S3HttpClient, type S3Location } from "./s3-requests.ts";
 
 /** S3 requires at least 5 MiB, and at most 10,000 parts. */
 const partBytes = 16 * 1024 * 1024;
 const deletedAtOnceMax = 8;
 const preconditionFailed = 412;
 
+type Checksum = "CRC32C" | "MD5";
+
 export class S3Store implements ObjectStore {
   readonly location: string;
   readonly #requests: S3HttpClient;
+  #checksum: Checksum = "CRC32C";
 
-  constructor(world: World, location: S3Location) {
+  constructor(world: World, location: S3Location, options: S3ClientOptions = {}) {
     this.location = `s3://${location.bucket}`;
-    this.#requests = new S3HttpClient(world, location);
+    this.#requests = new S3HttpClient(world, location, options);
   }
 
   async put(key: string, content: ObjectContent): Promise<void> {
     if (content.sizeInBytes > partBytes) {
-      await this.#putParts(key, content);
+      await this.#withChecksum((checksum) => this.#putParts(key, content, checksum));
       return;
     }
     const body = Buffer.allocUnsafe(content.sizeInBytes);
     await content.read(body, 0);
-    await this.#requests.send({ method: "PUT", key, body, headers: checksumOf(body) });
+    await this.#withChecksum((checksum) =>
+      this.#requests.send({ method: "PUT", key, body, headers: checksumOf(body, checksum) }),
+    );
   }
 
-  async putNew(key: string, content: Buffer): Promise<boolean> {
-    const headers = { ...checksumOf(content), "if-none-match": "*" };
-    const accepts = preconditionFailed;
-    const { status } = await this.#requests.send({ method: "PUT", key, body: content, headers, accepts });
-    return status !== preconditionFailed;
+  async putNew(key: string, body: Buffer): Promise<boolean> {
+    try {
+      const { status } = await this.#withChecksum((checksum) => {
+        const headers = { ...checksumOf(body, checksum), "if-none-match": "*" };
+        return this.#requests.send({ method: "PUT", key, body, headers, accepts: preconditionFailed });
+      });
+      return status !== preconditionFailed;
+    } catch (error) {
+      if (!(error instanceof S3ResponseError) || error.status !== notImplemented) throw error;
+      const message = `the store has no conditional writes (If-None-Match): ${error.message}`;
+      throw new ObjectStoreError("refused", message, { cause: error });
+    }
   }
 
-  async #putParts(key: string, content: ObjectContent): Promise<void> {
-    const headers = { "x-amz-checksum-algorithm": "CRC32C" };
+  /** Servers refuse an unknown checksum with 400 or 501, and each has its own code for it. */
+  async #withChecksum<Result>(write: (checksum: Checksum) => Promise<Result>): Promise<Result> {
+    const checksum = this.#checksum;
+    try {
+      return await write(checksum);
+    } catch (error) {
+      const isRefused = error instanceof S3ResponseError && (error.status === 400 || error.status === notImplemented);
+      if (!isRefused || error.problem !== "refused" || checksum === "MD5") throw error;
+    }
+    const result = await write("MD5");
+    this.#checksum = "MD5";
+    return result;
+  }
+
+  async #putParts(key: string, content: ObjectContent, checksum: Checksum): Promise<void> {
+    const headers = checksum === "MD5" ? {} : { "x-amz-checksum-algorithm": checksum };
     const created = await this.#requests.send({ method: "POST", key, query: { uploads: "" }, headers });
     const [uploadId] = xmlElementTexts(created.body.toString(), "UploadId");
     if (uploadId === undefined)
@@ -50,13 +78,11 @@ export class S3Store implements ObjectStore {
         const body = buffer.subarray(0, Math.min(partBytes, content.sizeInBytes - position));
         await content.read(body, position);
         const partNumber = String(parts.length + 1);
-        const checksum = checksumOf(body);
+        const sum = checksumOf(body, checksum);
         const query = { partNumber, uploadId };
-        const { headers: response } = await this.#requests.send({ method: "PUT", key, query, body, headers: checksum });
-        const crc = checksum["x-amz-checksum-crc32c"];
-        parts.push(
-          `<Part><PartNumber>${partNumber}</PartNumber><ETag>${response.etag}</ETag><ChecksumCRC32C>${crc}</ChecksumCRC32C></Part>`,
-        );
+        const { headers: response } = await this.#requests.send({ method: "PUT", key, query, body, headers: sum });
+        const crc = checksum === "MD5" ? "" : `<ChecksumCRC32C>${sum["x-amz-checksum-crc32c"]}</ChecksumCRC32C>`;
+        parts.push(`<Part><PartNumber>${partNumber}</PartNumber><ETag>${response.etag}</ETag>${crc}</Part>`);
       }
       const body = Buffer.from(`<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`);
       const completed = await this.#requests.send({ method: "POST", key, query: { uploadId }, body });
@@ -110,7 +136,8 @@ export class S3Store implements ObjectStore {
   }
 }
 
-function checksumOf(body: Buffer): { readonly "x-amz-checksum-crc32c": string } {
+function checksumOf(body: Buffer, checksum: Checksum): Record<string, string> {
+  if (checksum === "MD5") return { "content-md5": hash("md5", body, "base64") };
   const crc = Buffer.allocUnsafe(4);
   crc.writeUInt32BE(crc32c(body));
   return { "x-amz-checksum-crc32c": crc.toString("base64") };

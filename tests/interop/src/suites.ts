@@ -322,6 +322,7 @@ export const suites: readonly Suite[] = [
   { name: "tiered-storage", needs: ["kafka", "tiered-plug-in", "s3-server"], brokers: ["samsa"] },
   { name: "lost-directories", needs: ["kafka"], brokers: ["samsa"] },
   { name: "backups-under-load", needs: ["s3-server"], brokers: ["samsa"] },
+  { name: "drills", needs: ["s3-server"], brokers: ["samsa"] },
   { name: "tiered-kills", needs: [], brokers: ["samsa"] },
   { name: "diskless-kills", needs: [], brokers: ["samsa"] },
   {

@@ -2,18 +2,19 @@
  * The objects of the backups in a folder or a bucket:
  *
  *     manifests/NUMBER.jsonl
- *     records/TOPIC-ID/PARTITION/END-OFFSET.NUMBER.BACKUP-ID.log
+ *     records/TOPIC-ID/PARTITION/END-OFFSET.NUMBER.BACKUP-ID[.LINK].log
  *
  * Invariants: no object is ever changed; a backup exists from the moment its manifest does; of two backups with the same
- * number only one gets a manifest; a manifest names only its own objects and those of its predecessor, so a backup
- * that is still running never needs what `prune` deletes.
+ * number only one gets a manifest; a manifest names only objects with its own number and those of its predecessor,
+ * so a backup that can still finish never needs what `prune` deletes.
  */
 import { mkdirSync } from "node:fs";
 import { type Clock, type ObjectStore, ObjectStoreError, objectContentFromBytes, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { parseStoreLocation } from "@samsa/stores";
+import { type OutagePolicy, parseStoreLocation } from "@samsa/stores";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { formatObjectLink, type ObjectLink } from "./interrupted-backups.ts";
 import {
   type BackupDataObject,
   type BackupManifest,
@@ -23,7 +24,7 @@ import {
 } from "./manifest.ts";
 
 const manifestPattern = /^manifests\/(\d{10})\.jsonl$/;
-const recordsPattern = /^records\/[\w-]{22}\/\d+\/\d{20}\.(\d+)\.[\w-]{22}\.log$/;
+const recordsPattern = /^records\/[\w-]{22}\/\d+\/\d{20}\.(\d+)\.[\w-]{22}(?:\.\w+){0,4}\.log$/;
 /** The most that S3 deletes with one request. */
 const deletionsMax = 1000;
 
@@ -35,10 +36,10 @@ export class BackupLocation {
   readonly #folder: string | undefined;
 
   /** Sends no request. */
-  constructor(world: World, text: string) {
+  constructor(world: World, text: string, outage?: OutagePolicy) {
     if (text === "") throw new StartError("The location is empty. Expected a folder or s3://BUCKET/PREFIX.");
     const absolute = text.includes("://") ? text : resolveFromCallerDirectory(text);
-    const location = parseStoreLocation(absolute, { environment: process.env });
+    const location = parseStoreLocation(absolute, { environment: process.env, outage });
     this.url = location.folder ?? location.url;
     this.clock = world.clock;
     this.#store = location.open(world);
@@ -85,22 +86,39 @@ export class BackupLocation {
   /** Rejects with `StartError` if another backup has finished since this one began. */
   async writeManifest(manifest: BackupManifest): Promise<void> {
     const { number, id } = manifest;
-    const isNew = await this.#store.putNew(this.#prefix + manifestKey(number), encodeBackupManifest(manifest));
-    const isOwn = isNew || (await this.readManifest(number))?.id === id;
+    // Some stores ignore the condition of a write, and others refuse it.
+    const isFree = !(await this.numbers()).includes(number);
+    const isNew = isFree && (await this.#putNew(this.#prefix + manifestKey(number), encodeBackupManifest(manifest)));
+    const isOwn = isNew || (isFree && (await this.readManifest(number))?.id === id);
     // The number may be free again, because a later backup has pruned it.
     if (isOwn && (await this.numbers()).at(-1) === number) return;
     if (isOwn) await this.#store.delete([this.#prefix + manifestKey(number)]);
     throw new StartError(`Another backup to ${this.url} has finished meanwhile, so this one is discarded.`);
   }
 
+  /** Resolves to false if the object may be another writer's. */
+  async #putNew(key: string, content: Buffer): Promise<boolean> {
+    try {
+      return await this.#store.putNew(key, content);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
+      await this.#store.put(key, objectContentFromBytes(content));
+      return false;
+    }
+  }
+
+  /** With `link`, the next backup can use the object if this one is interrupted. */
   async writeRecords(
     backup: Pick<BackupManifest, "number" | "id">,
     { topicId, partition, endOffset }: { topicId: string; partition: number; endOffset: number },
     batches: Buffer,
+    link?: ObjectLink,
   ): Promise<BackupDataObject> {
-    const key = `records/${topicId}/${partition}/${String(endOffset).padStart(20, "0")}.${backup.number}.${backup.id}.log`;
+    const crc = crc32c(batches);
+    const linked = link === undefined ? "" : `.${formatObjectLink(link, crc)}`;
+    const key = `records/${topicId}/${partition}/${String(endOffset).padStart(20, "0")}.${backup.number}.${backup.id}${linked}.log`;
     await this.#store.put(this.#prefix + key, objectContentFromBytes(batches));
-    return { key, sizeInBytes: batches.length, crc: crc32c(batches), endOffset };
+    return { key, sizeInBytes: batches.length, crc, endOffset };
   }
 
   /** Rejects with `StartError` if the object is missing or damaged. */

@@ -16,13 +16,18 @@ import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { BackupClient, type ExportedClusterMetadata } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
+import { addStoreOptions, collectNames, outagePolicyOf, type StoreOptions } from "./backup-options.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { backUpPartition, type PartitionBackupContext } from "./copy-partition.ts";
+import { InterruptedBackups } from "./interrupted-backups.ts";
+import { describeLastBackupWith, missingTopicNames } from "./list-backups.ts";
 import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type TopicBackup } from "./manifest.ts";
+import { formatTruncatedList } from "./restore-plan.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
 import { type ClusterSnapshot, listOffsetsByTopicId, takeClusterSnapshot } from "./snapshot.ts";
 
-interface BackupOptions extends ClusterOptions {
+interface BackupOptions extends ClusterOptions, StoreOptions {
+  readonly excludeTopics?: readonly string[];
   readonly keep?: number;
   readonly full?: true;
   readonly force?: true;
@@ -32,8 +37,14 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
     .option("--keep <count>", "afterwards delete all but this many backups (default: keep all)", parseWholeNumber)
+    .option(
+      "--exclude-topics <names>",
+      "leave these comma-separated topics out; * stands for any characters",
+      collectNames,
+    )
     .option("--full", "copy all records again")
     .option("--force", "continue in a location that has the backups of another cluster");
+  addStoreOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
   command.action((location: string, options: BackupOptions) => {
@@ -46,7 +57,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 
 async function backUp(terminal: Terminal, client: BackupClient, url: string, options: BackupOptions): Promise<void> {
   const { world } = client.cluster;
-  const location = new BackupLocation(world, url);
+  const location = new BackupLocation(world, url, outagePolicyOf(terminal, world.clock, options));
   const warnings: string[] = [];
   const warn = (text: string): void => {
     warnings.push(text);
@@ -55,34 +66,51 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   const previous = await previousBackup(client, location, options, warn);
   location.createFolder();
   const backup = { number: previous.number + 1, id: randomUuid(world.random.bytes(16)) };
+  const stored = await location.recordsObjects();
   const context = {
     client,
     location,
     backup,
     warn,
-    stored: await location.recordsObjects(),
+    stored,
+    interrupted: new InterruptedBackups(stored, backup.number),
     leaders: new Set<number>(),
   };
   const holds = new BackupRetentionHolds(client, backup.id);
+  const { excludeTopics: patterns = [] } = options;
   let manifest: BackupManifest;
   let copiedBytes: number;
   try {
     await holds.renew();
-    const snapshot = await takeClusterSnapshot(client, holds);
+    const snapshot = await takeClusterSnapshot(client, holds, (name) => patterns.some((each) => matches(name, each)));
     void holds.keepRenewing();
     const { clusterId, nextProducerId, topicDefaults, settings, credentials, unfinishedRestores } = snapshot.metadata;
     for (const topic of unfinishedRestores.keys()) warn(`${topic} is left out, because its restore is not finished.`);
+    const excludedTopics = excludedTopicNames(snapshot.metadata, patterns, warn);
     const access = { credentials, acls: (await client.acls()) ?? [], quotas: await client.admin.quotas.describe() };
     const left = () => `; ${holds.pendingTopics?.size} of ${snapshot.topics.length} topics are left`;
     const transfer = new ConcurrentTransferRunner(terminal, world.clock, "Copying", left);
     const topics = await copyTopics({ ...context, transfer }, holds, snapshot, options.full ? [] : previous.topics);
     const { timestamp, groups } = snapshot;
-    manifest = { ...backup, clusterId, timestamp, nextProducerId, topicDefaults, settings, ...access, groups, topics };
+    manifest = {
+      ...backup,
+      clusterId,
+      timestamp,
+      nextProducerId,
+      topicDefaults,
+      settings,
+      ...access,
+      groups,
+      topics,
+      excludedTopics,
+    };
     copiedBytes = transfer.bytes;
   } finally {
     await holds.release();
   }
   await location.writeManifest(manifest);
+  const missing = missingTopicNames(previous.topics, manifest.topics);
+  if (missing.length > 0 && options.keep !== 1) terminal.writeMessage(describeLastBackupWith(previous.number, missing));
   const set = { [lastBackupKey]: String(Math.floor(manifest.timestamp)) };
   const [recorded] = await client.admin.configs.alter([{ type: "broker", name: "", set }]);
   if (recorded?.error !== undefined)
@@ -101,12 +129,31 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     copiedBytes,
     deletedBackups,
     warnings,
+    excludedTopics: manifest.excludedTopics ?? [],
   };
   printResult(terminal, options, result, () => {
     const deleted = deletedBackups === 0 ? "" : ` Older backups deleted: ${deletedBackups}.`;
+    const excluded =
+      result.excludedTopics.length === 0 ? "" : ` Excluded: ${formatTruncatedList(result.excludedTopics)}.`;
     const sizes = `${readableSize(result.sizeInBytes)}, of which ${readableSize(copiedBytes)} were copied`;
-    return `Backup ${backup.number} in ${location.url} is complete. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${deleted}\n`;
+    return `Backup ${backup.number} in ${location.url} is complete. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${excluded}${deleted}\n`;
   });
+}
+
+function matches(topic: string, pattern: string): boolean {
+  return new RegExp(`^${pattern.replaceAll(/[^\w*]/g, "\\$&").replaceAll(/\*+/g, ".*")}$`).test(topic);
+}
+
+function excludedTopicNames(
+  { topics }: ExportedClusterMetadata,
+  patterns: readonly string[],
+  warn: (text: string) => void,
+): string[] {
+  const names = topics.map(({ name }) => name);
+  for (const pattern of patterns)
+    if (pattern !== "" && !names.some((name) => matches(name, pattern)))
+      warn(`--exclude-topics ${pattern} matches no topic.`);
+  return names.filter((name) => patterns.some((pattern) => matches(name, pattern)));
 }
 
 /** An empty cluster that replaces a lost one must not push the backups of that one out. */

@@ -1,8 +1,9 @@
 /**
- * Copies one partition up to its offset in the snapshot, and reuses the objects of the previous backup where they are
- * still a part of the log.
+ * Copies one partition up to its offset in the snapshot, and reuses the objects of the previous backup and of
+ * interrupted ones where they are still a part of the log.
  *
- * A compacted partition is copied whole if it has changed: a tombstone or a marker may have come and gone since.
+ * A compacted partition is copied whole if it has changed: a tombstone or a marker may have come and gone since. Its
+ * copy by an interrupted backup is not used, because nobody has confirmed that compaction waited for it.
  */
 import { KafkaError } from "@samsa/client";
 import { errorCode } from "@samsa/protocol";
@@ -13,6 +14,7 @@ import { StartError } from "../calling/start-error.ts";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
 import type { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
+import type { InterruptedBackups } from "./interrupted-backups.ts";
 import type { BackupDataObject, BackupManifest, PartitionBackup, TopicMetadata } from "./manifest.ts";
 
 export interface PartitionBackupContext {
@@ -22,6 +24,7 @@ export interface PartitionBackupContext {
   readonly transfer: ConcurrentTransferRunner;
   /** The sizes of the objects in the location, by key. */
   readonly stored: ReadonlyMap<string, number>;
+  readonly interrupted: InterruptedBackups;
   /** Collects the brokers from which records were fetched. */
   readonly leaders: Set<number>;
   readonly warn: (text: string) => void;
@@ -53,8 +56,11 @@ export async function backUpPartition(
   const { topic, partition, endOffset, previous } = source;
   let startOffset = Math.min(source.startOffset, endOffset);
   let objects = await reusableObjects(context, source);
-  let next = objects.at(-1)?.endOffset ?? startOffset;
   let lastBatch = previous?.lastBatch ?? "";
+  const begun = topic.isCompacted ? undefined : context.interrupted.copyOf(topic.id, partition, previous);
+  const resumed = await reusableObjects({ ...context, warn: () => {} }, { ...source, previous: begun });
+  if (begun !== undefined && resumed.length > 0) [objects, lastBatch] = [resumed, begun.lastBatch];
+  let next = objects.at(-1)?.endOffset ?? startOffset;
   let leaderEpoch = -1;
   let parts: Buffer[] = [];
   let writing: Promise<void> = Promise.resolve();
@@ -82,9 +88,10 @@ export async function backUpPartition(
       parts = [];
       await writing;
       context.transfer.add(size);
+      const link = topic.isCompacted ? undefined : { after: objects.at(-1) ?? startOffset, lastBatch };
       // The next fetch overlaps this write.
       writing = context.location
-        .writeRecords(context.backup, { topicId: topic.id, partition, endOffset: next }, content)
+        .writeRecords(context.backup, { topicId: topic.id, partition, endOffset: next }, content, link)
         .then((object) => void objects.push(object));
       writing.catch(() => {});
     }

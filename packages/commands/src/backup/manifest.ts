@@ -78,6 +78,8 @@ export interface BackupManifest {
   /** The values of the settings that a topic does not set itself. */
   readonly topicDefaults: ConfigValues;
   readonly topics: readonly TopicBackup[];
+  /** The names of the topics that `--exclude-topics` has left out. */
+  readonly excludedTopics?: readonly string[];
   readonly groups: readonly GroupBackup[];
   readonly settings: readonly ResourceConfigBackup[];
   readonly credentials: readonly ScramCredential[];

@@ -14,6 +14,7 @@ import { formatTruncatedList } from "./restore-plan.ts";
 export const restoreMetadataApi = { request: restoreMetadataRequest, response: restoreMetadataResponse };
 /** Far below the 10,000 records that controllers write for one request. */
 const itemsPerRequest = 1000;
+const minInSyncKey = "min.insync.replicas";
 
 type Warn = (text: string) => void;
 
@@ -25,11 +26,12 @@ export async function reserveProducerIds(client: BackupClient, next: number): Pr
 
 /** A setting that is refused does not stop the restore: it may name files or listeners of the old machines. */
 export async function restoreSettings(
-  { admin }: BackupClient,
+  client: BackupClient,
   settings: BackupManifest["settings"],
   target: ExportedClusterMetadata,
   warn: Warn,
 ): Promise<void> {
+  const { admin } = client;
   for (const { type, name, configs } of settings) {
     const title = type === "broker" && name === "" ? "all brokers" : `${type} ${name}`;
     const keys = Object.keys(configs);
@@ -38,13 +40,16 @@ export async function restoreSettings(
       warn(`Per-broker settings are not restored. Broker ${name} had: ${formatTruncatedList(keys)}.`);
       continue;
     }
-    const present = target.settings.find((each) => each.type === type && each.name === name)?.configs ?? {};
-    const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
-    if (differing.length > 0)
-      warn(`For ${title}, the cluster keeps its own values of ${formatTruncatedList(differing)}.`);
     const hasOwnTopics = target.topics.some(
       ({ name: topic }) => topic !== "_schemas" && !target.unfinishedRestores.has(topic),
     );
+    const present = { ...target.settings.find((each) => each.type === type && each.name === name)?.configs };
+    // The controller of a new cluster sets this value itself.
+    const isInitial = type === "broker" && !hasOwnTopics && present[minInSyncKey] === "1";
+    if (isInitial && Number(configs[minInSyncKey]) <= (await client.brokers()).length) delete present[minInSyncKey];
+    const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
+    if (differing.length > 0)
+      warn(`For ${title}, the cluster keeps its own values of ${formatTruncatedList(differing)}.`);
     const harmful = keys.filter((key) => hasOwnTopics && /^log\.(?:retention|cleanup)\./.test(key));
     if (harmful.length > 0)
       warn(

@@ -19,6 +19,8 @@ import { remappedProducerIdBase } from "./restore-partition.ts";
 
 export interface RestoreSelection {
   readonly topics?: readonly string[];
+  /** The new name of the only topic. */
+  readonly as?: string;
   readonly withoutSchemas?: true;
   readonly withoutGroups?: true;
   readonly withoutAcls?: true;
@@ -51,6 +53,7 @@ export async function planRestore(
   manifest: BackupManifest,
   selection: RestoreSelection,
 ): Promise<RestorePlan> {
+  if (selection.as === schemasTopic) throw new StartError(`--as cannot be ${schemasTopic}, the registry's own topic.`);
   const brokers = await client.supportingBrokers();
   const target = await client.exportMetadata(brokers[0] ?? -1);
   const existing = new Map(
@@ -59,10 +62,18 @@ export async function planRestore(
       .map(({ name, id }) => [name, id]),
   );
   const schemas = selection.withoutSchemas ? undefined : manifest.topics.find(({ name }) => name === schemasTopic);
-  const saved = selectTopicsToRestore(manifest, selection.topics).filter(({ name }) => name !== schemasTopic);
+  const saved = selectTopicsToRestore(manifest, selection.topics)
+    .map((topic) => (selection.as === undefined ? topic : renamed(topic, selection.as)))
+    .filter(({ name }) => name !== schemasTopic);
   if (schemas !== undefined && !existing.has(schemasTopic)) saved.unshift(schemas);
-  refuseExisting(saved.map(({ name }) => name).filter((name) => existing.has(name)));
+  refuseExisting(
+    saved.map(({ name }) => name).filter((name) => existing.has(name)),
+    selection,
+  );
   const warnings: string[] = [];
+  const { excludedTopics = [] } = manifest;
+  if (selection.topics === undefined && excludedTopics.length > 0)
+    warnings.push(`The backup was taken without these topics: ${formatTruncatedList(excludedTopics)}.`);
   const topics = saved.map((topic) => ({
     saved: topic,
     creation: creationOf(topic, manifest, target, brokers.length),
@@ -88,7 +99,8 @@ export async function planRestore(
     throw new StartError(
       "The backup has ACLs, but the cluster has no authorizer. Set authorizer.class.name, or restore with --without-acls.",
     );
-  const groups = selection.withoutGroups ? [] : await groupsToRestore(client, manifest, saved);
+  const groups =
+    selection.withoutGroups || selection.as !== undefined ? [] : await groupsToRestore(client, manifest, saved);
   const schemasToMerge = existing.has(schemasTopic) ? schemas : undefined;
   return { target, topics, schemasToMerge, groups, warnings };
 }
@@ -105,13 +117,22 @@ export function selectTopicsToRestore(
   return topics.filter(({ name }) => names?.includes(name) ?? true);
 }
 
-function refuseExisting(names: readonly string[]): void {
-  if (names.length === 0) return;
+/** The table belongs to the topic with the old name. */
+function renamed(topic: TopicBackup, name: string): TopicBackup {
+  const configs = Object.entries(topic.configs).filter(([key]) => !key.startsWith("samsa.table."));
+  return { ...topic, name, configs: Object.fromEntries(configs) };
+}
+
+function refuseExisting(names: readonly string[], selection: RestoreSelection): void {
+  const [first] = names;
+  if (first === undefined) return;
+  if (selection.as !== undefined)
+    throw new StartError(`Nothing is restored, because ${first} already exists. Choose another name with --as.`);
   const servers = names.some((name) => /^(?:connect-|_samsa-sql-)/.test(name))
     ? " Connect and SQL create their topics when they start, so start them only after the restore."
     : "";
   throw new StartError(
-    `Nothing is restored, because these topics already exist: ${formatTruncatedList(names)}.\nDelete them, or choose others with --topics.${servers}`,
+    `Nothing is restored, because these topics already exist: ${formatTruncatedList(names)}.\nRestore one under another name with --topics ${first} --as ${first}-restored, or choose others with --topics. Deleting them first would lose their records since the backup.${servers}`,
   );
 }
 
@@ -129,24 +150,44 @@ function creationOf(
   return { name, partitions: partitionCount, replicationFactor: Math.min(replicationFactor, brokerCount), configs };
 }
 
+/** The groups that have offsets in the topics, with only these offsets. */
+export function groupsOfTopics({ groups }: BackupManifest, topics: readonly string[]): GroupBackup[] {
+  const names = new Set(topics);
+  return groups
+    .map((group) => ({ ...group, offsets: group.offsets.filter(({ topic }) => names.has(topic)) }))
+    .filter(({ offsets }) => offsets.length > 0);
+}
+
 async function groupsToRestore(
   { admin }: BackupClient,
   manifest: BackupManifest,
   topics: readonly TopicBackup[],
 ): Promise<GroupBackup[]> {
-  const names = new Set(topics.map(({ name }) => name));
-  const groups = manifest.groups
-    .map((group) => ({ ...group, offsets: group.offsets.filter(({ topic }) => names.has(topic)) }))
-    .filter(({ offsets }) => offsets.length > 0);
+  const groups = groupsOfTopics(
+    manifest,
+    topics.map(({ name }) => name),
+  );
   const ids = new Set(groups.map(({ groupId }) => groupId));
   const active = (await admin.groups.list()).filter(
     ({ groupId, state }) => ids.has(groupId) && !/^(?:empty|dead)$/i.test(state),
   );
-  if (active.length > 0)
-    throw new StartError(
-      `Nothing is restored, because these groups have members: ${formatTruncatedList(active.map(({ groupId }) => groupId))}.\nStop them, or restore with --without-groups.`,
-    );
-  return groups;
+  if (active.length === 0) return groups;
+  const names = active.map(({ groupId }) => groupId);
+  throw new StartError(
+    [
+      `Nothing is restored, because these groups have members: ${formatTruncatedList(names)}.`,
+      "Stop them, or restore a topic under another name with --as, which changes no group.",
+      ...names.slice(0, listedNamesMax).flatMap(stopAdviceOf),
+      "With --without-groups they lose their positions: sinks write the records again, and queries count them twice.",
+    ].join("\n"),
+  );
+}
+
+function stopAdviceOf(groupId: string): string[] {
+  const connector = /^connect-(.+)$/.exec(groupId)?.[1];
+  if (connector !== undefined) return [`samsa connect stop ${connector} stops the sink, and resume starts it again.`];
+  const query = /^_samsa-sql-.*?query_(.+)$/.exec(groupId)?.[1];
+  return query === undefined ? [] : [`In SQL, PAUSE ${query}; stops the query, and RESUME starts it again.`];
 }
 
 export interface VerifiedBackupSummary {

@@ -14,12 +14,13 @@ import {
 } from "../cluster-command/connection.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp, readableSize } from "../terminal/readable.ts";
-import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { BackupClient } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
+import { addStoreOptions, collectNames, outagePolicyOf, type StoreOptions } from "./backup-options.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
-import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
+import { listBackups, summaryOf } from "./list-backups.ts";
+import { type BackupManifest, backupSizeInBytes, type GroupBackup, type TopicBackup } from "./manifest.ts";
 import {
   flushOffsetsAndSchemas,
   reserveProducerIds,
@@ -31,6 +32,7 @@ import {
 import { checkRestoredPartition, type PartitionToRestore, restorePartition } from "./restore-partition.ts";
 import {
   formatTruncatedList,
+  groupsOfTopics,
   planRestore,
   type RestorePlan,
   type RestoreSelection,
@@ -45,7 +47,7 @@ import {
 } from "./restore-topics.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
-interface RestoreOptions extends ClusterOptions, RestoreSelection {
+interface RestoreOptions extends ClusterOptions, StoreOptions, RestoreSelection {
   readonly backup?: number;
   readonly list?: true;
   readonly check?: true;
@@ -62,16 +64,18 @@ interface RestoreRun {
 const producerIdMargin = 1_000_000;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  const addNames = (text: string, names: readonly string[] = []) => [
-    ...names,
-    ...text.split(",").map((name) => name.trim()),
-  ];
   command
     .argument("<location>", "a folder, or s3://BUCKET/PREFIX")
     .option(
       "--topics <names>",
       "restore only these comma-separated topics, with their groups and the schemas",
-      addNames,
+      collectNames,
+    )
+    .addOption(
+      new Option("--as <name>", "restore the one topic of --topics under this name, and change no group").conflicts([
+        "list",
+        "check",
+      ]),
     )
     .option("--backup <number>", "the backup to restore (default: the latest)", parseWholeNumber)
     .option("--list", "list the backups; needs no cluster")
@@ -79,11 +83,15 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--without-schemas", "do not restore schemas")
     .option("--without-groups", "do not restore the offsets of groups")
     .option("--without-acls", "do not restore ACLs");
+  addStoreOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (url: string, options: RestoreOptions) => {
-    const location = new BackupLocation(createRealWorld({ logger: silentLogger }), url);
-    if (options.list) return list(terminal, location, options);
+    if (options.as !== undefined && options.topics?.length !== 1)
+      throw new StartError("--as needs --topics with the name of one topic of the backup.");
+    const world = createRealWorld({ logger: silentLogger });
+    const location = new BackupLocation(world, url, outagePolicyOf(terminal, world.clock, options));
+    if (options.list) return listBackups(terminal, location, options);
     const run = { terminal, location, options, manifest: await chosenManifest(location, options.backup) };
     if (options.check) return check(run);
     return withKafka(options, (kafka) => restore(new BackupClient(kafka, options), run), { clientId: "samsa-restore" });
@@ -105,34 +113,6 @@ async function chosenManifest(location: BackupLocation, requested: number | unde
   throw new StartError(
     `The backup is damaged: ${location.manifestUrl(number)} has a wrong checksum.\n--backup NUMBER restores an older backup.`,
   );
-}
-
-function summaryOf({ number: backup, timestamp, clusterId }: BackupManifest, topics: readonly TopicBackup[]) {
-  return {
-    backup,
-    timestamp,
-    clusterId,
-    topics: topics.map(({ name }) => name),
-    sizeInBytes: backupSizeInBytes(topics),
-  };
-}
-
-async function list(terminal: Terminal, location: BackupLocation, options: RestoreOptions): Promise<void> {
-  const backups: ReturnType<typeof summaryOf>[] = [];
-  for (const number of await location.numbers()) {
-    const manifest = await location.readManifest(number);
-    if (manifest === undefined) terminal.writeError(`${location.manifestUrl(number)} is damaged.`);
-    else if ((options.topics ?? []).every((name) => manifest.topics.some((topic) => topic.name === name)))
-      backups.push(summaryOf(manifest, manifest.topics));
-  }
-  const rows = formatTable(backups, {
-    BACKUP: ({ backup }) => backup,
-    TIME: ({ timestamp }) => formatTimestamp(timestamp),
-    CLUSTER: ({ clusterId }) => clusterId,
-    TOPICS: ({ topics }) => topics.length,
-    SIZE: ({ sizeInBytes }) => readableSize(sizeInBytes),
-  });
-  printResult(terminal, options, backups, () => rows || `No backups found in ${location.url}.\n`);
 }
 
 async function check({ terminal, location, manifest, options }: RestoreRun): Promise<void> {
@@ -160,7 +140,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     terminal.writeMessage(text);
   };
   for (const text of plan.warnings) warn(text);
-  if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
+  if (plan.schemasToMerge !== undefined) await mergeSchemas(client, run, plan.schemasToMerge, plan);
   const isWhole = options.topics === undefined;
   const total = ` of ${readableSize(backupSizeInBytes(topics))}`;
   const transfer = new ConcurrentTransferRunner(terminal, location.clock, "Restoring", () => total);
@@ -202,7 +182,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     // A power failure before a flush may have removed offsets and merged schemas.
     for (;;) {
       await transfer.each(plan.groups, (group) => restoreGroupAgain(client, group));
-      if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
+      if (plan.schemasToMerge !== undefined) await mergeSchemas(client, run, plan.schemasToMerge, plan);
       const previousEpochs = brokerEpochs;
       brokerEpochs = await flushOffsetsAndSchemas(client);
       if (isDeepStrictEqual(brokerEpochs, previousEpochs)) break;
@@ -226,9 +206,11 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   }
   await waitForOpenTopics(client, plan, warn);
   const pausedConnectors = [...connectors.values()].flat();
+  const savedOffsets = options.as === undefined ? [] : groupsOfTopics(manifest, options.topics ?? []);
   const result = {
     ...summaryOf(manifest, topics),
     groups: plan.groups.map(({ groupId }) => groupId),
+    savedOffsets,
     abortedTransactions,
     pausedConnectors,
     pausedRetention,
@@ -236,20 +218,20 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   };
   printResult(terminal, options, result, () => {
     const restored = `Restored backup ${manifest.number} of ${formatTimestamp(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
-    return `${[restored, ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
+    return `${[restored, ...savedOffsets.map(describeSavedOffsets), ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
   });
 }
 
 async function mergeSchemas(
   client: BackupClient,
-  location: BackupLocation,
+  { location, options }: RestoreRun,
   schemas: TopicBackup,
   plan: RestorePlan,
 ): Promise<void> {
   // The registry that was backed up only lacks what was deleted on purpose, so it gets just these topics' subjects back.
   const isSameRegistry = plan.target.topics.some(({ id }) => id === schemas.id);
-  const isNeeded = (key: string) =>
-    plan.topics.some(({ saved: { name } }) => key.includes(`"${name}-`) || key.includes(`:${name}-`));
+  const names = options.topics ?? plan.topics.map(({ saved }) => saved.name);
+  const isNeeded = (key: string) => names.some((name) => key.includes(`"${name}-`) || key.includes(`:${name}-`));
   const all = Array.from(await readLatestBackupValuesByKey(location, schemas), ([key, value]) => ({ key, value }));
   const saved = isSameRegistry ? all.filter(({ key }) => isNeeded(key)) : all;
   if (saved.length === 0) return;
@@ -258,6 +240,11 @@ async function mergeSchemas(
     throw new StartError(
       `No topic is restored, because its records might be decoded with wrong schemas: ${conflict}.\nRestore into a cluster without schemas, or with --without-schemas.`,
     );
+}
+
+function describeSavedOffsets({ groupId, offsets }: GroupBackup): string {
+  const positions = offsets.map(({ partition, offset }) => `${partition}:${offset}`);
+  return `Group ${groupId} is unchanged. In the backup it was at (partition:offset) ${formatTruncatedList(positions)}.`;
 }
 
 function nextSteps(

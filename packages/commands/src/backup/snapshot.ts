@@ -16,9 +16,11 @@ export interface ClusterSnapshot {
   readonly timestamp: number;
   readonly metadata: ExportedClusterMetadata;
   readonly groups: readonly GroupBackup[];
-  /** Without the topics that are being restored. */
+  /** Without the topics that are being restored or excluded. */
   readonly topics: readonly (TopicMetadata & { readonly endOffsets: readonly number[] })[];
 }
+
+export type TopicFilter = (name: string) => boolean;
 
 const attemptsMax = 3;
 /** The offsets of source connectors, and SQL statements, which name topics. */
@@ -26,13 +28,17 @@ const hasPositions = ({ name, isCompacted }: TopicMetadata) =>
   (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name);
 const hasSchemas = ({ name, isCompacted }: TopicMetadata) => isCompacted && /schema/i.test(name);
 
-export async function takeClusterSnapshot(client: BackupClient, holds: BackupRetentionHolds): Promise<ClusterSnapshot> {
+export async function takeClusterSnapshot(
+  client: BackupClient,
+  holds: BackupRetentionHolds,
+  isExcluded: TopicFilter,
+): Promise<ClusterSnapshot> {
   for (let attempt = 1; ; attempt++) {
     const before = await holds.exportMetadata();
     // Finds missing permissions and offline partitions before any commit has to wait.
-    await listOffsetsByTopicId(client, usableTopics(before), "latest");
+    await listOffsetsByTopicId(client, usableTopics(before, isExcluded), "latest");
     const epochs = await coordinatorEpochs(client, before);
-    const snapshot = await holds.whileCommitsPause(() => read(client, holds, before));
+    const snapshot = await holds.whileCommitsPause(() => read(client, holds, before, isExcluded));
     if (snapshot !== undefined && isDeepStrictEqual(await coordinatorEpochs(client, snapshot.metadata), epochs))
       return snapshot;
     if (attempt === attemptsMax)
@@ -71,12 +77,13 @@ async function read(
   client: BackupClient,
   holds: BackupRetentionHolds,
   before: ExportedClusterMetadata,
+  isExcluded: TopicFilter,
 ): Promise<ClusterSnapshot> {
   const timestamp = client.cluster.world.clock.nowMs();
-  const groups = await readGroups(client, before);
-  const early = await listOffsetsByTopicId(client, usableTopics(before).filter(hasPositions), "latest");
+  const groups = await readGroups(client, usableTopics(before, isExcluded).length < before.topics.length);
+  const early = await listOffsetsByTopicId(client, usableTopics(before, isExcluded).filter(hasPositions), "latest");
   const metadata = await holds.exportMetadata();
-  const topics = usableTopics(metadata);
+  const topics = usableTopics(metadata, isExcluded);
   const late = topics.filter(({ id, partitionCount }) => early.get(id)?.length !== partitionCount);
   const ends = new Map([
     ...early,
@@ -95,8 +102,11 @@ async function read(
   };
 }
 
-function usableTopics({ topics, unfinishedRestores }: ExportedClusterMetadata): TopicMetadata[] {
-  return topics.filter(({ name }) => !unfinishedRestores.has(name));
+function usableTopics(
+  { topics, unfinishedRestores }: ExportedClusterMetadata,
+  isExcluded: TopicFilter,
+): TopicMetadata[] {
+  return topics.filter(({ name }) => !unfinishedRestores.has(name) && !isExcluded(name));
 }
 
 /** Resolves with the offsets of each topic's partitions, by topic id. */
@@ -109,12 +119,9 @@ export async function listOffsetsByTopicId(
   return new Map(topics.map(({ id, name }) => [id, (byTopic.get(name) ?? []).map(({ offset }) => offset)]));
 }
 
-async function readGroups(
-  { kafka }: BackupClient,
-  { unfinishedRestores }: ExportedClusterMetadata,
-): Promise<GroupBackup[]> {
-  // The admin client also reads the lag, and would wait for a topic that is being restored until the pause is over.
-  const admin = kafka.admin(unfinishedRestores.size > 0 ? { brokerTimeoutMs: 1000 } : {});
+async function readGroups({ kafka }: BackupClient, skipsTopics: boolean): Promise<GroupBackup[]> {
+  // The admin client also reads the lag, and would wait for an offline or closed topic until the pause is over.
+  const admin = kafka.admin(skipsTopics ? { brokerTimeoutMs: 1000 } : {});
   const listed = await admin.groups.list();
   const idsOf = (isShare: boolean) =>
     listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);

@@ -48,10 +48,7 @@ export async function runDisklessNode(world: World, config: BrokerConfig, run: D
   world.logger.warn(
     "This node is fenced. It has closed its listeners, and stays alive but not ready until it is stopped",
   );
-  // Signal handlers do not keep a process alive.
-  const alive = setInterval(() => {}, 3_600_000);
   await whileNotReady(config, servers, message, () => signal.promise);
-  clearInterval(alive);
   return 0;
 }
 

@@ -1,0 +1,83 @@
+/** The frame of a drill: a directory, nodes as processes, a bucket that can fail, and the commands of a page. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { type Daemon, type RunOptions, run, startDaemon } from "../processes.ts";
+import { samsaCommand } from "../targets.ts";
+import { FailingBucket } from "./failing-bucket.ts";
+import { SteadyProducer } from "./steady-producer.ts";
+
+const pages = join(import.meta.dirname, "../../../../docs/operate");
+const withoutPorts = ["samsa.console.port=-1", "samsa.tables.port=-1"].flatMap((setting) => ["--override", setting]);
+
+/** `page`: the name of a file in docs/operate, without its extension. */
+export function drill(page: string, title: string, body: (drill: Drill) => Promise<void>): void {
+  test(`${page}: ${title}`, async () => {
+    await using running = new Drill(page, await FailingBucket.start());
+    await body(running);
+  });
+}
+
+export class Drill implements AsyncDisposable {
+  /** The working directory of all commands. */
+  readonly directory = mkdtempSync(join(tmpdir(), "samsa-drill-"));
+  /** `s3://lake`. All commands get its endpoint and keys. */
+  readonly bucket: FailingBucket;
+  readonly #page: string;
+  readonly #daemons: Daemon[] = [];
+  readonly #producers: SteadyProducer[] = [];
+
+  constructor(page: string, bucket: FailingBucket) {
+    this.#page = page;
+    this.bucket = bucket;
+  }
+
+  /** The arguments of a command that the page must have, with the drill's own addresses and names as `replacements`. */
+  stated(command: string, replacements: Readonly<Record<string, string>> = {}): string[] {
+    const page = readFileSync(join(pages, `${this.#page}.md`), "utf8");
+    assert(page.includes(command), `${this.#page}.md does not state: ${command}`);
+    const words = command.split(" ").slice(1);
+    return words.map((word) => replacements[word] ?? word);
+  }
+
+  /** Runs `samsa` until it ends, and returns all its output. */
+  async samsa(args: readonly string[], options: Pick<RunOptions, "exitCodes" | "input"> = {}): Promise<string> {
+    const { stdout, stderr } = await run(...samsaCommand(args), { ...this.#processOptions(), ...options });
+    return `${stdout}${stderr}`;
+  }
+
+  /** Starts `samsa`, which is killed at the end of the drill. */
+  spawn(args: readonly string[]): Daemon {
+    const daemon = startDaemon(...samsaCommand(args), this.#processOptions());
+    this.#daemons.push(daemon);
+    return daemon;
+  }
+
+  /** `args` begin with `start`. Resolves when the node is ready. */
+  async startNode(args: readonly string[]): Promise<Daemon> {
+    const node = this.spawn([...args, ...withoutPorts]);
+    await node.printed(/Samsa is ready/, 120_000);
+    return node;
+  }
+
+  /** Resolves when its first record is acknowledged. */
+  async startProducer(brokers: string, topic: string): Promise<SteadyProducer> {
+    const producer = new SteadyProducer(brokers, topic);
+    this.#producers.push(producer);
+    await producer.progress();
+    return producer;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled(this.#producers.map((producer) => producer.stop()));
+    await Promise.all(this.#daemons.map((daemon) => daemon.end("SIGKILL")));
+    await this.bucket[Symbol.asyncDispose]();
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  #processOptions(): Pick<RunOptions, "cwd" | "env"> {
+    return { cwd: this.directory, env: { ...this.bucket.environment, INIT_CWD: this.directory } };
+  }
+}

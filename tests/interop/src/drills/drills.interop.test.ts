@@ -1,0 +1,2 @@
+/** The procedures of the operations pages, with real processes. Each file has the drills of one page. */
+import "./backups.ts";
