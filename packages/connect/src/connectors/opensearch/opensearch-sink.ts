@@ -29,6 +29,7 @@ import {
   withKeyColumns,
 } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
+import { applyRowChanges, keptRowsProblem } from "../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -130,15 +131,13 @@ class SearchWriter {
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const decodesKeys = this.#context.config["decode.keys"];
-    let rows: ChangeWithRowName[] = [];
-    for (const change of records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? [])) {
-      if (change.isTruncate) {
-        await this.#writeRows(rows);
-        rows = [];
-        await this.#truncate(change);
-      } else rows.push(...(await this.#named(change)));
-    }
-    await this.#writeRows(rows);
+    const changes = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
+    const writeRows = async (run: readonly RowChange[]): Promise<void> => {
+      const rows: ChangeWithRowName[] = [];
+      for (const change of run) rows.push(...(await this.#named(change)));
+      await this.#writeRows(rows);
+    };
+    await applyRowChanges(changes, writeRows, (change) => this.#truncate(change));
   }
 
   async #named(change: RowChange): Promise<ChangeWithRowName[]> {
@@ -343,10 +342,10 @@ class SearchWriter {
     index.reportIfChangesCanMiss(this.#store.report);
     if (await this.#api.isFilteredAlias(index.name))
       this.#report(
-        createProblem(
-          "rows-not-deleted",
+        keptRowsProblem(
           index.name,
-          `The table of ${record.topic} was truncated or is read again, but the alias ${index.name} has a filter, so its index keeps the earlier rows that do not match it. Delete their documents, and let the sink write to the index.`,
+          record.topic,
+          `the alias ${index.name} has a filter, so its index keeps the earlier rows that do not match it. Delete their documents, and let the sink write to the index.`,
         ),
       );
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
@@ -387,10 +386,10 @@ class SearchWriter {
     }
     // If the table has no key, documents with a key belong to other tables.
     if (hasKeyless || !hasUnknown) return;
-    const problem = createProblem(
-      "rows-not-deleted",
+    const problem = keptRowsProblem(
       index.name,
-      `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`,
+      record.topic,
+      `the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`,
     );
     this.#report(problem);
   }

@@ -17,6 +17,7 @@ import {
   sinkRecordToRowChange,
 } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
+import { applyRowChanges, keptRowsProblem } from "../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -159,15 +160,11 @@ class RedisWriter {
     const { "key.format": format, "decode.keys": decodesKeys } = this.#context.config;
     const changes = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
     for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
-    let rows: ChangeWithRowName[] = [];
-    for (const change of changes) {
-      if (change.isTruncate) {
-        await this.#writeRows(rows);
-        rows = [];
-        await this.#truncate(change);
-      } else rows.push(...named(change, format));
-    }
-    await this.#writeRows(rows);
+    await applyRowChanges(
+      changes,
+      (rows) => this.#writeRows(rows.flatMap((row) => named(row, format))),
+      (change) => this.#truncate(change),
+    );
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
@@ -229,10 +226,10 @@ class RedisWriter {
     if (problem === undefined && (await unlessForbidden(this.#deleteRows(keys, change).then(() => true)))) return;
     problem ??= "the user may not scan, read or delete them";
     this.#report(
-      createProblem(
-        "rows-not-deleted",
+      keptRowsProblem(
         change.topic,
-        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
+        change.topic,
+        `Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
       ),
     );
   }

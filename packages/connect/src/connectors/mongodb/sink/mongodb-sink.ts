@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `mongodb-sink`: a collection for each table, and a document for each row. */
 
-import { createProblem, type Problem } from "@samsa/health/problems";
+import type { Problem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { Db } from "mongodb";
 import type {
@@ -23,6 +23,7 @@ import {
   sinkRecordToRowChange,
 } from "../../row-changes/row-change.ts";
 import { missingToastValuesProblem, rowSinkSettings } from "../../row-changes/row-settings.ts";
+import { applyRowChanges, keptRowsProblem } from "../../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../../row-names/collisions.ts";
 import { expandTableNameFormat } from "../../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
@@ -133,14 +134,11 @@ class MongoWriter {
     for (const [collection, changes] of Map.groupBy(all, (change) => expandTableNameFormat(format, change))) {
       for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
         if (!this.#claimed.has(`${topic} ${collection}`)) await this.#claim(collection, topic);
-      let start = 0;
-      for (const [at, change] of changes.entries()) {
-        if (!change.isTruncate) continue;
-        await this.#writeRows(collection, changes.slice(start, at));
-        await this.#truncate(collection, change);
-        start = at + 1;
-      }
-      await this.#writeRows(collection, changes.slice(start));
+      await applyRowChanges(
+        changes,
+        (rows) => this.#writeRows(collection, rows),
+        (change) => this.#truncate(collection, change),
+      );
       this.marks.written.add(collection);
     }
   }
@@ -175,10 +173,10 @@ class MongoWriter {
     const problem = await this.#findProblem(collection, change);
     if (problem !== undefined)
       return this.#report(
-        createProblem(
-          "rows-not-deleted",
+        keptRowsProblem(
           collection,
-          `The table of ${change.topic} was truncated or is read again, but the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
+          change.topic,
+          `the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
         ),
       );
     const response = await runWriteCommand(this.#database, { delete: collection, deletes: [{ q: {}, limit: 0 }] });
