@@ -79,6 +79,33 @@ test("SHOW QUERIES reports a query whose offsets were lost while the server was 
   assert.equal(status.match(/no committed offsets/g)?.length, 1);
 });
 
+test("a query's problem outlasts a restart of the server, and its acknowledgement does too", async () => {
+  const codesOf = async ({ problems }: SqlService) =>
+    (await problems.list()).filter((each) => /CSAS_PAID/.test(JSON.stringify(each))).map(({ code }) => code);
+  {
+    await using service = await open();
+    await service.execute(
+      `CREATE STREAM payments (n INT) WITH (KAFKA_TOPIC='payments', VALUE_FORMAT='JSON', PARTITIONS=1);
+       CREATE STREAM paid AS SELECT * FROM payments;`,
+      fromBeginningSession,
+    );
+    const producer = kafka.producer();
+    for (const value of ["{", '{"n":1}']) await producer.send("payments", { value });
+    await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM paid;")).length === 1);
+    assert.equal((await codesOf(service)).length, 1);
+  }
+  {
+    await using service = await open();
+    await waitUntil(async () => (await codesOf(service)).length === 1);
+    const [id = ""] = /CSAS_PAID_\d+/.exec(JSON.stringify(await service.problems.list())) ?? [];
+    await service.problems.acknowledge(id, {});
+  }
+  await using service = await open();
+  await service.execute("INSERT INTO payments VALUES (2);", fromBeginningSession);
+  await waitUntil(async () => (await querySortedJsonRows(service, "SELECT * FROM paid;")).length === 2);
+  assert.deepEqual(await codesOf(service), []);
+});
+
 async function recreate(name: string): Promise<void> {
   await kafka.admin().topics.delete([name]);
   await kafka.admin().topics.create([{ name, partitions: 1 }]);

@@ -44,6 +44,7 @@ export class QueryErrorLog {
   /** By `problemKey`, each with its first reason. The subject is the attempted operation. */
   readonly #problems = new Map<string, Problem>();
   #count = 0;
+  #store: ((problems: readonly Problem[]) => void) | undefined;
   #listener: ((warning: string) => void) | undefined;
 
   constructor(queryId: string, environment: ErrorLogEnvironment) {
@@ -77,7 +78,16 @@ export class QueryErrorLog {
   acknowledge(filter: ProblemFilter): Problem[] {
     const ended = this.unacknowledged.filter((problem) => canAcknowledge(problem, filter));
     for (const problem of ended) this.#problems.delete(problemKey(problem));
+    if (ended.length > 0) this.#store?.(this.unacknowledged);
     return ended;
+  }
+
+  /** Adds the problems of an earlier run, and passes all problems to `store` whenever they change. */
+  restore(earlier: readonly Problem[], store: (problems: readonly Problem[]) => void): void {
+    const hasNew = this.#problems.size > 0;
+    for (const problem of earlier) this.#problems.set(problemKey(problem), problem);
+    this.#store = store;
+    if (hasNew) store(this.unacknowledged);
   }
 
   /** Also passes further log lines to `listener`, with the same rate limit. */
@@ -90,7 +100,10 @@ export class QueryErrorLog {
     const reason = escapeControlCharacters(cut);
     this.#count++;
     const key = problemKey({ code, subject: doing });
-    if (!this.#problems.has(key)) this.#problems.set(key, createProblem(code, doing, `While ${doing}: ${reason}`));
+    if (!this.#problems.has(key)) {
+      this.#problems.set(key, createProblem(code, doing, `While ${doing}: ${reason}`));
+      this.#store?.(this.unacknowledged);
+    }
     this.#keep({ doing, reason });
     this.#log({ doing, reason });
   };

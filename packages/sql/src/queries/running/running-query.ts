@@ -21,6 +21,8 @@ import {
   recreatedTopicError,
 } from "./deleted-records.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
+import { ProblemFile } from "./problem-file.ts";
+import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 
@@ -64,6 +66,9 @@ export class RunningQuery {
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
   readonly #environment: QueryEnvironment;
+  readonly #problemFile: ProblemFile;
+  readonly #progress = new ProgressCheck();
+  #sampling: Timer | undefined;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
   /** When it was created, or its application was. */
@@ -83,7 +88,10 @@ export class RunningQuery {
     this.graph = buildQueryTopology(query, target, this.problems.note, {
       onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
     });
-    this.#work = before.then(() => this.#start());
+    const directory = `${environment.stateDirectory}/${applicationIdOf(environment.prefix, query.id)}`;
+    this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
+    this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
+    this.#sampleProgress();
   }
 
   get application(): Application | undefined {
@@ -114,6 +122,7 @@ export class RunningQuery {
     return mergeProblems([
       ...problemIfAny("query-failed", "", [this.#failure?.reason]),
       ...(isStalled ? [createProblem("query-stalled", "", "It has not processed records yet.")] : []),
+      ...problemIfAny("query-stalled", "", [this.#progress.reason]),
       ...this.problems.unacknowledged,
     ]);
   }
@@ -142,8 +151,21 @@ export class RunningQuery {
   async close(): Promise<void> {
     this.#closing.abort();
     this.#restart?.cancel();
+    this.#sampling?.cancel();
     await this.#work;
     if (this.#application !== undefined) await this.#end(this.#application);
+    await this.#problemFile.written;
+  }
+
+  async #restoreProblems(): Promise<void> {
+    const earlier = await this.#problemFile.read(this.#environment.admin.cluster.metadata.clusterId);
+    this.problems.restore(earlier, (problems) => this.#problemFile.write(problems));
+  }
+
+  #sampleProgress(): void {
+    const { clock } = this.#environment.world;
+    this.#progress.sample(this.#application, clock.monotonicMs());
+    this.#sampling = clock.setTimer(progressSampleIntervalMs, () => this.#sampleProgress(), { background: true });
   }
 
   get #isClosed(): boolean {

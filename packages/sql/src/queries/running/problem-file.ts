@@ -1,0 +1,47 @@
+/** Keeps a query's problems beside its state, so that they outlast a restart of the server. */
+import { type FileSystem, type Logger, messageOf } from "@samsa/env";
+import { createProblem, isProblemCode, type Problem } from "@samsa/health/problems";
+
+export class ProblemFile {
+  readonly #files: FileSystem;
+  readonly #logger: Logger;
+  readonly #directory: string;
+  readonly #path: string;
+  #clusterId: string | null = null;
+  #writing = Promise.resolve();
+
+  constructor(files: FileSystem, logger: Logger, directory: string) {
+    this.#files = files;
+    this.#logger = logger;
+    this.#directory = directory;
+    this.#path = `${directory}/problems.json`;
+  }
+
+  /** Resolves when all writes have ended. */
+  get written(): Promise<void> {
+    return this.#writing;
+  }
+
+  /** A query of another cluster can have had the same id and directory. */
+  async read(clusterId: string | null): Promise<Problem[]> {
+    this.#clusterId = clusterId;
+    try {
+      if ((await this.#files.status(this.#path)) === undefined) return [];
+      const text = (await this.#files.readWhole(this.#path)).toString();
+      const stored: { clusterId: string | null; problems: Problem[] } = JSON.parse(text);
+      if (stored.clusterId !== clusterId) return [];
+      const known = stored.problems.filter(({ code }) => isProblemCode(code));
+      return known.map(({ code, subject, details }) => createProblem(code, subject, ...details));
+    } catch (error) {
+      this.#logger.warn(`The problems in ${this.#path} cannot be read: ${messageOf(error)}`);
+      return [];
+    }
+  }
+
+  write(problems: readonly Problem[]): void {
+    this.#writing = this.#writing
+      .then(() => this.#files.makeDirectory(this.#directory))
+      .then(() => this.#files.replace(this.#path, JSON.stringify({ clusterId: this.#clusterId, problems })))
+      .catch((error) => this.#logger.warn(`The problems are not stored in ${this.#path}: ${messageOf(error)}`));
+  }
+}
