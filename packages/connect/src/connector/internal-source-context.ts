@@ -15,4 +15,8 @@ export interface InternalSourceContext {
   /** Whether the bytes of a key depend on its schema. */
   readonly hasKeySchemas?: boolean;
   readonly problems?: ProblemReporter;
+  /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
+  readonly reportAlive?: () => void;
 }
+
+export const reportSourceAlive = (context: object): void => (context as InternalSourceContext).reportAlive?.();

@@ -15,6 +15,7 @@ import type { RecordToStore } from "../storage/configurations.ts";
 import { SourceOffsetStore } from "../storage/offsets.ts";
 import { StatusStore, statusRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
+import { SourceStallWatch } from "../tasks/stall-watch.ts";
 import { TaskStatus } from "../worker/task-status.ts";
 import { connectorProblems } from "./connector-problems.ts";
 import { acknowledgeProblems } from "./stored-problems.ts";
@@ -111,6 +112,46 @@ test("a snapshot ends the earlier problems of its table, and those of deleted ro
   assert.deepEqual(await snapshot("orders", false), ["rows-not-deleted"]);
   assert.deepEqual(await snapshot("orders", true, "rows-not-deleted"), ["rows-not-deleted"]);
   assert.deepEqual(await snapshot("orders", true), []);
+});
+
+for (const [code, subject] of [
+  ["changes-missing", ""],
+  ["keys-collide", "shop.__"],
+] as const)
+  test(`${code} without a table ends when all tables have had a snapshot since it was last raised`, async () => {
+    const { start, codes } = openConnector();
+    const { problems } = start();
+    const raise = () => problems.raise(createProblem(code, subject, "It differs."));
+    const snapshot = (table: string, hasTruncated = true) => {
+      problems.beginSnapshot(table);
+      problems.endSnapshot(table, { hasTruncated, listTables: () => ["orders", "users"] });
+      return codes();
+    };
+    raise();
+    assert.deepEqual(await snapshot("orders"), [code]);
+    raise();
+    assert.deepEqual(await snapshot("users"), [code]);
+    assert.deepEqual(await snapshot("orders", false), [code]);
+    assert.deepEqual(await snapshot("orders"), []);
+  });
+
+test("a source that was alive is stalled after a minute without a sign, but not while it waits for Kafka", async () => {
+  const { start, codes, clock, simulation } = openConnector();
+  const status = start();
+  const stalls = new SourceStallWatch((work, detail) => status.watch(work, detail));
+  const codesAfter = (seconds: number, step: () => void) => {
+    step();
+    return sleep(clock, seconds * 1000).then(codes);
+  };
+  const scenario = async () => {
+    assert.deepEqual(await codesAfter(90, () => stalls.restart()), []);
+    assert.deepEqual(await codesAfter(61, stalls.reportAlive), ["connector-stalled"]);
+    assert.deepEqual(await codesAfter(59, stalls.reportAlive), []);
+    assert.deepEqual(await codesAfter(90, () => stalls.suspend()), []);
+    stalls.end();
+    assert.deepEqual(await codesAfter(90, stalls.reportAlive), []);
+  };
+  await simulation.settle(scenario(), { eventsMax: 1000 });
 });
 
 test("an acknowledged loss returns with the next one, and a setting's notice only with other settings", async () => {

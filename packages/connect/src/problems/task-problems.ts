@@ -16,7 +16,7 @@ import type { SourceOffset, SourcePartition } from "../connector/records.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { isProblemNote, noteKeys } from "../storage/notes.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
-import type { ProblemReporter } from "./problem-reporter.ts";
+import type { ProblemReporter, SnapshotResult } from "./problem-reporter.ts";
 import { parseSentences, readStoredProblems, type StoredProblem } from "./stored-problems.ts";
 
 /** Further ones are stored without their subject. */
@@ -51,6 +51,11 @@ export class TaskProblems implements ProblemReporter {
   readonly #known = new BoundedMap<string, readonly string[]>(storedMax);
   /** By table: the codes that were raised since its snapshot began. */
   readonly #snapshots = new Map<string, Set<ProblemCode>>();
+  /** By table: the number of its last snapshot, and whether that has replaced its rows. */
+  readonly #lastSnapshots = new Map<string, { readonly number: number; isRepaired: boolean }>();
+  /** By `problemKey`: the number of snapshots when a problem of the whole source was last raised. */
+  readonly #raisedAfter = new Map<string, number>();
+  #snapshotCount = 0;
   #current: readonly Problem[] = [];
   #storing: Promise<void> | undefined;
 
@@ -88,6 +93,7 @@ export class TaskProblems implements ProblemReporter {
 
   readonly raise = (problem: Problem): void => {
     this.#snapshots.get(problem.subject)?.add(problem.code);
+    if (needsAllTables(problem)) this.#raisedAfter.set(problemKey(problem), this.#snapshotCount);
     const known = this.#known.get(problemKey(problem)) ?? [];
     if (known.length >= problemDetailsMax || problem.details.every((detail) => known.includes(detail))) return;
     this.#known.set(problemKey(problem), [...known, ...problem.details]);
@@ -115,15 +121,25 @@ export class TaskProblems implements ProblemReporter {
 
   beginSnapshot(table: string): void {
     this.#snapshots.set(table, new Set());
+    this.#lastSnapshots.set(table, { number: ++this.#snapshotCount, isRepaired: false });
   }
 
-  endSnapshot(table: string, { hasTruncated }: { readonly hasTruncated: boolean }): void {
+  endSnapshot(table: string, { hasTruncated, listTables }: SnapshotResult): void {
     const later = this.#snapshots.get(table);
     this.#snapshots.delete(table);
     for (const code of problemCodes) {
       const { ends } = problemKinds[code];
       if (later?.has(code) === false && (ends === "snapshot" || (ends === "truncation" && hasTruncated)))
         this.end(code, table);
+    }
+    const last = this.#lastSnapshots.get(table);
+    if (last === undefined || !hasTruncated) return;
+    last.isRepaired = true;
+    for (const { problem } of this.#stored.filter((each) => needsAllTables(each.problem))) {
+      const raisedAfter = this.#raisedAfter.get(problemKey(problem)) ?? 0;
+      const snapshots = listTables?.().map((each) => this.#lastSnapshots.get(each)) ?? [];
+      if (snapshots.length > 0 && snapshots.every((each) => each?.isRepaired && each.number > raisedAfter))
+        this.end(problem.code, problem.subject);
     }
   }
 
@@ -203,5 +219,9 @@ export class TaskProblems implements ProblemReporter {
     this.#options.logger[severity === "notice" ? "info" : "warn"](detail, { code });
   }
 }
+
+/** The subject of `keys-collide` can be a topic that several tables have shared. */
+const needsAllTables = ({ code, subject }: Problem): boolean =>
+  code === "keys-collide" || (code === "changes-missing" && subject === "");
 
 const formatRemedy = ({ code }: Problem): string => `${problemKinds[code].remedy} (${code})`;

@@ -20,6 +20,7 @@ import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-record
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
 import { type QueuedBatch, restoreYieldedPosition, SourceQueue } from "./source-queue.ts";
+import { SourceStallWatch } from "./stall-watch.ts";
 import {
   createConnectorContext,
   type TaskContext,
@@ -106,6 +107,7 @@ class SourceTask {
   readonly #topics: MissingTopicCreator;
   readonly #bad: BadRecordReporter;
   readonly #queue: SourceQueue;
+  readonly #stalls: SourceStallWatch;
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
   readonly #reportTransform = (detail: string): void =>
@@ -129,6 +131,7 @@ class SourceTask {
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
+    this.#stalls = new SourceStallWatch(context.watch);
     this.#lag = new SourceLagTracker(context.counts);
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaderCache(context.configuration) : undefined;
@@ -160,6 +163,7 @@ class SourceTask {
       removeListener();
       signal.removeEventListener("abort", stop);
       this.#lag.end();
+      this.#stalls.end();
       ending.abort();
       this.#wake();
       await this.#ended(reading);
@@ -188,6 +192,7 @@ class SourceTask {
       ...({
         storageTopics: storage.topics,
         problems,
+        reportAlive: this.#stalls.reportAlive,
         sourcesOf,
         hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,
         waitForCommits,
@@ -213,11 +218,14 @@ class SourceTask {
     if (!this.#isStartDeferred) progress.started();
     for await (const batch of batches) {
       if (signal.aborted) return;
+      this.#stalls.suspend();
       this.#queue.add(batch);
       this.#lag.setUncommitted(this.#queue.records);
       this.#wake();
       while (this.#queue.isFull && !signal.aborted) await this.#next();
+      this.#stalls.restart();
     }
+    this.#stalls.end();
     this.#hasEnded = true;
     this.#wake();
   }

@@ -56,7 +56,7 @@ export interface TaskContext {
   readonly progress: TaskProgressListener;
   readonly problems: TaskProblems;
   /** The task counts as stalled if the work takes too long. */
-  readonly watch: <Result>(work: Promise<Result>) => Promise<Result>;
+  readonly watch: <Result>(work: Promise<Result>, detail?: string) => Promise<Result>;
   /** Resolves when the group confirms that the task belongs to this worker, or when the signal is aborted. */
   readonly confirmed: () => Promise<void>;
   /** Whether the task certainly has not been given to another worker. */

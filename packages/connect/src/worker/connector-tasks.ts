@@ -202,7 +202,7 @@ export class ConnectorTasks {
           access,
           progress,
           problems: status.problems,
-          watch: (work) => status.watch(work),
+          watch: (work, detail) => status.watch(work, detail),
           confirmed: () => group.confirmed(signal).then(() => (isOwn() ? undefined : whenAborted(signal))),
           isHeld: () => group.isHeld && isOwn(),
           usesTopic: (topic) => this.#usesTopic(task, topic),

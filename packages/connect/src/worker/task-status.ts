@@ -1,7 +1,7 @@
 /** Publishes the status of a task: its state, and its problems while it runs. */
 
 import type { Clock } from "@samsa/env";
-import { createProblem, problemKinds, stalledMsMin } from "@samsa/health/problems";
+import { createProblem, type Problem, problemKinds, stalledMsMin } from "@samsa/health/problems";
 import { TaskProblems, type TaskProblemsOptions } from "../problems/task-problems.ts";
 import type { ConnectorOrTaskStatus, ConnectorState } from "../storage/statuses.ts";
 
@@ -12,13 +12,11 @@ interface TaskStatusOptions extends Omit<TaskProblemsOptions, "onChange"> {
   readonly publish: (status: ReportedStatus) => void;
 }
 
-const stalledProblem = createProblem("connector-stalled", "", "A batch is not written yet.");
-
 export class TaskStatus {
   readonly problems: TaskProblems;
   readonly #options: TaskStatusOptions;
   #isRunning = false;
-  #isStalled = false;
+  readonly #stalled = new Set<Problem>();
   #published = "";
 
   constructor(options: TaskStatusOptions) {
@@ -36,13 +34,14 @@ export class TaskStatus {
     else publish({ state, trace, sinceMs });
   }
 
-  async watch<Result>(work: Promise<Result>): Promise<Result> {
-    const timer = this.#options.clock.setTimer(stalledMsMin, () => this.#setStalled(true), { background: true });
+  async watch<Result>(work: Promise<Result>, detail = "A batch is not written yet."): Promise<Result> {
+    const problem = createProblem("connector-stalled", "", detail);
+    const timer = this.#options.clock.setTimer(stalledMsMin, () => this.#addStalled(problem), { background: true });
     try {
       return await work;
     } finally {
       timer.cancel();
-      if (this.#isStalled) this.#setStalled(false);
+      if (this.#stalled.delete(problem)) this.#publishRunning();
     }
   }
 
@@ -51,17 +50,17 @@ export class TaskStatus {
     this.problems.close();
   }
 
-  #setStalled(isStalled: boolean): void {
-    const { code } = stalledProblem;
-    if (isStalled && this.#isRunning) this.#options.logger.warn(problemKinds[code].text, { code });
-    this.#isStalled = isStalled;
+  #addStalled(problem: Problem): void {
+    const { code } = problem;
+    if (this.#isRunning) this.#options.logger.warn(problemKinds[code].text, { code });
+    this.#stalled.add(problem);
     this.#publishRunning();
   }
 
   #publishRunning(): void {
     if (!this.#isRunning) return;
     const { trace, current } = this.problems;
-    const problems = this.#isStalled ? [stalledProblem, ...current] : current;
+    const problems = [...this.#stalled, ...current];
     const status: ReportedStatus = { state: "RUNNING", trace, ...(problems.length > 0 && { problems }) };
     const text = JSON.stringify(status);
     if (text !== this.#published) this.#options.publish(status);

@@ -36,7 +36,7 @@ export const problemKinds = {
   "connector-stalled": {
     severity: "warning",
     ends: "cause",
-    text: "A task has not started, or not finished a batch, for over a minute.",
+    text: "A task has not started, not finished a batch, or waited for its database, for over a minute.",
     remedy: "Look for locks and overload in the other system, and check the workers.",
   },
   "source-not-read": {
@@ -131,7 +131,7 @@ export const problemKinds = {
   },
   "keys-collide": {
     severity: "warning",
-    ends: "user",
+    ends: "truncation",
     text: "Different rows have the same key in the copy.",
     remedy: "Give them distinct keys or targets, and copy them again.",
   },
@@ -235,8 +235,8 @@ export const problemKinds = {
   "query-stalled": {
     severity: "warning",
     ends: "cause",
-    text: "A query has been starting for over a minute.",
-    remedy: "Check its topics and the brokers, unless it restores a large state.",
+    text: "A query has been starting, rebalancing or not catching up for over a minute.",
+    remedy: "Check its topics, the brokers and the load of its server, unless it restores a large state.",
   },
   "row-errors": {
     severity: "notice",

@@ -241,3 +241,86 @@ test("snapshots end the problems of their tables, and samsa health acknowledge e
   await untilCopiesAreEqual();
   await eventually(async () => assert.deepEqual(await findings(), []));
 });
+
+interface Incident {
+  readonly name: string;
+  /** Runs in a new database with the tables `a` and `b`, before its connector exists. */
+  readonly before?: string;
+  readonly config?: object;
+  readonly cause?: string;
+  readonly code: string;
+  /** A statement, and then the tables that get a snapshot. Without it, the problem is acknowledged. */
+  readonly remedy?: readonly [statement: string, ...tables: string[]];
+}
+
+const incidents: readonly Incident[] = [
+  {
+    name: "a slot that is older than its publication",
+    before: "SELECT pg_create_logical_replication_slot('older', 'pgoutput')::text",
+    config: { "slot.name": "older", "snapshot.mode": "no_data" },
+    code: "changes-missing",
+    remedy: ["SELECT 1", "a", "b"],
+  },
+  {
+    name: "two tables with the same topic",
+    before: 'CREATE TABLE "ä" (id int PRIMARY KEY); CREATE TABLE "ö" (id int PRIMARY KEY)',
+    code: "keys-collide",
+    remedy: ['ALTER TABLE "ö" RENAME TO o', "a", "b", "ä", "o"],
+  },
+  { name: "a dropped table", cause: "DROP TABLE b", code: "table-dropped" },
+  { name: "a dropped key", cause: "ALTER TABLE b REPLICA IDENTITY FULL, DROP CONSTRAINT b_pkey", code: "keys-changed" },
+  {
+    name: "a table without a replica identity",
+    cause: "CREATE TABLE c (id int)",
+    code: "source-not-read",
+    remedy: ["ALTER TABLE c REPLICA IDENTITY FULL"],
+  },
+  {
+    name: "a generated column that is not reselected",
+    before: "ALTER TABLE b ADD twice int GENERATED ALWAYS AS (id * 2) STORED",
+    config: { "reselect.generated.columns": "false" },
+    cause: "INSERT INTO b VALUES (2)",
+    code: "column-omitted",
+  },
+];
+
+test("incidents in PostgreSQL raise their problems, which end with their remedies", {
+  concurrency: true,
+}, async (t) => {
+  const check = async ({ before, config, cause, code, remedy }: Incident, name: string): Promise<void> => {
+    const until = (isRaised: boolean) =>
+      eventually(async () => {
+        const all: { owner: { name: string }; code: string }[] = JSON.parse(
+          await request(connectPort, "GET", "/samsa/problems"),
+        );
+        const own = all.filter(({ owner }) => owner.name === name);
+        assert.equal(
+          own.some((each) => each.code === code),
+          isRaised,
+          JSON.stringify(own),
+        );
+      });
+    await inPostgres("postgres", `CREATE DATABASE ${name}`);
+    for (const table of ["a", "b"])
+      await inPostgres(name, `CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (1)`);
+    if (before) await inPostgres(name, before);
+    await add(name, "postgresql", { url: postgres.url(name), ...config });
+    if (cause) {
+      await eventually(async () =>
+        assert.match(await request(connectPort, "GET", `/connectors/${name}/topics`), /public.b/),
+      );
+      await inPostgres(name, cause);
+    }
+    await until(true);
+    const [statement, ...tables] = remedy ?? [];
+    if (statement) await inPostgres(name, statement);
+    else await request(connectPort, "DELETE", `/samsa/problems/${name}?code=${code}`);
+    for (const table of tables)
+      await request(connectPort, "POST", `/connectors/${name}/snapshots`, { table: `public.${table}` });
+    await until(false);
+    await request(connectPort, "DELETE", `/connectors/${name}`);
+  };
+  await Promise.all(
+    incidents.map((each, index) => t.test(`${each.name} is ${each.code}`, () => check(each, `incident${index}`))),
+  );
+});

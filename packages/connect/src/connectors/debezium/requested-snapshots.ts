@@ -24,6 +24,8 @@ export const droppedSnapshotRequestProblem = (table: string): Problem =>
 
 interface TruncatePlan {
   readonly truncates: boolean;
+  /** No copy has rows yet, so the snapshot repairs as much as one with a truncate record. */
+  readonly isFirstCopy?: true;
   /** For the command and the status, if copies may keep rows that the request should remove. */
   readonly warning?: string;
 }
@@ -38,7 +40,7 @@ export async function planTruncateRecord(
   if (problem === undefined) return { truncates: truncate };
   // No copy has rows yet, as after snapshot.mode=no_data.
   if (!context.hasTransforms && !context.routesOf?.(topic).length && !(await topicHasRecords(context.kafka, topic)))
-    return { truncates: false };
+    return { truncates: false, isFirstCopy: true };
   return {
     truncates: false,
     warning: `The requested snapshot of ${table} has no truncate record, because ${topic} ${problem}. Copies keep rows that were deleted without a change event, so delete those there.`,

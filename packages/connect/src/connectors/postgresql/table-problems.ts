@@ -186,7 +186,7 @@ export const redefinedPrimaryKeyProblem = (table: TableName): Problem =>
 
 export const droppedPrimaryKeyProblem = (table: TableName): Problem =>
   createProblem(
-    "keys-collide",
+    "keys-changed",
     formatTableName(table),
     `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`,
   );

@@ -7,6 +7,7 @@
  * Invariants: a snapshot is newer than the position, and later changes are written after it, so the last record of each
  * document is current; known collections and differences are yielded before the position that passes their event.
  */
+
 import { messageOf } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import {
@@ -15,6 +16,7 @@ import {
   type SourceContext,
   type SourceRecord,
 } from "../../../connector/index.ts";
+import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/topic-records.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
@@ -208,6 +210,7 @@ export class CollectionReader {
     let isVerified = false;
     while (!signal.aborted) {
       for await (const { events, position } of this.#server.changes(this.#position)) {
+        reportSourceAlive(this.#context);
         for (const event of events) yield* this.#apply(event);
         const isIdle = events.length === 0 && position !== undefined;
         if (isIdle && compareOplogTimes(position.time, this.#position.time) > 0) this.#position = position;

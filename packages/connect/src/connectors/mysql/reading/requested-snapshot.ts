@@ -56,9 +56,9 @@ export async function* writeRequestedSnapshot(
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
-  reading.noteKey(shape);
   reading.columnTypes.note(name, columns);
   problems.beginSnapshot(name);
+  reading.noteKey(shape);
   reportInexactSnapshot(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) problems.raise(createProblem("rows-not-deleted", name, plan.warning));
@@ -80,7 +80,10 @@ export async function* writeRequestedSnapshot(
   await reading.database.query("SET lock_wait_timeout = DEFAULT");
   yield reading.batch();
   yield* reading.storeTables();
-  problems.endSnapshot(name, { hasTruncated: plan?.truncates ?? true });
+  problems.endSnapshot(name, {
+    hasTruncated: plan?.isFirstCopy ?? plan?.truncates ?? true,
+    listTables: () => [...reading.tables.keys()],
+  });
   yield request.completion;
   context.logger.info(`The rows of ${name} are read`, { rows });
 }

@@ -232,7 +232,7 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
   reading.untrustedEngines.clear();
   for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
-  for (const message of unlogged ?? []) problems.raise(createProblem("changes-missing", "", message));
+  for (const message of unlogged ?? []) problems.raise(createProblem("changes-missing", "binlog filters", message));
   if (unlogged === undefined)
     reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }

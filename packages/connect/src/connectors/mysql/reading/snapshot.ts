@@ -39,9 +39,9 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   const name = fullTableName(table);
   const columns = await readCatalogColumns(database, table);
   const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
-  reading.noteKey(shape);
   reading.columnTypes.note(name, columns);
   reading.problems.beginSnapshot(name);
+  reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
   const { begun } = reading.position;
   // Without a key, a sink cannot detect that it already has a row.

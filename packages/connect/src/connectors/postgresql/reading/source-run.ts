@@ -5,8 +5,10 @@
  * committed offset before it is published, so a connector that is killed between the two reads its rows later; only the
  * loop in `#follow` yields batches, so their positions never go back.
  */
+
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
+import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
@@ -150,6 +152,7 @@ export class PostgresSourceRun {
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
     const { changes, survey } = running;
+    reportSourceAlive(this.#context);
     if (item.type === "survey") await this.#measureLag(running);
     const hasNewTable =
       item.type === "changes" &&
@@ -258,6 +261,7 @@ export class PostgresSourceRun {
     }
     loading.beginRows();
     for (const table of tables) running.problems.beginSnapshot(formatTableName(table));
+    for (const table of tables) shapes.reportKeyProblem(table);
     const entries = snapshot.read(tables, {
       database,
       shapes,
@@ -277,10 +281,15 @@ const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
 /** Changes may have outdated a row since it was read, so this is decided when it is written. */
 function recordsOf(
   entry: SnapshotEntry,
-  { loading, records, problems }: PostgresReaderComponents,
+  { loading, records, problems, survey }: PostgresReaderComponents,
 ): readonly SourceRecord[] {
   if (entry.type === "end")
-    return loading.finish(entry.table, (hasTruncated) => problems.endSnapshot(entry.table, { hasTruncated }));
+    return loading.finish(entry.table, (hasTruncated) =>
+      problems.endSnapshot(entry.table, {
+        hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated,
+        listTables: () => survey.readable.map(formatTableName),
+      }),
+    );
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
   const { shape, tuple, origin } = entry;

@@ -106,6 +106,8 @@ export interface TableDiscoveryOptions {
 }
 
 export class TableDiscovery {
+  /** The tables whose topics were empty when their current snapshots were requested. */
+  readonly firstCopies = new Set<string>();
   readonly #context: SourceContext<typeof postgresSettingDefinitions>;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
@@ -364,7 +366,9 @@ export class TableDiscovery {
     if (key.length + customKey.length === 0) return true;
     const topic = this.#topicOf(table);
     if (request === undefined) return (await findTruncateProblem(this.#context, topic)) === undefined;
-    const { truncates, warning } = await planTruncateRecord(this.#context, request, topic);
+    const { truncates, isFirstCopy, warning } = await planTruncateRecord(this.#context, request, topic);
+    if (isFirstCopy) this.firstCopies.add(request.table);
+    else this.firstCopies.delete(request.table);
     if (warning !== undefined) this.#options.problems.raise(createProblem("rows-not-deleted", request.table, warning));
     return truncates;
   }

@@ -1,6 +1,6 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
 
-import { createProblem, type RaiseProblem } from "@samsa/health/problems";
+import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import {
   type CatalogColumn,
   type CatalogTableState,
@@ -54,6 +54,8 @@ export class TableMappings {
   readonly #options: TableMappingsOptions;
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
   /** The last announcement of each relation, and the table to which its changes go. */
+  /** By table, as of its last announcement. */
+  readonly #keyProblems = new Map<string, Problem>();
   readonly #announcements = new Map<
     number,
     { readonly relation: PgoutputRelation; readonly root: TableName & { readonly id: number } }
@@ -177,6 +179,12 @@ export class TableMappings {
     this.#ofRelations.set(relation.id, shape);
   }
 
+  /** A snapshot must not end a problem whose cause remains. */
+  reportKeyProblem(table: TableName): void {
+    const problem = this.#keyProblems.get(formatTableName(table));
+    if (problem !== undefined) this.#options.raise(problem);
+  }
+
   /** Reports the generated columns that PostgreSQL does not send, unless a query can find them. */
   #reportGenerated(
     shape: PostgresTableMapping,
@@ -190,8 +198,14 @@ export class TableMappings {
     const usesPrimaryKey = identity === "key" || !shape.hasCustomKey;
     const inKey = unsent.filter((each) => each.isInIdentityIndex || (each.isPrimaryKey && usesPrimaryKey));
     const names = this.#generatedAmong(shape, unsent);
-    if (inKey.length > 0) raise(generatedKeyProblem(shape, inKey.map(({ name }) => name).join(", ")));
-    else if (names !== "" && !settings.reselectsGenerated) {
+    this.#keyProblems.delete(formatTableName(shape));
+    if (inKey.length > 0) {
+      this.#keyProblems.set(
+        formatTableName(shape),
+        generatedKeyProblem(shape, inKey.map(({ name }) => name).join(", ")),
+      );
+      this.reportKeyProblem(shape);
+    } else if (names !== "" && !settings.reselectsGenerated) {
       raise(
         createProblem(
           "column-omitted",
