@@ -31,10 +31,10 @@ import {
   RawJsonText,
   UnconvertibleFieldValue,
 } from "../columns/decoded-record.ts";
-import { toLegacyTypeMapping } from "../compat/legacy-mapping.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { decodeJsonValue, headersToJson, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
 import { decodeKeyFields, describeKeyFormat, keyStructTypeOf, keyWithoutWindow } from "./key-fields.ts";
+import { toLegacyTypeMapping } from "./legacy-mapping.ts";
 import {
   asStructType,
   type RecordFieldTypes,

@@ -1,8 +1,8 @@
 /** What tables of 0.4 lack for the search for late records. */
 import { keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
-import { type AppliedDeletions, appliedDeletionsOf, deletionsProperty } from "../topics/applied-deletions.ts";
-import { partitionPositionsOf } from "../topics/positions.ts";
-import type { TopicReader } from "../topics/topic-reader.ts";
+import { type AppliedDeletions, appliedDeletionsOf, deletionsProperty } from "./applied-deletions.ts";
+import { partitionPositionsOf } from "./positions.ts";
+import type { TopicReader } from "./topic-reader.ts";
 
 /** That release dated its commits back by this time. */
 const earlierReleaseDatedBackMs = 10_000;

@@ -4,9 +4,9 @@ import { isNestedType, mapTypeMembers, printJson, type StructType, type Type } f
 import type { PrimitiveType } from "../columns/column.ts";
 import { toIcebergPrimitiveType } from "../columns/column-types.ts";
 import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
-import { decodeJsonValue } from "../values/json-values.ts";
-import { structFieldsOf } from "../values/typed-fields.ts";
-import type { SchemaDecodedValue } from "../values/value-reader.ts";
+import { decodeJsonValue } from "./json-values.ts";
+import { structFieldsOf } from "./typed-fields.ts";
+import type { SchemaDecodedValue } from "./value-reader.ts";
 
 /** The JSON of the codec's plain value, with bytes in base64. */
 const printed: Type = { kind: "json", encoding: "inline" };
