@@ -154,10 +154,18 @@ test("a share partition limits its in-flight records, but released records can s
   assert.deepEqual(take(queue), ["full"]);
   store(queue, queue.acknowledge("mia", [{ first: 5, last: 9, types: [release] }], 0));
   assert.deepEqual(take(queue), ["5-9 ×2"]);
-  store(queue, queue.acknowledge("mia", [{ first: 10, last: 19, types: [accept] }], 0));
+  store(queue, queue.acknowledge("mia", [{ first: 19, last: 19, types: [accept] }], 0));
   assert.deepEqual(take(queue), ["full"]);
-  store(queue, queue.acknowledge("mia", [{ first: 0, last: 9, types: [accept] }], 0));
+  store(queue, queue.acknowledge("mia", [{ first: 0, last: 18, types: [accept] }], 0));
   assert.deepEqual(take(queue), ["20-39 ×1"]);
+});
+
+test("finished records behind a slow one count as one lock, so the share partition continues", () => {
+  const queue = partition({ locksMax: 20 });
+  assert.deepEqual(take(queue), ["0-19 ×1"]);
+  store(queue, queue.acknowledge("mia", [{ first: 1, last: 19, types: [accept] }], 0));
+  assert.deepEqual(take(queue), ["20-39 ×1"]);
+  assert.deepEqual([queue.start, queue.finishedCount], [0, 19]);
 });
 
 test("a new leader continues from the stored share state, and redelivers unfinished records", () => {

@@ -78,6 +78,8 @@ export interface RecordStateChange extends OffsetRange {
  * archive others with it.
  */
 const deliveriesToBeAlone = 3;
+/** `finishedCount` is stored as an int32, and the last acquired batch can exceed this limit. */
+const offsetSpanMax = 2 ** 30;
 
 export class SharePartition {
   readonly #runs = new RecordStateRanges();
@@ -127,7 +129,17 @@ export class SharePartition {
    */
   nextFetchOffset(): number | undefined {
     for (const run of this.#runs.all()) if (isFree(run)) return run.first;
-    return this.#endOffset - this.#startOffset < this.#settings().locksMax ? this.#endOffset : undefined;
+    return this.#freeLocks() > 0 ? this.#endOffset : undefined;
+  }
+
+  /**
+   * Unlike in Kafka, a run of finished records counts as one lock, so a slow record does not stop its partition. The
+   * number of runs, and so the size of the stored state, is still limited.
+   */
+  #freeLocks(): number {
+    let used = 0;
+    for (const run of this.#runs.all()) used += isFinalRecordState(run.state) ? 1 : offsetRangeLength(run);
+    return Math.min(this.#settings().locksMax - used, offsetSpanMax - (this.#endOffset - this.#startOffset));
   }
 
   acquire(request: AcquireRecordsRequest): AcquiredRecords[] {
@@ -170,7 +182,7 @@ export class SharePartition {
 
   /** Acquires records for the first time. */
   #acquireFresh({ batches, batchSize, isExact, ...request }: AcquireRecordsRequest, recordsMax: number) {
-    const room = Math.min(recordsMax, this.#settings().locksMax - (this.#endOffset - this.#startOffset));
+    const room = Math.min(recordsMax, this.#freeLocks());
     const next = batches.find(({ last }) => last >= this.#endOffset);
     if (room <= 0 || next === undefined) return [];
     const first = Math.max(next.first, this.#endOffset);
