@@ -15,6 +15,7 @@ import { DiskStoreRows, type RowsBeingFlushed } from "./disk-rows.ts";
 import { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import type { StateFlushScheduler } from "./merge-scheduler.ts";
+import { writeInTransaction } from "./write-transaction.ts";
 
 export interface DiskTaskStateOptions {
   readonly directory: string;
@@ -200,7 +201,7 @@ export class DiskTaskState implements TaskState {
     changelogIds: Buffer,
   ): Promise<void> {
     const turn = this.#options.pace.startTurns();
-    await this.#options.environment.childTransaction(async () => {
+    await writeInTransaction(this.#options.environment, async () => {
       for (const { rows, changes } of sealed) {
         const { table, count, clearsDisk } = changes;
         if (clearsDisk) rows.disk.clear();
@@ -223,7 +224,7 @@ export class DiskTaskState implements TaskState {
       rows.isGone = undefined;
       if (isGone === undefined) continue;
       const turn = this.#options.pace.startTurns();
-      await this.#options.environment.transaction(async () => {
+      await writeInTransaction(this.#options.environment, async () => {
         for (const [key, { value }] of rows.disk.range({})) {
           if (this.#closing !== undefined) return;
           if (isGone(key)) rows.disk.set(key, null);
