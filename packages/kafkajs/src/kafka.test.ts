@@ -15,7 +15,7 @@ let node: RunningNode;
 
 before(async () => {
   const topics = Object.fromEntries(
-    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted"].map((name) => [name, 1]),
+    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted", "hung"].map((name) => [name, 1]),
   );
   const properties = {
     "group.initial.rebalance.delay.ms": "0",
@@ -260,4 +260,48 @@ describe("the kafkajs adapter", { concurrency: true }, () => {
     assert.throws(() => kafkaWith().producer({ maxInFlightRequests: 0 }), refused("maxInFlightRequests"));
     assert.throws(() => kafkaWith().consumer({ groupId: "g", partitionAssigners: [] }), refused("partitionAssigners"));
   });
+});
+
+function warningsOf(warnings: string[]): Partial<KafkaConfig> {
+  return { logLevel: 2, logCreator: () => (entry) => void warnings.push(entry.log.message) };
+}
+
+test("options that are NaN get their defaults, with a warning for each", async (context) => {
+  const warnings: string[] = [];
+  const kafka = kafkaWith({ ...warningsOf(warnings), requestTimeout: Number.NaN, retry: { retries: Number.NaN } });
+  kafka.consumer({ groupId: "unset", sessionTimeout: Number.NaN });
+  await producerOf(context, {}, kafka);
+  assert.deepEqual(
+    warnings.flatMap((warning) => /option (\w+) is NaN/.exec(warning)?.[1] ?? []),
+    ["retries", "requestTimeout", "sessionTimeout"],
+  );
+});
+
+test("the message for a missing topic contains the protocol's text", async (context) => {
+  const admin = kafkaWith({ retry: { retries: 0 } }).admin();
+  context.after(admin.disconnect);
+  await admin.connect();
+  await assert.rejects(admin.fetchTopicMetadata({ topics: ["absent"] }), /does not host this topic-partition/);
+});
+
+test("HEARTBEAT events stop while a handler hangs, and continue when it returns", async (context) => {
+  await (await producerOf(context)).send({ topic: "hung", messages: [{ value: "one" }] });
+  const warned = Promise.withResolvers<void>();
+  const logCreator: KafkaConfig["logCreator"] = () => (entry) => {
+    if (entry.log.message.includes("HEARTBEAT events stop")) warned.resolve();
+  };
+  const consumer = kafkaWith({ logLevel: 2, logCreator }).consumer({
+    ...{ groupId: "hung", heartbeatInterval: 20, rebalanceTimeout: 200, maxWaitTimeInMs: 50 },
+  });
+  context.after(consumer.disconnect);
+  const returned = Promise.withResolvers<void>();
+  await consumer.subscribe({ topic: "hung", fromBeginning: true });
+  await consumer.run({ eachMessage: () => returned.promise });
+  await warned.promise;
+  let requests = 0;
+  consumer.on("consumer.network.request", ({ payload }) => {
+    if (payload.apiName === "Heartbeat" && ++requests === 3) returned.resolve();
+  });
+  await new Promise((resolve) => consumer.on("consumer.heartbeat", resolve));
+  assert(requests >= 3);
 });

@@ -6,6 +6,7 @@ import type { KafkaConfig } from "./api/configuration.ts";
 import type { Consumer, ConsumerConfig } from "./api/consumer.ts";
 import type { EventsOfConsumer } from "./api/events.ts";
 import type { Producer, ProducerConfig } from "./api/producer.ts";
+import { checkArgument, configWithoutNaN } from "./common/arguments.ts";
 import { connectionEventKeys, InstrumentationEmitter } from "./common/events.ts";
 import type { TransactionalCommitListeners } from "./common/offsets.ts";
 import { resolveRetryPolicy } from "./common/retries.ts";
@@ -27,11 +28,16 @@ export class Kafka {
   readonly #commits: TransactionalCommitListeners = new Set();
 
   constructor(config: KafkaConfig, own: typeof factories = factories) {
+    checkArgument(
+      "withResolvers" in Promise,
+      `@samsa/kafkajs needs Node 22 or later, but this is Node ${process.versions.node}`,
+    );
     this.#settings = resolveConnectionSettings(config);
     this.#factories = own;
   }
 
-  producer(config: ProducerConfig = {}): Producer {
+  producer(given: ProducerConfig = {}): Producer {
+    const config = configWithoutNaN(given, this.logger());
     const events = new InstrumentationEmitter("producer", connectionEventKeys, this.logger().namespace("Producer"));
     const session = this.#session(config, events);
     return this.#factories.createProducer({
@@ -43,7 +49,8 @@ export class Kafka {
     });
   }
 
-  consumer(config: ConsumerConfig = {} as ConsumerConfig): Consumer {
+  consumer(given: ConsumerConfig = {} as ConsumerConfig): Consumer {
+    const config = configWithoutNaN(given, this.logger());
     const events = new InstrumentationEmitter<EventsOfConsumer>(
       "consumer",
       consumerEventKeys,
@@ -62,7 +69,8 @@ export class Kafka {
     });
   }
 
-  admin(config: AdminConfig = {}): Admin {
+  admin(given: AdminConfig = {}): Admin {
+    const config = configWithoutNaN(given, this.logger());
     const events = new InstrumentationEmitter("admin", connectionEventKeys, this.logger().namespace("Admin"));
     return createAdmin(this.#session({ ...config, allowAutoTopicCreation: false }, events), events);
   }

@@ -1,4 +1,5 @@
 /** Validates the arguments of programs. An invalid one is a `KafkaJSNonRetriableError`. */
+import type { Logger, RetryOptions } from "../api/basics.ts";
 import { KafkaJSNonRetriableError } from "../api/errors.ts";
 
 const int32Max = 2 ** 31 - 1;
@@ -33,9 +34,23 @@ export function checkTopicEntries(entries: readonly { readonly topic: string }[]
   checkArgument(new Set(entries.map(({ topic }) => topic)).size === entries.length, `${name} has a duplicate topic`);
 }
 
+/** `Number(process.env.NAME)` is NaN if the variable is not set. kafkajs accepts that, so it stands for the default. */
+export function withoutNaN<Options extends object>(options: Options, logger: Logger): Options {
+  const unset = Object.keys(options ?? {}).filter((name) => Number.isNaN(options[name as keyof Options]));
+  for (const name of unset) logger.warn(`The option ${name} is NaN, so its default is used`);
+  if (unset.length === 0) return options;
+  return Object.fromEntries(Object.entries(options).filter(([name]) => !unset.includes(name))) as Options;
+}
+
+/** Like `withoutNaN`, also within `retry`. */
+export function configWithoutNaN<Config extends { retry?: RetryOptions }>(config: Config, logger: Logger): Config {
+  const retry = config?.retry && withoutNaN(config.retry, logger);
+  return withoutNaN(retry === config?.retry ? config : { ...config, retry }, logger);
+}
+
 /** Returns a whole number that fits into a request. Options often come from the environment, so strings are valid. */
 export function parseIntegerOption(value: unknown, name: string, byDefault: number, min = 1): number {
-  const number = Number(value ?? byDefault);
+  const number = Number.isNaN(value) ? byDefault : Number(value ?? byDefault);
   checkArgument(number >= min, `${name} is ${value}; expected a number of at least ${min}`);
   return Math.min(int32Max, Math.ceil(number));
 }

@@ -19,11 +19,17 @@ const earlyNames: Readonly<Record<string, string>> = {
   NOT_COORDINATOR: "NOT_COORDINATOR_FOR_GROUP",
 };
 
+/** Programs look for this text of the protocol, and for the system's error codes, to decide on a retry. */
+const missingTopicText = "This server does not host this topic-partition";
+
+const withText = (message: string, text: string): string => (message.includes(text) ? message : `${message} (${text})`);
+
 export function protocolError(responseCode: number, message: string): KafkaJSProtocolError {
   // Brokers respond with this code to the old request versions of kafkajs.
   const known = responseCode === errorCode.PRODUCER_FENCED ? errorCode.INVALID_PRODUCER_EPOCH : responseCode;
   const { name, code, retriable } = errorByCode(known);
-  const fields = { name, message, type: earlyNames[name] ?? name, code, retriable };
+  const text = code === errorCode.UNKNOWN_TOPIC_OR_PARTITION ? missingTopicText : "";
+  const fields = { name, message: withText(message, text), type: earlyNames[name] ?? name, code, retriable };
   return new KafkaJSProtocolError(fields);
 }
 
@@ -49,7 +55,10 @@ export function toKafkaJSError(error: unknown, policy: RetryPolicy): Error {
   if (!KafkaError.is(error)) return error as Error;
   const { code, message, cause } = error;
   if (code === "SASL_AUTHENTICATION_FAILED") return new KafkaJSSASLAuthenticationError(message, { cause });
-  if (code === "CONNECTION_FAILED") return new KafkaJSConnectionError(message, systemCodeOf(cause));
+  if (code === "CONNECTION_FAILED") {
+    const system = systemCodeOf(cause);
+    return new KafkaJSConnectionError(withText(message, system.code ?? ""), system);
+  }
   if (code === "TIMED_OUT")
     return KafkaError.is(cause)
       ? retriesExceededError(policy, toKafkaJSError(cause, policy))

@@ -58,7 +58,9 @@ interface TokenOptions {
 async function sendToken(options: TokenOptions, { send }: SaslExchange): Promise<void> {
   const { value, extensions } = await options.oauthBearerProvider();
   if (value === undefined || value === null) throw new Error("oauthBearerProvider must return { value: token }");
-  const pairs = Object.entries({ auth: `Bearer ${value}`, ...extensions }).map(([name, text]) => `${name}=${text}\x01`);
+  const pairs = Object.entries({ auth: `Bearer ${value}`, ...extensions }).flatMap(([name, text]) =>
+    text === undefined || text === null ? [] : `${name}=${text}\x01`,
+  );
   const challenge = await send(Buffer.from(`n,,\x01${pairs.join("")}\x01`));
   // The broker describes an invalid token, and refuses the login when the client has confirmed that.
   if (challenge.length > 0) await send(Buffer.from("\x01"));

@@ -17,6 +17,7 @@ import { FetchedBatch } from "./batch.ts";
 import type { ConsumerRunSettings } from "./consumer-settings.ts";
 import type { AssignedPartition, GroupGeneration } from "./generation.ts";
 import type { HeartbeatWaiters } from "./heartbeats.ts";
+import type { HandlerProgress } from "./hung-handlers.ts";
 
 export interface BatchHandlerContext {
   readonly session: ClientSession;
@@ -24,6 +25,7 @@ export interface BatchHandlerContext {
   readonly events: InstrumentationEmitter<EventsOfConsumer>;
   readonly logger: Logger;
   readonly heartbeats: HeartbeatWaiters;
+  readonly progress: HandlerProgress;
   readonly generation: GroupGeneration;
   /**
    * Undefined until the batch has ended, and then the current generation. Programs that work in the background keep
@@ -82,6 +84,7 @@ async function handleMessages(
     }
     state.resolved = Number(offset) + 1;
     const nowMs = performance.now();
+    context.progress.aliveMs = nowMs;
     if (heartbeats.isOverdue(nowMs)) await heartbeats.next();
     if (context.run.autoCommit && generation.isCommitDue(nowMs)) await generation.autoCommit();
   }
@@ -101,6 +104,7 @@ async function handleWhole(
       batch,
       resolveOffset(given) {
         const offset = parseOffset(given, -1);
+        context.progress.aliveMs = performance.now();
         // The last message stands for the transaction markers after it.
         const next = offset === lastMessageOffset ? endOffset : offset + 1;
         generation().partition(partition)?.resolve(next);
@@ -122,8 +126,10 @@ async function handleWhole(
 }
 
 /** This is the `heartbeat` of handlers. Its rejection ends a long batch when the group rebalances. */
-async function checkMembership({ heartbeats, generation, laterGeneration }: BatchHandlerContext): Promise<void> {
+async function checkMembership(context: BatchHandlerContext): Promise<void> {
+  const { heartbeats, generation, laterGeneration, progress } = context;
   if (laterGeneration() !== undefined) return;
+  progress.aliveMs = performance.now();
   if (heartbeats.isOverdue(performance.now())) await heartbeats.next();
   if (generation.state === "lost")
     throw protocolError(errorCode.UNKNOWN_MEMBER_ID, "the member is no longer in its group");

@@ -25,6 +25,7 @@ import type { ConsumerGroupSettings, ConsumerRunSettings } from "./consumer-sett
 import { BatchDispatcher } from "./dispatcher.ts";
 import { type AssignedPartition, GroupGeneration } from "./generation.ts";
 import { HeartbeatWaiters } from "./heartbeats.ts";
+import { HungHandlerDetector } from "./hung-handlers.ts";
 import { PausedTopics } from "./paused-topics.ts";
 
 export interface RunningConsumerOptions extends Pick<AssignmentFetcherOptions, "topics" | "firstPositions"> {
@@ -49,6 +50,7 @@ export class RunningConsumer {
   /** The offsets of seeks that are not applied yet, by the names of their partitions. */
   readonly #seeks = new Map<string, { readonly offset: number }>();
   readonly #heartbeats: HeartbeatWaiters;
+  readonly #hungHandlers: HungHandlerDetector;
   readonly #dispatcher: BatchDispatcher;
   readonly #ending = new AbortController();
   readonly #started = Promise.withResolvers<void>();
@@ -61,6 +63,7 @@ export class RunningConsumer {
   constructor(options: RunningConsumerOptions) {
     this.#options = options;
     this.#heartbeats = new HeartbeatWaiters(options.group.heartbeatIntervalMs);
+    this.#hungHandlers = new HungHandlerDetector(options.group.rebalanceTimeoutMs, options.logger);
     this.#dispatcher = new BatchDispatcher({
       concurrency: options.run.concurrency,
       retry: options.session.retry,
@@ -243,6 +246,7 @@ export class RunningConsumer {
     if (isRebalancing) events.emit("REBALANCING", () => ({ groupId: group.group, memberId }));
     else {
       this.#heartbeats.accepted();
+      if (this.#hungHandlers.check()) return;
       events.emit("HEARTBEAT", () => ({ groupId: group.group, memberId, groupGenerationId: generation }));
     }
   }
@@ -287,6 +291,8 @@ export class RunningConsumer {
     const selection = [{ topic: partition.topic, partitions: [partition.partition] }];
     const isStale = () => this.#seeks.has(partition.name);
     let hasEnded = false;
+    const progress = { topic: partition.topic, partition: partition.partition, aliveMs: performance.now() };
+    this.#hungHandlers.batches.add(progress);
     try {
       if (this.#heartbeats.isOverdue(performance.now())) await this.#heartbeats.next();
       if (!this.#isRunning || partition.isLeaving) return;
@@ -295,6 +301,7 @@ export class RunningConsumer {
         await runBatchHandler({
           ...this.#options,
           heartbeats: this.#heartbeats,
+          progress,
           generation,
           partition,
           isStale,
@@ -307,6 +314,7 @@ export class RunningConsumer {
         });
     } finally {
       hasEnded = true;
+      this.#hungHandlers.batches.delete(progress);
       const { resolved, fetchOffset } = partition;
       if (resolved !== undefined && resolved !== fetchOffset) partition.seek(resolved);
       if (isStale() || partition.hasReady) this.#dispatcher.add(partition);

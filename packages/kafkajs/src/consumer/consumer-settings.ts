@@ -6,6 +6,7 @@ import { checkArgument, parseIntegerOption } from "../common/arguments.ts";
 export type ConsumerGroupSettings = ConsumerOptions<never, never> & {
   readonly group: string;
   readonly heartbeatIntervalMs: number;
+  readonly rebalanceTimeoutMs: number;
 };
 
 export function resolveConsumerGroupSettings(config: ConsumerConfig): ConsumerGroupSettings {

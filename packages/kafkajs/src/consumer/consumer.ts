@@ -16,6 +16,7 @@ import {
   checkNameArgument,
   parseOffset,
   parsePartitionNumber,
+  withoutNaN,
 } from "../common/arguments.ts";
 import { specialOffsets } from "../common/constants.ts";
 import { connectionEventKeys, type InstrumentationEmitter } from "../common/events.ts";
@@ -89,7 +90,7 @@ export function createConsumer(parts: ConsumerDependencies): Consumer {
     },
     async run(runConfig) {
       if (runs.current !== undefined) return logger.warn("The consumer is already running", { groupId: group.group });
-      const run = resolveConsumerRunSettings(runConfig);
+      const run = resolveConsumerRunSettings(runConfig && withoutNaN(runConfig, logger));
       await runs.run({
         ...parts,
         logger,
