@@ -1,4 +1,4 @@
-/** The page of the problems of connectors, queries and tables. */
+/** The page of the problems of connectors, queries, tables and queues. */
 import { problemEnds, problemKinds } from "../../packages/health/src/problems/index.ts";
 import { code, page, table } from "./markdown.ts";
 
@@ -9,6 +9,6 @@ export function problemsPage(): string {
     return [`## Problems that end ${text}`, table(["code", "severity", "meaning", "remedy"], rows)];
   });
   const introduction =
-    "Connectors, queries and tables report these problems. [Health](../operate/health.md#problems-of-connectors-queries-and-tables) explains how to see and acknowledge them. A reset of a connector's offsets ends all of its stored problems, as does the rebuild of a table. A snapshot ends only the problems of its source connector, and other settings only those of a connector.";
+    "Connectors, queries, tables and queues have these problems. [Health](../operate/health.md#problems-of-connectors-queries-and-tables) explains how to see and acknowledge them. A reset of a connector's offsets ends all of its stored problems, as does the rebuild of a table. A snapshot ends only the problems of its source connector, and other settings only those of a connector.";
   return page("Problems", [introduction, ...sections]);
 }

@@ -16,6 +16,8 @@ export type {
   GroupAssignment,
 } from "./consumer/group/classic/assignors/custom-assignor.ts";
 export type { GroupJoin } from "./consumer/group/membership.ts";
+export type { HandlerContext } from "./consumer/running/attempt.ts";
+export { PermanentError, type RunOptions } from "./consumer/running/retries.ts";
 export type { OffsetGoal, OwnHeader } from "./deprecated.ts";
 export type {
   ClientConnectionEvent,
@@ -34,10 +36,13 @@ export type { Partitioner, PartitionerName } from "./producer/partitioners/parti
 export type { Producer, RecordToSend } from "./producer/producer.ts";
 export type { ProducerOptions } from "./producer/producer-options.ts";
 export type { Transaction } from "./producer/transactions/transaction.ts";
+export type { Queue } from "./queue/queue.ts";
+export type { AddJobOptions, Job, QueueOptions, WorkOptions } from "./queue/queue-options.ts";
+export type { QueueCounts } from "./queue/queue-state.ts";
 export type { ShareConsumer } from "./share-consumer/share-consumer.ts";
 export type { ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 export type { ShareRecord } from "./share-consumer/share-record.ts";
-export { json, type StandardSchema } from "./values/json.ts";
+export { type JsonOptions, json, type StandardSchema } from "./values/json.ts";
 export { bigint64, float32, float64, int16, int32, int64, uuid } from "./values/numbers.ts";
 export {
   bytes,

@@ -64,6 +64,14 @@ export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.t
 export { partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
+export {
+  type DeadJob,
+  findQueueNames,
+  listQueueNames,
+  type QueueState,
+  readDeadJobs,
+  readQueueState,
+} from "./queue/queue-state.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";

@@ -7,7 +7,7 @@
  * ```
  */
 import { createRealWorld, type Logger } from "@samsa/env";
-import { Admin, FencedWriter, GroupMember, Producer, ShareConsumer } from "#parts";
+import { Admin, FencedWriter, GroupMember, Producer, Queue, ShareConsumer } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
@@ -28,6 +28,7 @@ import { KafkaError } from "./kafka-error.ts";
 import { type KafkaOptions, type KafkaSettings, resolveKafkaSettings } from "./kafka-options.ts";
 import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
 import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
+import type { QueueOptions } from "./queue/queue-options.ts";
 import { resolveShareConsumerSettings, type ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 import { textOrBytes, type ValueType } from "./values/value-type.ts";
 
@@ -71,6 +72,7 @@ export class Kafka {
   readonly #cluster: Cluster;
   readonly #activity: ClientActivityRecorder;
   readonly #parts = new Set<Part>();
+  readonly #queues = new Set<Part>();
   /** The number of producers and consumers so far. */
   #numbers = 0;
   #deadLetters: DeadLetterWriter | undefined;
@@ -176,7 +178,7 @@ export class Kafka {
       logger,
       settings,
       timeoutMs,
-      deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record),
+      deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record, settings.group),
       closed: (part: Part) => {
         this.#parts.delete(part);
         this.#connections.endOf(`consumer ${settings.number}`);
@@ -214,11 +216,25 @@ export class Kafka {
       key: options.key ?? (textOrBytes as unknown as ValueType<Key>),
       value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
-    const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
+    const admin = () => this.admin();
+    const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, admin, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
     setCallWarningLogger(this.#logger, consumer);
     this.#parts.add(consumer);
     return consumer;
+  }
+
+  /** Creates a queue of jobs with delays and retries. Its values are JSON, unless `value` is another type. */
+  queue<Value = unknown>(name: string, options: QueueOptions<Value> = {}): Queue<Value> {
+    const closed = (part: Part) => void this.#queues.delete(part);
+    const queue = new Queue<Value>(
+      { kafka: this, world: this.#cluster.world, logger: this.#logger, closed },
+      name,
+      options,
+    );
+    setCallWarningLogger(this.#logger, queue);
+    this.#queues.add(queue);
+    return queue;
   }
 
   /**
@@ -292,17 +308,20 @@ export class Kafka {
     return new GroupMember({ cluster: this.#cluster, logger: this.#logger, number: ++this.#numbers }, options);
   }
 
-  #deadLetter(topic: string, record: BadRecord): Promise<void> {
+  #deadLetter(topic: string, record: BadRecord, group: string | undefined): Promise<void> {
     this.#deadLetters ??= new DeadLetterWriter(this.#cluster, this.#logger, this.producer(deadLetterProducerOptions));
-    return this.#deadLetters.write(topic, record);
+    return this.#deadLetters.write(topic, record, group);
   }
 
   /**
-   * Closes the producers and consumers, then the connections. It can be called several times. Rejects if a sent record
+   * Closes the queues, the producers and consumers, then the connections. It can be called several times. Rejects if a sent record
    * could not be delivered; everything is closed even then.
    */
   async close(options: CallOptions = {}): Promise<void> {
-    const closed = await Promise.allSettled(Array.from(this.#parts, (part) => part.close(options)));
+    const closeAll = (parts: Set<Part>) => Promise.allSettled(Array.from(parts, (part) => part.close(options)));
+    // Running jobs still need producers.
+    const closed = this.#queues.size > 0 ? await closeAll(this.#queues) : [];
+    closed.push(...(await closeAll(this.#parts)));
     this.#activity.close();
     await this.#connections.close();
     for (const outcome of closed) if (outcome.status === "rejected") throw outcome.reason;

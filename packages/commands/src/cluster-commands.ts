@@ -33,6 +33,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "show the lag of share groups; describe and delete groups, reset offsets",
     load: () => import("./groups/share-groups.ts"),
   },
+  queues: {
+    description: "show the jobs of queues; list and redrive dead jobs",
+    load: () => import("./groups/queues.ts"),
+  },
   configs: {
     description: "describe and alter the configuration of topics, brokers and groups",
     load: () => import("./cluster/configs.ts"),

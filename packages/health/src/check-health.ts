@@ -6,6 +6,7 @@ import { checkDisks } from "./checks/disks.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
+import { problemsOfQueue } from "./checks/queues.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
 import { checkConnectorsQueriesAndTables, checkHangingTransactions, checkProblems } from "./checks/workloads.ts";
@@ -29,6 +30,7 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
     ...checks.flatMap((check) => check(state)),
     ...checkConnectorsQueriesAndTables(workloads),
     ...checkProblems(workloads),
+    ...checkProblems({ problems: state.queues?.flatMap(problemsOfQueue) ?? [] }),
     ...failedChecks(state, workloads),
   ];
   return findings.toSorted(compareSeverities);

@@ -44,7 +44,6 @@ import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type TopicsOption } from "./group/subscribed-topics.ts";
 import { HandlerTimeout } from "./handler-timeout.ts";
-import { KeyOrderedRunner } from "./key-ordered-runner.ts";
 import { ConsumerLoopContext } from "./loop-context.ts";
 import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import {
@@ -58,6 +57,9 @@ import type { ConsumedPartitionState } from "./reading/partition-state.ts";
 import { StartPositionResolver } from "./reading/positions.ts";
 import type { ReplacedLogDetector } from "./reading/replaced-logs.ts";
 import { ReceivedRecord } from "./received-record.ts";
+import type { HandlerContext } from "./running/attempt.ts";
+import { ConsumerRun, type ConsumerRunContext } from "./running/consumer-run.ts";
+import { checkRunOptions, type RunOptions } from "./running/retries.ts";
 
 export interface ConsumerContext {
   readonly cluster: Cluster;
@@ -190,6 +192,18 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     return this.#assigned.inTurn.map(({ topic, partition }) => ({ topic, partition }));
   }
 
+  /**
+   * For each assigned partition, the offset below which all records are finished or skipped, like transaction markers.
+   * @internal
+   */
+  get finishedOffsets(): readonly TopicPartitionOffset[] {
+    return this.#assigned.inTurn.map(({ topic, partition, progress }) => ({
+      topic,
+      partition,
+      offset: progress.doneOffset,
+    }));
+  }
+
   get group(): GroupIdentity | undefined {
     return this.#commits.group;
   }
@@ -286,51 +300,32 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /**
    * Calls `handler` for each record until `close()`, for up to `concurrency` records at a time (10 by default). Records
-   * with the same key are processed in order. A record whose handler throws is treated as `onBadRecord` specifies: by
-   * default `run` rejects with the error, and the record is delivered again.
+   * with the same key are processed in order, also with retries. After its last attempt a record is treated as
+   * `onBadRecord` specifies: by default `run` rejects with the error, and the record is delivered again.
    */
   async run(
-    handler: (record: ConsumedRecord<Key, Value>) => unknown,
-    { concurrency = 10 }: { readonly concurrency?: number } = {},
+    handler: (record: ConsumedRecord<Key, Value>, context: HandlerContext) => unknown,
+    options: RunOptions = {},
   ): Promise<void> {
-    checkRecordCount("consumer.run", "concurrency", concurrency);
+    checkRunOptions("consumer.run", options);
     await this.#start();
-    const traced = traceRecordHandler(handler, this.#context.settings.group);
-    const lanes = new KeyOrderedRunner(concurrency, () => this.#ready.wake());
+    const { cluster, logger, settings } = this.#context;
+    const traced = traceRecordHandler(handler, settings.group);
+    const context: ConsumerRunContext<ConsumedRecord<Key, Value>> = {
+      world: cluster.world,
+      logger,
+      ready: this.#ready,
+      closing: this.#ending.signal,
+      handlerTimeoutMs: settings.handlerTimeoutMs,
+      prepared: (taken) => this.#prepared(taken),
+      decoded: (taken) => this.#decoded(taken),
+      handle: (taken, record, attempt) => this.#loops.handling(taken, async () => traced(record, attempt)),
+      failed: (taken, error) => this.#bad(taken, error),
+    };
     try {
-      for (;;) {
-        const taken = await this.#ready.next(() => lanes.hasFailed);
-        if (taken === undefined) break;
-        const { state, raw } = taken;
-        const lane = raw.key === null ? undefined : `${state.name} ${raw.key.toString("latin1")}`;
-        await lanes.add(lane, async () => {
-          const prepared = this.#prepared(taken);
-          if (prepared !== undefined && !(await prepared)) return;
-          await this.#handle(taken, traced);
-          markRecordProcessed(taken);
-        });
-      }
-      await lanes.idle();
+      await new ConsumerRun(context, options).run();
     } finally {
       this.#abandon();
-    }
-  }
-
-  async #handle(taken: RecordInProgress, handler: (record: ConsumedRecord<Key, Value>) => unknown): Promise<void> {
-    // The record had to wait for another one with its key, whose handler has closed the consumer.
-    if (taken.state.isGone) return;
-    const record = await this.#decoded(taken);
-    if (record === undefined) return;
-    const { cluster, settings } = this.#context;
-    try {
-      const handling = this.#loops.handling(taken, async () => handler(record));
-      if (settings.handlerTimeoutMs === 0) await handling;
-      else {
-        const missing = `the handler did not finish the record at offset ${record.offset} of ${taken.state.name}`;
-        await new Deadline(cluster.world.clock, settings.handlerTimeoutMs).within(handling, missing);
-      }
-    } catch (error) {
-      await this.#bad(taken, error);
     }
   }
 
@@ -580,7 +575,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const fields = { topic, partition, offset, timestamp, key, value, leaderEpoch };
     const { headers, headerList } = new ReceivedRecord(fields, raw.headers);
     const record: BadRecord = { topic, partition, offset, timestamp, key, value, headers, headerList, error };
-    this.#context.logger.warn("A record is skipped", { topic, partition, offset, error });
+    const fate = typeof onBadRecord === "object" ? `goes to the topic ${onBadRecord.deadLetterTopic}` : "is skipped";
+    this.#context.logger.warn(`A record ${fate}`, { topic, partition, offset, error });
     if (onBadRecord === "skip") return;
     if (typeof onBadRecord === "function") await this.#loops.handling(taken, async () => onBadRecord(record));
     else await this.#context.deadLetter(onBadRecord.deadLetterTopic, record);

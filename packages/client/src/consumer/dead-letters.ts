@@ -30,13 +30,14 @@ export class DeadLetterWriter {
     this.#producer = producer;
   }
 
-  async write(topic: string, record: BadRecord): Promise<void> {
+  async write(topic: string, record: BadRecord, group: string | undefined): Promise<void> {
     const { key, value, timestamp, headerList, error } = record;
     const origin = [
       { key: "dead-letter.topic", value: record.topic },
       { key: "dead-letter.partition", value: String(record.partition) },
       { key: "dead-letter.offset", value: String(record.offset) },
       { key: "dead-letter.error", value: KafkaError.is(error) ? error.message : String(error) },
+      ...(group === undefined ? [] : [{ key: "dead-letter.group", value: group }]),
     ];
     const headers = [...headerList, ...origin];
     let letter: Letter | undefined = { key, value, timestamp, headers, ...this.#partitionOf(topic, key) };

@@ -9,21 +9,22 @@ function startProcessing({ topic, partition, offset, headerList }: Received, gro
   return processTracingChannel.start({ topic, partition, offset, headers: headerList, group });
 }
 
-export function traceRecordHandler<Item extends Received>(
-  handler: (record: Item) => unknown,
+export function traceRecordHandler<Item extends Received, Context>(
+  handler: (record: Item, context: Context) => unknown,
   group: string | undefined,
-): (record: Item) => unknown {
-  const traced = async (record: Item): Promise<void> => {
+): (record: Item, context: Context) => unknown {
+  const traced = async (record: Item, context: Context): Promise<void> => {
     const event = startProcessing(record, group);
     try {
-      await (event.run === undefined ? handler(record) : event.run(() => handler(record)));
+      await (event.run === undefined ? handler(record, context) : event.run(() => handler(record, context)));
     } catch (error) {
       processTracingChannel.fail(event, error);
       throw error;
     }
     processTracingChannel.finish(event);
   };
-  return (record) => (processTracingChannel.hasSubscribers ? traced(record) : handler(record));
+  return (record, context) =>
+    processTracingChannel.hasSubscribers ? traced(record, context) : handler(record, context);
 }
 
 /**

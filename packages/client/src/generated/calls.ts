@@ -2,7 +2,7 @@
 import type { FunctionShape } from "../check-calls.ts";
 
 export const functions: Readonly<Record<"json" | "nullable", FunctionShape>> = {
-  "json": {"caller":"json","parameters":[{"name":"schema","shape":{"fields":{"~standard":{"fields":{"validate":"function","types?":{"oneOf":[{"fields":{"output":"any"}},"nothing"]}}}}},"isOptional":true}],"isPromise":false},
+  "json": {"caller":"json","parameters":[{"name":"schema","shape":{"fields":{"~standard":{"fields":{"validate":"function","types?":{"oneOf":[{"fields":{"output":"any"}},"nothing"]}}}}},"isOptional":true},{"name":"options","shape":{"fields":{"write?":{"words":["input","output"]}}},"isOptional":true}],"isPromise":false},
   "nullable": {"caller":"nullable","parameters":[{"name":"type","shape":"valueType","isOptional":false}],"isPromise":false},
 };
 
@@ -32,7 +32,7 @@ export const methodsOfConfigsAdmin: Readonly<Record<"describe" | "list" | "alter
 
 export const methodsOfConsumer: Readonly<Record<"batches" | "run" | "commitOffsets" | "seek" | "pause" | "resume" | "subscribe" | "close", FunctionShape>> = {
   "batches": {"caller":"consumer.batches","parameters":[{"name":"options","shape":{"fields":{"recordsMax?":"number","bytesMax?":"number"}},"isOptional":true}],"isPromise":false},
-  "run": {"caller":"consumer.run","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number"}},"isOptional":true}],"isPromise":true},
+  "run": {"caller":"consumer.run","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number","attempts?":"number","backoffMs?":"number"}},"isOptional":true}],"isPromise":true},
   "commitOffsets": {"caller":"consumer.commitOffsets","parameters":[{"name":"offsets","shape":{"list":{"fields":{"topic":"text","partition":"number","offset":"number","leaderEpoch?":"number","metadata?":"text"}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "seek": {"caller":"consumer.seek","parameters":[{"name":"to","shape":{"oneOf":[{"fields":{"topic":"text","partition":"number","offset":"number"}},{"fields":{"topic":"text","partition":"number","timestamp":"number"}}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "pause": {"caller":"consumer.pause","parameters":[{"name":"partitions","shape":{"list":{"fields":{"topic":"text","partition":"number"}}},"isOptional":true}],"isPromise":false},
@@ -54,9 +54,10 @@ export const methodsOfGroupsAdmin: Readonly<Record<"list" | "describe" | "delete
   "removeMembers": {"caller":"admin.groups.removeMembers","parameters":[{"name":"groupId","shape":"text","isOptional":false},{"name":"members","shape":{"list":{"oneOf":[{"fields":{"memberId":"text"}},{"fields":{"instanceId":"text"}}]}},"isOptional":true},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
-export const methodsOfKafka: Readonly<Record<"connect" | "admin" | "close", FunctionShape>> = {
+export const methodsOfKafka: Readonly<Record<"connect" | "admin" | "queue" | "close", FunctionShape>> = {
   "connect": {"caller":"kafka.connect","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "admin": {"caller":"kafka.admin","parameters":[{"name":"options","shape":{"fields":{"brokerTimeoutMs?":"number","patienceMs?":"number"}},"isOptional":true}],"isPromise":false},
+  "queue": {"caller":"kafka.queue","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"value?":"valueType"}},"isOptional":true}],"isPromise":false},
   "close": {"caller":"kafka.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
@@ -83,6 +84,12 @@ export const methodsOfProducer: Readonly<Record<"flush" | "transaction" | "close
   "close": {"caller":"producer.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
+export const methodsOfQueue: Readonly<Record<"add" | "work" | "close", FunctionShape>> = {
+  "add": {"caller":"queue.add","parameters":[{"name":"value","shape":"any","isOptional":false},{"name":"options","shape":{"fields":{"delayMs?":"number","headers?":{"oneOf":[{"values":{"oneOf":["text","bytes","nothing"]}},{"list":{"fields":{"key":"text","value":{"oneOf":["text","bytes","nothing"]}}}}]},"transaction?":{"made":"Transaction","by":"send"}}},"isOptional":true}],"isPromise":true},
+  "work": {"caller":"queue.work","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number","attempts?":"number","backoffMs?":"number","timeoutMs?":"number"}},"isOptional":true}],"isPromise":true},
+  "close": {"caller":"queue.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+};
+
 export const methodsOfQuotasAdmin: Readonly<Record<"describe" | "alter", FunctionShape>> = {
   "describe": {"caller":"admin.quotas.describe","parameters":[{"name":"filter","shape":{"fields":{"user?":{"oneOf":[{"words":[true]},"text","nothing"]},"clientId?":{"oneOf":[{"words":[true]},"text","nothing"]},"ip?":{"oneOf":[{"words":[true]},"text","nothing"]}}},"isOptional":true},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","isStrict?":"flag"}},"isOptional":true}],"isPromise":true},
   "alter": {"caller":"admin.quotas.alter","parameters":[{"name":"changes","shape":{"list":{"fields":{"entity":{"fields":{"user?":{"oneOf":["text","nothing"]},"clientId?":{"oneOf":["text","nothing"]},"ip?":{"oneOf":["text","nothing"]}}},"set?":{"values":"number"},"remove?":{"list":"text"}}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","validateOnly?":"flag"}},"isOptional":true}],"isPromise":true},
@@ -94,7 +101,7 @@ export const methodsOfRecordsAdmin: Readonly<Record<"offsets" | "delete", Functi
 };
 
 export const methodsOfShareConsumer: Readonly<Record<"run" | "flush" | "close", FunctionShape>> = {
-  "run": {"caller":"shareConsumer.run","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number"}},"isOptional":true}],"isPromise":true},
+  "run": {"caller":"shareConsumer.run","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number","attempts?":"number","backoffMs?":"number"}},"isOptional":true}],"isPromise":true},
   "flush": {"caller":"shareConsumer.flush","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "close": {"caller":"shareConsumer.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };

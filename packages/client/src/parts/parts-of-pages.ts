@@ -51,6 +51,17 @@ export class ShareConsumer {
   }
 }
 
+export class Queue {
+  constructor(...[context, name, options]: Given<typeof parts.Queue>) {
+    const closed = (): void => context.closed(stand as never);
+    const load = () =>
+      import("./queueing.ts").then(({ createQueue }) => createQueue({ ...context, closed }, name, options));
+    const stand = createLazyProxy<parts.Queue<unknown>>(load, { values: { name }, closed });
+    // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
+    return stand;
+  }
+}
+
 /** For Samsa's other packages, which run in Node. */
 function missing(): never {
   throw new Error("GroupMember and FencedWriter are not available in browsers");

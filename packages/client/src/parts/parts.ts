@@ -7,4 +7,5 @@ export { Admin } from "../admin/admin.ts";
 export { GroupMember } from "../consumer/group/classic/group-member.ts";
 export { FencedWriter } from "../producer/fenced-writer.ts";
 export { Producer } from "../producer/producer.ts";
+export { Queue } from "../queue/queue.ts";
 export { ShareConsumer } from "../share-consumer/share-consumer.ts";

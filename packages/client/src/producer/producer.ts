@@ -14,7 +14,7 @@ import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { sendTracingChannel } from "../diagnostics/tracing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
-import { encodeValue, type ValueType } from "../values/value-type.ts";
+import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
 import { Delivery } from "./delivery.ts";
 import { isRecordList, MultiRecordSendResult } from "./multi-record-send-result.ts";
 import { resolvePartitioner } from "./partitioners/partitioner.ts";
@@ -76,6 +76,8 @@ export interface KeyAndValueTypes<Key, Value> {
   readonly key: ValueType<Key>;
   readonly value: ValueType<Value>;
 }
+
+const encodedTypes: object = { key: textOrBytes, value: textOrBytes };
 
 /** Sends records to topics. `kafka.producer()` creates it. */
 export class Producer<Key, Value> {
@@ -247,14 +249,14 @@ export class Producer<Key, Value> {
     options: CallOptions = {},
   ): Promise<Result> {
     if (this.#isClosed) throw new KafkaError("CLOSED", "the producer is closed");
-    const add: TransactionalSendFunction<Key, Value> = (topic, record, check) => {
+    const add: TransactionalSendFunction<Key, Value> = (topic, record, check, isEncoded) => {
       try {
         check();
       } catch (error) {
         return failedDelivery(error);
       }
       try {
-        return this.#add(topic, record);
+        return this.#add(topic, record, isEncoded);
       } catch (error) {
         return this.#refused(error);
       }
@@ -312,7 +314,7 @@ export class Producer<Key, Value> {
     return delivery;
   }
 
-  #add(topic: string, record: RecordToSend<Key, Value>): Delivery {
+  #add(topic: string, record: RecordToSend<Key, Value>, isEncoded = false): Delivery {
     const { failure } = this.#transactions;
     if (failure !== undefined) return failedDelivery(failure.error);
     if (typeof topic !== "string") checkTopicName(topic);
@@ -321,12 +323,14 @@ export class Producer<Key, Value> {
     const { key, value, headers, partition, timestamp } = record;
     const keyName = () => `the key of a record for ${topic}`;
     const valueName = () => `the value of a record for ${topic}`;
+    const types = isEncoded ? (encodedTypes as KeyAndValueTypes<Key, Value>) : this.#types;
+    const given = validateHeaders(headers, topic);
     const encoded = {
       topic,
       partition,
-      key: key === undefined ? null : validateKeyOrValue(encodeValue(this.#types.key, key, keyName), keyName),
-      value: validateKeyOrValue(encodeValue(this.#types.value, value, valueName), valueName),
-      headers: this.#completeHeaders(validateHeaders(headers, topic)),
+      key: key === undefined ? null : validateKeyOrValue(encodeValue(types.key, key, keyName), keyName),
+      value: validateKeyOrValue(encodeValue(types.value, value, valueName), valueName),
+      headers: isEncoded ? given : this.#completeHeaders(given),
       timestamp: validateTimestamp(timestamp ?? this.#context.cluster.world.clock.nowMs(), topic),
     };
     return sendTracingChannel.hasSubscribers ? this.#addTraced(encoded) : this.#accumulator.add(encoded);

@@ -5,6 +5,7 @@
 
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
+import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import {
   type AcknowledgedRange,
   Acknowledgements,
@@ -29,8 +30,10 @@ export class RecordInProgress {
   readonly locked: LockedRecords;
   readonly raw: RawRecord;
   readonly deliveryCount: number;
-  /** When it was delivered, by the monotonic clock. */
-  readonly sinceMs: number;
+  /** When `handlerTimeoutMs` began, by the monotonic clock. */
+  sinceMs: number;
+  /** Called when the lock is lost before the record is acknowledged. */
+  onLost: (() => void) | undefined;
   #isSettled = false;
 
   constructor(locked: LockedRecords, { raw, deliveryCount }: AcquiredRecord, sinceMs: number) {
@@ -38,6 +41,16 @@ export class RecordInProgress {
     this.raw = raw;
     this.deliveryCount = deliveryCount;
     this.sinceMs = sinceMs;
+  }
+
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
+  /** For log entries. */
+  get position(): { readonly partition: string; readonly offset: number; readonly deliveryCount: number } {
+    const { locked, raw, deliveryCount } = this;
+    return { partition: formatTopicPartition(locked.partition), offset: raw.offset, deliveryCount };
   }
 
   /** Only the first acknowledgement is effective. Returns whether this is it. */
@@ -57,6 +70,7 @@ export class LockedRecords {
   /** When the lock expires, by the monotonic clock. */
   lockedUntilMs: number;
   isRenewable = true;
+  isLost = false;
 
   constructor({ partition, records, ranges, lockedUntilMs, acknowledge }: LockedRecordsOptions) {
     this.partition = partition;
@@ -69,6 +83,10 @@ export class LockedRecords {
   /** Whether the application has finished all of them. */
   get isDone(): boolean {
     return this.#inHand.size === 0 && this.#acquired.isOver;
+  }
+
+  get hasUndelivered(): boolean {
+    return !this.#acquired.isOver;
   }
 
   /** The offsets that are not acknowledged yet. */
@@ -106,8 +124,10 @@ export class LockedRecords {
     for (const range of left) this.#acknowledge({ ...range, type: acknowledgeTypeCodes.release });
   }
 
-  /** The lock has expired, so other members may receive the records that were not delivered here. */
+  /** The lock has expired or is lost, so other members may receive the records. */
   drop(): void {
     this.#acquired.drop();
+    this.isLost = true;
+    for (const { onLost } of [...this.#inHand.values()]) onLost?.();
   }
 }

@@ -16,6 +16,8 @@ export interface AcquisitionLocksOptions {
   readonly handlerTimeoutMs: number;
   /** Called when locks must be renewed. */
   readonly aged: () => void;
+  /** Called with records whose lock has expired, although it should have been renewed. */
+  readonly expired: (locked: LockedRecords) => void;
   /** Called with records whose processing takes too long. */
   readonly overdue: (records: readonly RecordInProgress[]) => void;
 }
@@ -65,6 +67,14 @@ export class AcquisitionLocks {
     }
   }
 
+  /** Reports an expired lock once. Its acknowledgements are still sent, because the broker decides. */
+  checkExpiry(locked: LockedRecords): void {
+    if (locked.isLost || locked.lockedUntilMs > this.#options.clock.monotonicMs()) return;
+    if (locked.isRenewable) this.#options.expired(locked);
+    locked.isRenewable = false;
+    locked.drop();
+  }
+
   close(): void {
     this.#timer?.cancel();
   }
@@ -74,6 +84,7 @@ export class AcquisitionLocks {
     if (this.#timer !== undefined) return;
     const look = (): void => {
       this.#timer = undefined;
+      for (const locked of this.#locked) if (!locked.isDone) this.checkExpiry(locked);
       const limitMs = clock.monotonicMs() - handlerTimeoutMs;
       const late = handlerTimeoutMs === 0 ? [] : [...this.#locked].flatMap((locked) => locked.takenBefore(limitMs));
       if (late.length > 0) overdue(late);

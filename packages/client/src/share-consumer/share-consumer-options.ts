@@ -40,7 +40,8 @@ export interface ShareConsumerOptions<Key, Value> {
   readonly handlerTimeoutMs?: number;
   /**
    * With `batch_optimized` (the default) the broker returns whole batches, so there may be more records than
-   * `recordsMax`. With `record_limit`, from Kafka 4.2 on, there are never more.
+   * `recordsMax`. With `record_limit`, from Kafka 4.2 on, there are never more. If neither option is set, `run` acquires
+   * about as many records as it can start.
    */
   readonly acquireMode?: "batch_optimized" | "record_limit";
   /** The maximum number of records in a fetch; 500 by default. */
@@ -86,6 +87,13 @@ export interface ShareConsumerSettings {
   readonly handlerTimeoutMs: number;
   readonly acquireMode: "batch_optimized" | "record_limit";
   readonly recordsMax: number;
+  /** Whether the application has chosen how many records are acquired. */
+  readonly hasFixedLimit: boolean;
+  /**
+   * Whether transaction markers are acknowledged as accepted. Between accepted records they then form one run in the
+   * broker's state, which counts as one lock.
+   */
+  acceptsGaps: boolean;
   readonly fetchBytesMin: number;
   readonly fetchBytesMax: number;
   readonly fetchWaitMsMax: number;
@@ -114,6 +122,8 @@ export function resolveShareConsumerSettings(
     handlerTimeoutMs: handlerTimeoutMs > int32Max ? 0 : handlerTimeoutMs,
     acquireMode: options.acquireMode ?? "batch_optimized",
     recordsMax: options.recordsMax ?? 500,
+    hasFixedLimit: (options.acquireMode ?? options.recordsMax ?? null) !== null,
+    acceptsGaps: false,
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 52_428_800,
     fetchWaitMsMax: options.fetchWaitMsMax ?? (isBehindGateway ? gatewayWaitMs : 500),

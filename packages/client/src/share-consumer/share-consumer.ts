@@ -12,26 +12,30 @@
  * acknowledgement is too late, the application is notified.
  */
 import type { Logger } from "@samsa/env";
+import type { Admin } from "../admin/admin.ts";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { checkRecordCount } from "../consumer/consumer-option-rules.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
-import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
 import { ConsumerLoopContext } from "../consumer/loop-context.ts";
+import type { HandlerContext } from "../consumer/running/attempt.ts";
+import { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
+import { checkRunOptions, defaultConcurrency, type RunOptions } from "../consumer/running/retries.ts";
 import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { formatTopicPartition, type TopicPartition } from "../offsets/topic-partition.ts";
+import type { TopicPartition } from "../offsets/topic-partition.ts";
 import { prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
 import type { ValueType } from "../values/value-type.ts";
 import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
 import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
+import { RecentCount } from "./recent-count.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareFetcher } from "./share-fetcher.ts";
 import { createShareMembership } from "./share-membership.ts";
 import { deserializeShareRecord, type ShareRecord } from "./share-record.ts";
+import { ShareRun } from "./share-run.ts";
 
 export interface ShareConsumerContext {
   readonly cluster: Cluster;
@@ -39,10 +43,13 @@ export interface ShareConsumerContext {
   readonly settings: ShareConsumerSettings;
   /** How long a call may take that has no `timeoutMs` of its own. */
   readonly timeoutMs: number;
+  readonly admin: () => Admin;
   readonly closed: (consumer: ShareConsumer<never, never>) => void;
 }
 
 const closeTimeoutMs = 30_000;
+const deliveryLimitTimeoutMs = 2000;
+const fastHandlerMsMax = 50;
 
 /** Reads records of a share group with `for await` or `run`. `kafka.shareConsumer()` creates it. */
 export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key, Value>> {
@@ -54,6 +61,8 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #loops = new ConsumerLoopContext<RecordInProgress>();
   /** The records that a loop or a handler works on now. */
   readonly #inWork = new Set<RecordInProgress>();
+  /** Set while `run` decides how many records are acquired. */
+  #recordsWanted: (() => number) | undefined;
   #isMember = false;
   #isStarted = false;
   #failure: { readonly error: unknown } | undefined;
@@ -76,6 +85,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     this.#fetcher = new ShareFetcher({
       ...context,
       memberId: () => this.#membership.identity.memberId,
+      recordsWanted: () => this.#recordsWanted?.(),
       arrived: () => this.#wake(),
       failed: (error) => this.#fail(error),
       acknowledgementFailed: (acknowledged, error) => this.#refusals.add(acknowledged, error),
@@ -115,49 +125,108 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   /**
    * Calls `handler` for each record until `close()`, for up to `concurrency` records at a time (10 by default). A
-   * record whose handler throws is released, and the others continue.
+   * record whose handler throws is retried after a backoff, and the others continue.
    */
   async run(
-    handler: (record: ShareRecord<Key, Value>) => unknown,
-    { concurrency = 10 }: { readonly concurrency?: number } = {},
+    handler: (record: ShareRecord<Key, Value>, context: HandlerContext) => unknown,
+    options: RunOptions = {},
   ): Promise<void> {
-    checkRecordCount("shareConsumer.run", "concurrency", concurrency);
+    checkRunOptions("shareConsumer.run", options);
     await this.#start();
-    const traced = traceRecordHandler(handler, this.#context.settings.group);
-    const lanes = new KeyOrderedRunner(concurrency, () => {});
+    const { cluster, logger, settings } = this.#context;
+    const { world } = cluster;
+    const traced = traceRecordHandler(handler, settings.group);
+    const readDeliveryLimit = (): Promise<number> => this.#readDeliveryLimit();
+    const run = new ShareRun(
+      { world, logger, handlerTimeoutMs: settings.handlerTimeoutMs, readDeliveryLimit },
+      options,
+    );
+    const runner = new KeyOrderedRunner(options.concurrency ?? defaultConcurrency, () => {});
+    // Fast handlers would wait for each fetch, so they get records in advance: twice what they have just finished.
+    const fast = new RecentCount(world.clock);
+    if (!settings.hasFixedLimit) this.#recordsWanted = () => runner.freeSlots + 2 * fast.count;
+    const close = (): void => run.stop("the consumer is closed");
+    this.#ending.signal.addEventListener("abort", close);
     try {
-      for (let taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
-        const each = taken;
-        await lanes.add(undefined, () => this.#handle(each, traced));
-      }
+      await this.#dispatch(runner, async (taken) => {
+        let record = await this.#preparedRecord(taken);
+        if (record === undefined) return;
+        this.#inWork.add(taken);
+        const hasSucceeded = await run.process(taken, runner, (attempt) =>
+          this.#loops.handling(taken, async () => {
+            // Each attempt gets its own value, because a handler may change it.
+            const current = record ?? deserializeShareRecord(taken, this.#types);
+            record = undefined;
+            return traced(current, attempt);
+          }),
+        );
+        if (hasSucceeded && world.clock.monotonicMs() - taken.sinceMs < fastHandlerMsMax) fast.add();
+        this.#finish(taken, hasSucceeded ? "accept" : "release");
+      });
     } finally {
-      this.#fetcher.rest();
-      await lanes.idle();
+      this.#ending.signal.removeEventListener("abort", close);
     }
   }
 
-  /** Never rejects. */
-  async #handle(taken: RecordInProgress, handler: (record: ShareRecord<Key, Value>) => unknown): Promise<void> {
-    const { cluster, settings } = this.#context;
+  /**
+   * For queues: acquires only as many records as there are free slots. `handle` acknowledges each, and never rejects.
+   * After `stopping` aborts, the acquired records are still handled, because a release counts as a delivery.
+   * @internal
+   */
+  async runUndecoded(
+    handle: (taken: RecordInProgress) => Promise<void>,
+    concurrency: number,
+    stopping: AbortSignal,
+  ): Promise<void> {
+    await this.#start();
+    const runner = new KeyOrderedRunner(concurrency, () => {});
+    this.#context.settings.acceptsGaps = true;
+    this.#recordsWanted = () => runner.freeSlots;
+    stopping.addEventListener("abort", () => this.#wake());
+    await this.#dispatch(runner, handle, stopping);
+  }
+
+  async #dispatch(
+    runner: KeyOrderedRunner,
+    handle: (taken: RecordInProgress) => Promise<void>,
+    stopping?: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.#context.cluster.world;
+    try {
+      for (;;) {
+        // Handlers that end in this turn free their slots first, so that one fetch fills them all.
+        if (this.#recordsWanted !== undefined && !this.#fetcher.hasReady)
+          await new Promise<void>((resolve) => clock.defer(resolve));
+        const taken = await this.#next(stopping);
+        if (taken === undefined) break;
+        await runner.add(undefined, () => handle(taken));
+      }
+    } finally {
+      this.#recordsWanted = undefined;
+      this.#fetcher.rest();
+      await runner.idle();
+    }
+  }
+
+  /** Resolves with undefined if the record is released instead. Never rejects. */
+  async #preparedRecord(taken: RecordInProgress): Promise<ShareRecord<Key, Value> | undefined> {
     try {
       const prepared = this.#prepared(taken);
-      if (prepared !== undefined && !(await prepared)) return;
+      if (prepared !== undefined && !(await prepared)) return undefined;
     } catch (error) {
       this.#fail(error);
-      return;
+      return undefined;
     }
-    const record = this.#decoded(taken);
-    if (record === undefined) return;
-    this.#inWork.add(taken);
-    try {
-      const handling = this.#loops.handling(taken, async () => handler(record));
-      const limit = new Deadline(cluster.world.clock, settings.handlerTimeoutMs || Number.POSITIVE_INFINITY);
-      await limit.within(handling, "the handler did not end");
-      this.#finish(taken, "accept");
-    } catch (error) {
-      if (taken.settle("release")) this.#warn("A record is released, because its handler failed", taken, error);
-      this.#finish(taken, "release");
-    }
+    return this.#decoded(taken);
+  }
+
+  async #readDeliveryLimit(): Promise<number> {
+    const { admin, settings } = this.#context;
+    const options = { keys: ["share.delivery.count.limit"], timeoutMs: deliveryLimitTimeoutMs };
+    const [group] = await admin()
+      .configs.describe([{ type: "group", name: settings.group }], options)
+      .catch(() => []);
+    return Number(group?.configs?.[0]?.value ?? Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -240,10 +309,14 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     });
   }
 
-  /** Returns undefined after `close`. */
-  async #next(): Promise<RecordInProgress | undefined> {
+  /** Returns undefined after `close`, and after `stopping` has aborted and all acquired records are taken. */
+  async #next(stopping?: AbortSignal): Promise<RecordInProgress | undefined> {
     for (;;) {
       if (this.#closing !== undefined) return undefined;
+      if (stopping?.aborted === true) {
+        await this.#fetcher.stopFetching();
+        if (!this.#fetcher.hasReady) return undefined;
+      }
       const failure = this.#failure;
       this.#failure = undefined;
       if (failure !== undefined) throw failure.error;
@@ -323,8 +396,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     if (isStuck) this.#fetcher.release();
   }
 
-  #warn(what: string, { locked, raw, deliveryCount }: RecordInProgress, error?: unknown): void {
-    const position = { partition: formatTopicPartition(locked.partition), offset: raw.offset, deliveryCount };
+  #warn(what: string, { position }: RecordInProgress, error?: unknown): void {
     this.#context.logger.warn(what, error === undefined ? position : { ...position, error });
   }
 

@@ -18,7 +18,7 @@ import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareLeaderFetcher, type ShareLeaderFetcherOptions } from "./share-leader.ts";
 
 export interface ShareFetcherOptions
-  extends Pick<ShareLeaderFetcherOptions, "memberId" | "acknowledgementFailed" | "overdue"> {
+  extends Pick<ShareLeaderFetcherOptions, "memberId" | "recordsWanted" | "acknowledgementFailed" | "overdue"> {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ShareConsumerSettings;
@@ -84,6 +84,17 @@ export class ShareFetcher {
     this.#isHungry = true;
     this.#wake();
     return undefined;
+  }
+
+  /** Whether `take` has a record without a fetch. */
+  get hasReady(): boolean {
+    return this.#ready.some(({ hasUndelivered }) => hasUndelivered);
+  }
+
+  /** Starts no further fetch until the next call of `take`. Resolves when those in flight have completed. */
+  async stopFetching(): Promise<void> {
+    this.#isHungry = false;
+    await Promise.all(Array.from(this.#leaders.values(), (leader) => leader.responded()));
   }
 
   /** Called when nobody takes records until the next call of `take`. */

@@ -11,6 +11,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import { KafkaError } from "../kafka-error.ts";
+import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import { type AcknowledgedRange, acknowledgeTypeCodes } from "./acknowledgements.ts";
 import { LockedRecords, type RecordInProgress } from "./locked-records.ts";
 import { AcquisitionLocks } from "./locks.ts";
@@ -43,6 +44,8 @@ export interface ShareLeaderFetcherOptions {
   readonly memberId: () => string;
   /** The partitions to fetch from this broker now; empty while nobody waits for records. */
   readonly partitionsToFetch: () => readonly PartitionWithTopicId[];
+  /** The number of records that the application can start soon; undefined if the settings decide. */
+  readonly recordsWanted: () => number | undefined;
   /** Whether nobody takes records now. Prefetched records are then released instead of having their locks renewed. */
   readonly isResting: () => boolean;
   readonly arrived: (records: LockedRecords) => void;
@@ -82,6 +85,11 @@ export class ShareLeaderFetcher {
       clock: world.clock,
       handlerTimeoutMs: options.settings.handlerTimeoutMs,
       aged: () => this.wake(),
+      expired: ({ partition }) =>
+        options.logger.warn(
+          "A lock expired before it was renewed, so its records are delivered again. Either the broker did not respond, or a handler blocked the event loop for too long: use a worker thread, or raise the group's share.record.lock.duration.ms",
+          { partition: formatTopicPartition(partition), lockMs: this.#locks.lockMs },
+        ),
       overdue: options.overdue,
     });
   }
@@ -89,6 +97,11 @@ export class ShareLeaderFetcher {
   /** Called when there may be something to do. */
   wake(): void {
     if (!this.#isBusy) void this.#work();
+  }
+
+  /** Resolves when the request in flight has completed. */
+  async responded(): Promise<void> {
+    if (this.#isBusy) await this.#nextResponse();
   }
 
   /** Resolves when the broker has responded to all acknowledgements. */
@@ -178,11 +191,10 @@ export class ShareLeaderFetcher {
     const waitMs = this.#waitMsOf(acknowledged);
     return this.#send(acknowledged, async () => {
       try {
-        const response = await sendShareFetch(
-          this.#context({ waitMs }),
-          this.#session.fetch(requested, acknowledged),
+        const response = await sendShareFetch(this.#context({ waitMs }), this.#session.fetch(requested, acknowledged), {
           waitMs,
-        );
+          recordsWanted: this.#options.recordsWanted(),
+        });
         this.#locks.lockMs = response.lockMs > 0 ? response.lockMs : this.#locks.lockMs;
         for (const partition of requested) this.#receive(partition, response);
         return response;
@@ -245,7 +257,9 @@ export class ShareLeaderFetcher {
       );
       return;
     }
-    this.#pending.add(partition, range);
+    this.#locks.checkExpiry(locked);
+    const isAccepted = range.type === acknowledgeTypeCodes.gap && this.#options.settings.acceptsGaps;
+    this.#pending.add(partition, isAccepted ? { ...range, type: acknowledgeTypeCodes.accept } : range);
     this.#acknowledgementTimer ??= this.#options.cluster.world.clock.setTimer(acknowledgementWaitMs, () => {
       this.#isDue = true;
       this.wake();
@@ -285,6 +299,7 @@ export class ShareLeaderFetcher {
       const error =
         response === undefined ? missingPartitionError : findAcknowledgementError(response, locked.partition);
       if (error === undefined) this.#locks.renewed(locked);
+      else if (lockLostErrorCodes.has(error.code)) this.#locks.drop((each) => each === locked);
       else if (error.retriable) mayCount = true;
       else locked.isRenewable = false;
     }

@@ -71,10 +71,14 @@ export interface ShareFetchResult extends ShareAcknowledgeResult {
 export async function sendShareFetch(
   context: ShareRequestContext,
   session: ShareSessionFetchRequest,
-  waitMsMax: number,
+  { waitMs: waitMsMax, recordsWanted }: { readonly waitMs: number; readonly recordsWanted: number | undefined },
 ): Promise<ShareFetchResult> {
   const { cluster, settings, broker, memberId, deadline } = context;
-  const { group: groupId, recordsMax, acquireMode } = settings;
+  const { group: groupId } = settings;
+  const isLimited = recordsWanted !== undefined && recordsWanted < settings.recordsMax;
+  const recordsMax = isLimited ? Math.max(1, recordsWanted) : settings.recordsMax;
+  // Before Kafka 4.2 such a fetch still acquires whole batches.
+  const acquireMode = isLimited ? "record_limit" : settings.acquireMode;
   const limits = {
     maxWaitMs: waitMsMax,
     minBytes: settings.fetchBytesMin,
@@ -82,7 +86,7 @@ export async function sendShareFetch(
     maxRecords: recordsMax,
     batchSize: recordsMax,
   };
-  const api = acquireMode === "record_limit" ? { ...fetchApi, lowestVersion: renewVersion } : fetchApi;
+  const api = settings.acquireMode === "record_limit" ? { ...fetchApi, lowestVersion: renewVersion } : fetchApi;
   const response = await cluster.send(
     { broker },
     api,

@@ -17,3 +17,28 @@ test("json() reads a name with an escape correctly after an object whose name ha
     objects,
   );
 });
+
+test("json(schema) reads the dates that it has written, and leaves strings that the schema accepts", () => {
+  const at = new Date(1_700_000_000_000);
+  const order = { at, text: at.toISOString(), list: [at, null], union: { sent: at } };
+  const validate = (given: unknown) => {
+    const value = given as typeof order;
+    // Only the first issue is reported, and that of the union at its object.
+    const dates = [
+      [value.at, ["at"]],
+      [value.list[0], [{ key: "list" }, 0]],
+      [value.union.sent, ["union"]],
+    ] as const;
+    const path = dates.find(([date]) => typeof date === "string")?.[1];
+    return path === undefined ? { value } : { issues: [{ message: "expected a date", path }] };
+  };
+  const type = json({ "~standard": { validate } });
+  assert.deepEqual(type.decode(Buffer.from(type.encode(order))), order);
+  assert.throws(() => type.decode(Buffer.from(JSON.stringify({ ...order, at: "today" }))), /at: expected a date/);
+});
+
+test("json(schema) writes the schema's output only if `write` says so", () => {
+  const schema = { "~standard": { validate: () => ({ value: { id: 1 } as object }) } };
+  assert.equal(json(schema).encode({ secret: 2 }), '{"secret":2}');
+  assert.equal(json(schema, { write: "output" }).encode({ secret: 2 }), '{"id":1}');
+});

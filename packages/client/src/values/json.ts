@@ -18,11 +18,20 @@ type SchemaResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | { readonly issues: readonly { readonly message: string; readonly path?: readonly unknown[] | undefined }[] };
 
-export function json<T>(schema?: StandardSchema<T>): ValueType<T> {
-  checkCall(functions.json, [schema]);
+export interface JsonOptions {
+  /**
+   * `input` (the default) writes the value as it is given. `output` writes the schema's result: with its defaults, and
+   * without the fields that it strips. The schema must then accept its own result.
+   */
+  readonly write?: "input" | "output";
+}
+
+export function json<T>(schema?: StandardSchema<T>, options?: JsonOptions): ValueType<T> {
+  checkCall(functions.json, [schema, options]);
   return {
-    encode(value) {
-      if (schema !== undefined) checked(schema, value);
+    encode(input) {
+      const output = schema === undefined ? input : valueOrThrow(validate(schema, input));
+      const value = options?.write === "output" ? output : input;
       const written = JSON.stringify(value);
       if (written === undefined) throw new Error(`a ${typeof value} cannot be represented in JSON`);
       if (written.includes("{}")) JSON.stringify(value, refuseLostContent);
@@ -30,7 +39,7 @@ export function json<T>(schema?: StandardSchema<T>): ValueType<T> {
     },
     decode(bytes) {
       const value = parse(bytes.toString("utf8"));
-      return schema === undefined ? (value as T) : checked(schema, value);
+      return schema === undefined ? (value as T) : checkedWithDates(schema, value);
     },
   };
 }
@@ -74,9 +83,44 @@ const isEmptyCollection = (value: object): boolean =>
   !("next" in value) &&
   (value as Iterable<unknown>)[Symbol.iterator]().next().done === true;
 
-function checked<T>(schema: StandardSchema<T>, value: unknown): T {
+function validate<T>(schema: StandardSchema<T>, value: unknown): SchemaResult<T> {
   const result = schema["~standard"].validate(value);
   if (result instanceof Promise) throw new Error("the schema is asynchronous, which is not supported for records");
+  return result;
+}
+
+/** The form in which `JSON.stringify` writes a Date. */
+const isoDate = /^(\d{4}|[+-]\d{6})-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
+/** A schema may report only its first issue, so each date can take a validation. */
+const dateRoundsMax = 1000;
+
+/**
+ * A Date is written as a string. So where the schema rejects such a string, it gets the Date. A union reports its issue
+ * at the object, so then all dates within that are tried.
+ */
+function checkedWithDates<T>(schema: StandardSchema<T>, value: unknown): T {
+  const root = { value };
+  let result = validate(schema, value);
+  for (let round = 0; result.issues !== undefined && round < dateRoundsMax; round++) {
+    const revived = result.issues.filter(({ path = [] }) => reviveDates(root, ["value", ...path.map(keyOf)]));
+    if (revived.length === 0) break;
+    result = validate(schema, root.value);
+  }
+  return valueOrThrow(result);
+}
+
+/** Converts the dates at and below the path. Returns whether there were any. */
+function reviveDates(parent: object, [key, ...rest]: readonly string[]): boolean {
+  if (key === undefined || !Object.hasOwn(parent, key)) return false;
+  const value: unknown = Reflect.get(parent, key);
+  // biome-ignore lint/style/noRestrictedGlobals: this converts a value, and reads no clock.
+  if (typeof value === "string") return isoDate.test(value) && Reflect.set(parent, key, new Date(value));
+  if (typeof value !== "object" || value === null) return false;
+  if (rest.length > 0) return reviveDates(value, rest);
+  return Object.keys(value).filter((name) => reviveDates(value, [name])).length > 0;
+}
+
+function valueOrThrow<T>(result: SchemaResult<T>): T {
   if (result.issues === undefined) return result.value;
   const reasons = result.issues.map(({ message, path }) => `${pathOf(path)}${message}`);
   throw new Error(reasons.join("; "));
@@ -84,6 +128,9 @@ function checked<T>(schema: StandardSchema<T>, value: unknown): T {
 
 function pathOf(path: readonly unknown[] | undefined): string {
   if (path === undefined || path.length === 0) return "";
-  const keys = path.map((part) => (typeof part === "object" && part !== null && "key" in part ? part.key : part));
-  return `${keys.map(String).join(".")}: `;
+  return `${path.map(keyOf).join(".")}: `;
+}
+
+function keyOf(part: unknown): string {
+  return String(typeof part === "object" && part !== null && "key" in part ? part.key : part);
 }

@@ -6,7 +6,6 @@ import {
   type Problem,
   type ProblemCode,
   type ProblemFilter,
-  type ProblemOwner,
   problemKey,
   problemKinds,
   problemOwnerKinds,
@@ -34,7 +33,7 @@ export function defineAcknowledge(health: Command, terminal: Terminal): void {
     .argument("<name>")
     .option("--code <code>", "only the problems with this code", parseProblemCode)
     .option("--subject <subject>", "only the problems of this table, topic or file");
-  command.action(async (kind: ProblemOwner["kind"], name: string, filter: ProblemFilter) => {
+  command.action(async (kind: keyof typeof serverNames, name: string, filter: ProblemFilter) => {
     const options = health.opts<NodeStopCheckOptions>();
     const serverKind = sidecarServerKinds[serverNames[kind]];
     await using kafka = await openKafka(options);

@@ -1,4 +1,4 @@
-/** The kinds of problems of connectors, queries and tables. Scripts and alerts use the codes, so none changes its meaning. */
+/** The kinds of problems of connectors, queries, tables and queues. Scripts and alerts use the codes, so none changes its meaning. */
 
 /** The worst first. `critical`: work has stopped. `warning`: data is late or wrong. `notice`: a risk that may be intended. */
 export const problemSeverities = ["critical", "warning", "notice"] as const;
@@ -261,6 +261,24 @@ export const problemKinds = {
     ends: "cause",
     text: "A table has no room for further columns.",
     remedy: "Drop columns in an engine.",
+  },
+  "jobs-dead": {
+    severity: "warning",
+    ends: "cause",
+    text: "Jobs are dead, because all their attempts failed.",
+    remedy: "Read their errors with `samsa queues dead NAME`, fix the cause, and run `samsa queues redrive NAME`.",
+  },
+  "queue-without-workers": {
+    severity: "warning",
+    ends: "cause",
+    text: "A queue has jobs, but no worker.",
+    remedy: "Start a program that calls `work` of the queue.",
+  },
+  "jobs-expiring": {
+    severity: "warning",
+    ends: "cause",
+    text: "The oldest pending job has used half of its topic's retention, which will delete it.",
+    remedy: "Start more workers, or raise `retention.ms` of the queue's topic.",
   },
   "types-differ": {
     severity: "notice",

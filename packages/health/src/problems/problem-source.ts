@@ -1,10 +1,11 @@
 /** What the servers of connectors, queries and tables offer to `samsa health`, the console and the metrics. */
 import type { Problem, ProblemFilter } from "./problem.ts";
 
+/** The owners whose problems are on a server, where users can acknowledge them. */
 export const problemOwnerKinds = ["connector", "query", "table"] as const;
 
 export interface ProblemOwner {
-  readonly kind: (typeof problemOwnerKinds)[number];
+  readonly kind: (typeof problemOwnerKinds)[number] | "queue";
   readonly name: string;
 }
 

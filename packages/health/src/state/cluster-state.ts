@@ -1,6 +1,8 @@
 /** Everything that the checks know about a cluster at one moment. */
+
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
+import type { QueueState } from "@samsa/client/internals";
 import type { OwnedProblem } from "../problems/problem-source.ts";
 
 type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
@@ -71,6 +73,7 @@ export interface ClusterState extends ReplicationState {
   readonly hangingTransactions: readonly HangingTransactionState[];
   /** The dynamic settings of all brokers. Apache Kafka hides the values of Samsa's, which are then empty. */
   readonly clusterConfigs: ReadonlyMap<string, string>;
+  readonly queues?: readonly QueueState[];
   readonly failedRequests: readonly FailedRequest[];
 }
 

@@ -4,6 +4,7 @@
  * Invariant: the controller is requested last, because without a quorum its requests block their connection.
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
+import { Deadline, findQueueNames, type QueueState, readQueueState } from "@samsa/client/internals";
 import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type {
   ClusterState,
@@ -32,11 +33,12 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
   const reader = new StateReader(kafka, options);
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
-  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs] = await Promise.all([
+  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues] = await Promise.all([
     reader.brokerConfigs(up),
     reader.logDirectories(up),
     reader.hangingTransactions(replicas.partitions.filter(({ leader }) => up.includes(leader))),
     reader.clusterConfigs(),
+    reader.queues(replicas.partitions, up),
   ]);
   const quorum = await reader.quorum();
   const reassignments = KafkaError.is(quorum) ? undefined : await reader.reassignments();
@@ -49,6 +51,7 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
     reassignments,
     hangingTransactions,
     clusterConfigs,
+    queues,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
   };
@@ -140,6 +143,20 @@ class StateReader {
     );
     const onMissing = (error: KafkaError) => void this.#successful(subject, [{ error }]);
     return (await this.#optional(subject, transactions.hanging(open, { onMissing }))) ?? [];
+  }
+
+  /** Leaves out the queues with offline partitions, which another check reports. */
+  async queues(partitions: readonly PartitionState[], up: readonly number[]): Promise<QueueState[]> {
+    const { clock } = this.#kafka.cluster.world;
+    const online = [...Map.groupBy(partitions, ({ topic }) => topic)].filter(([, ofTopic]) =>
+      ofTopic.every(({ leader }) => up.includes(leader)),
+    );
+    const deadline = new Deadline(clock, this.#nodeTimeoutMs);
+    const states = findQueueNames(new Map(online.map(([topic, { length }]) => [topic, length]))).map((name) => {
+      const reading = readQueueState(this.#admin, name, clock.nowMs());
+      return this.#optional("the queues", deadline.within(reading, `the queue ${name} was not read`));
+    });
+    return (await Promise.all(states)).filter((state) => state !== undefined);
   }
 
   quorum(): Promise<ClusterState["quorum"]> {

@@ -38,6 +38,7 @@ export interface TokenLogin {
   readonly mechanism: "OAUTHBEARER";
   /** Returns a token. It is called for each authentication, because tokens expire. */
   readonly token: () => string | Promise<string>;
+  /** An extension whose value is undefined is left out. */
   readonly extensions?: Readonly<Record<string, string>>;
 }
 

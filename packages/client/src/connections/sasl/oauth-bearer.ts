@@ -16,7 +16,9 @@ export function startOAuthBearerConversation({ token, extensions = {} }: TokenLo
     // A token that was read from a file may be a Buffer.
     if (typeof given !== "string" && !Buffer.isBuffer(given))
       throw new KafkaError("BAD_OPTION", "`token` must return a string");
-    const pairs = Object.entries(extensions).map(([name, value]) => `${name}=${value}${separator}`);
+    const pairs = Object.entries(extensions).flatMap(([name, value]) =>
+      value === undefined || value === null ? [] : `${name}=${value}${separator}`,
+    );
     return Buffer.from(`n,,${separator}auth=Bearer ${given}${separator}${pairs.join("")}${separator}`);
   };
 }

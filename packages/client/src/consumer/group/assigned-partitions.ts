@@ -83,6 +83,7 @@ export class AssignedPartitions {
     const states = this.named(partitions);
     for (const state of states) {
       state.isLeaving = true;
+      state.onLeaving?.();
       state.drop();
     }
     const deadline = new Deadline(clock, settings.rebalanceTimeoutMs);
@@ -128,6 +129,7 @@ export class AssignedPartitions {
     const { byName } = this.#options;
     for (const state of states) {
       state.isGone = true;
+      state.onLeaving?.();
       if (state.topicId !== undefined) this.#formerTopicIds.set(state.topic, state.topicId);
       state.drop();
       state.progress.abandon();

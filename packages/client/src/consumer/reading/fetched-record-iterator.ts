@@ -85,7 +85,7 @@ export class FetchedRecordIterator {
   takeConsecutive(first: RecordInProgress, countMax: number, bytesMax: number): RecordInProgress[] {
     const { state } = first;
     const all: RecordInProgress[] = [first];
-    let bytes = sizeOf(first.raw);
+    let bytes = rawRecordSize(first.raw);
     try {
       while (all.length < countMax && bytes < bytesMax && state.hasReady) {
         const taken = takeFrom(state);
@@ -94,7 +94,7 @@ export class FetchedRecordIterator {
           continue;
         }
         all.push(taken);
-        bytes += sizeOf(taken.raw);
+        bytes += rawRecordSize(taken.raw);
       }
     } catch (error) {
       if (!KafkaError.is(error)) throw error;
@@ -128,7 +128,7 @@ function takeFrom(state: ConsumedPartitionState): RecordInProgress | undefined {
   return { state, progress: state.progress, raw, topicId: state.topicId };
 }
 
-function sizeOf({ key, value, headers }: RawRecord): number {
+export function rawRecordSize({ key, value, headers }: RawRecord): number {
   return (key?.length ?? 0) + (value?.length ?? 0) + (headers === undefined ? 0 : headers.end - headers.headersStart);
 }
 

@@ -39,6 +39,10 @@ export class ConsumedPartitionState implements TopicPartition {
   isPaused = false;
   /** True while the partition is being revoked: its current records are finished, and no more are taken. */
   isLeaving = false;
+  /** Called when the partition is revoked or lost. */
+  onLeaving: (() => void) | undefined;
+  /** True while `run` holds as many records of the partition as it may. */
+  isFull = false;
   /** True while `onAssigned` runs for the partition, which is not read yet. */
   isComing = false;
   /** True if the partition no longer belongs to this consumer. Responses for it are dropped. */
@@ -168,6 +172,6 @@ export class ConsumedPartitionState implements TopicPartition {
   }
 
   get hasReady(): boolean {
-    return !this.isPaused && !this.isLeaving && !this.isEmpty;
+    return !this.isPaused && !this.isLeaving && !this.isFull && !this.isEmpty;
   }
 }

@@ -58,7 +58,7 @@ export class PartitionProgress {
   }
 
   finish(offset: number, leaderEpoch: number): void {
-    const found = this.#begun.find((each) => each.offset === offset && !each.isDone);
+    const found = this.#findUnfinished(offset);
     if (found !== undefined) found.isDone = true;
     else if (offset >= this.doneOffset && offset < (this.#begun[0]?.offset ?? Number.POSITIVE_INFINITY)) {
       // This record is one of several that were joined.
@@ -103,6 +103,25 @@ export class PartitionProgress {
   letGo(offset: number): void {
     for (const each of this.#begun) if (each.offset >= offset) each.isLetGo = true;
     this.#notify();
+  }
+
+  /** Stops waiting for this record alone. */
+  letGoOnly(offset: number): void {
+    const found = this.#findUnfinished(offset);
+    if (found !== undefined) found.isLetGo = true;
+    this.#notify();
+  }
+
+  /** A binary search, because any number of finished records can follow a slow one. */
+  #findUnfinished(offset: number): Begun | undefined {
+    let low = 0;
+    for (let high = this.#begun.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((this.#begun[middle] as Begun).offset < offset) low = middle + 1;
+      else high = middle;
+    }
+    while (this.#begun[low]?.offset === offset && this.#begun[low]?.isDone) low++;
+    return this.#begun[low]?.offset === offset ? this.#begun[low] : undefined;
   }
 
   get #isAwaited(): boolean {

@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type RunningNode, startNode } from "samsa";
-import { Kafka } from "../kafka.ts";
-import { text } from "../values/value-type.ts";
-import type { BadRecord } from "./consumer-options.ts";
+import { Kafka } from "../../kafka.ts";
+import { text } from "../../values/value-type.ts";
+import type { BadRecord } from "../consumer-options.ts";
 
 let node: RunningNode;
 let kafka: Kafka;
@@ -185,7 +185,7 @@ test("a consumer's prefetching stays within its memory limit with 100 partitions
   for (let partition = 0; partition < 100; partition++) await producer.send("large", { value, partition });
   const bufferBytes = 8_000_000;
   const source = `
-    import { Kafka } from ${JSON.stringify(join(import.meta.dirname, "..", "index.ts"))};
+    import { Kafka } from ${JSON.stringify(join(import.meta.dirname, "..", "..", "index.ts"))};
     const kafka = new Kafka({ brokers: ${JSON.stringify(node.bootstrapServers)} });
     const consumer = kafka.consumer({ topics: "large", from: "earliest", bufferBytes: ${bufferBytes} });
     let count = 0, most = 0;

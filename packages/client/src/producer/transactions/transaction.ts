@@ -19,7 +19,7 @@ export interface TransactionControl {
    * Runs work as a part of the transaction: the transaction waits for it, and is aborted if it fails, even if nobody
    * awaits it. Rejects if the transaction has already ended.
    */
-  during(work: () => Promise<void>): Promise<void>;
+  during<Result>(work: () => Promise<Result>): Promise<Result>;
   /** Calls the listener once, when the outcome of the transaction is known. */
   whenOver(listener: (isCommitted: boolean) => void): void;
 }
@@ -29,6 +29,7 @@ export type TransactionalSendFunction<Key, Value> = (
   topic: string,
   record: RecordToSend<Key, Value>,
   check: () => void,
+  isEncoded?: boolean,
 ) => Delivery;
 
 /** An open transaction. `producer.transaction` passes it to its function. */
@@ -69,6 +70,22 @@ export class Transaction<Key, Value> {
         await this.#control.commitOffsets(now);
       }
     });
+  }
+
+  /**
+   * Sends a record without the producer's types.
+   * @internal
+   */
+  sendEncoded(topic: string, record: RecordToSend<string | Uint8Array | null, string | Uint8Array | null>): Delivery {
+    return this.#send(topic, record as RecordToSend<Key, Value>, this.#control.check, true);
+  }
+
+  /**
+   * The transaction waits for the work, and is aborted if it fails.
+   * @internal
+   */
+  including<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#control.during(work);
   }
 
   /** Commits specific offsets as a part of the transaction. */

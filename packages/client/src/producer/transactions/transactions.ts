@@ -43,7 +43,7 @@ interface Open {
   adding: Promise<void> | undefined;
   /** The reason why the transaction can no longer be committed. */
   failure: Failure | undefined;
-  readonly offsetCommits: Promise<void>[];
+  readonly offsetCommits: Promise<unknown>[];
   /** Rejects when the producer is closed before the function of the transaction has ended. */
   readonly closed: PromiseWithResolvers<never>;
   readonly listeners: ((isCommitted: boolean) => void)[];

@@ -1,0 +1,167 @@
+/** One call of a consumer's `run`: starts the handlers, retries them in their key's order, and stops them. */
+import type { Logger, World } from "@samsa/env";
+import {
+  type FetchedRecordIterator,
+  markRecordProcessed,
+  type RecordInProgress,
+  rawRecordSize,
+} from "../reading/fetched-record-iterator.ts";
+import type { ConsumedPartitionState } from "../reading/partition-state.ts";
+import type { Attempt } from "./attempt.ts";
+import { KeyOrderedRunner } from "./key-ordered-runner.ts";
+import { PartitionRun } from "./partition-run.ts";
+import { backoffAfter, defaultBackoffMs, defaultConcurrency, isPermanentError, type RunOptions } from "./retries.ts";
+
+/** The limits for records that wait for their key or a retry. A full partition is not read on, but the others are. */
+const waitingMax = { partitionRecords: 1000, partitionBytes: 8_388_608, records: 10_000, bytes: 33_554_432 };
+const pauseCheckMs = 100;
+
+export interface ConsumerRunContext<Record> {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly ready: FetchedRecordIterator;
+  /** Aborts when the consumer is closed. */
+  readonly closing: AbortSignal;
+  readonly handlerTimeoutMs: number;
+  /** Resolves with false if the consumer is closed before the record can be deserialized. */
+  readonly prepared: (taken: RecordInProgress) => Promise<boolean> | undefined;
+  /** Resolves with undefined if the record is skipped. */
+  readonly decoded: (taken: RecordInProgress) => Promise<Record | undefined>;
+  readonly handle: (taken: RecordInProgress, record: Record, attempt: Attempt) => Promise<unknown>;
+  /** Called after the last attempt. Rejects if the run must end. */
+  readonly failed: (taken: RecordInProgress, error: unknown) => Promise<void>;
+}
+
+export class ConsumerRun<Record> {
+  readonly #context: ConsumerRunContext<Record>;
+  readonly #options: Required<RunOptions>;
+  readonly #runner: KeyOrderedRunner;
+  readonly #partitions = new Map<ConsumedPartitionState, PartitionRun>();
+  #records = 0;
+  #bytes = 0;
+
+  constructor(context: ConsumerRunContext<Record>, { concurrency, attempts, backoffMs }: RunOptions) {
+    this.#context = context;
+    this.#options = {
+      concurrency: concurrency ?? defaultConcurrency,
+      attempts: attempts ?? 1,
+      backoffMs: backoffMs ?? defaultBackoffMs,
+    };
+    this.#runner = new KeyOrderedRunner(this.#options.concurrency, () => {
+      for (const { sleepers } of this.#partitions.values()) sleepers.wakeAll();
+      context.ready.wake();
+    });
+  }
+
+  async run(): Promise<void> {
+    const { ready, closing } = this.#context;
+    const runner = this.#runner;
+    const close = (): void => this.#stop("the consumer is closed");
+    closing.addEventListener("abort", close);
+    try {
+      for (;;) {
+        const taken = await ready.next(() => runner.hasFailed);
+        if (taken === undefined) break;
+        await this.#add(taken);
+        while (!runner.hasFailed && this.#isOver(this.#records, waitingMax.records, this.#bytes, waitingMax.bytes))
+          await runner.nextChange();
+      }
+      await runner.idle();
+    } finally {
+      closing.removeEventListener("abort", close);
+      this.#stop("the consumer's run has ended");
+      for (const state of this.#partitions.keys()) state.isFull = false;
+    }
+  }
+
+  #stop(reason: string): void {
+    for (const partition of this.#partitions.values()) partition.stop(reason);
+  }
+
+  /** The limits never reduce the concurrency. */
+  #isOver(records: number, recordsMax: number, bytes: number, bytesMax: number): boolean {
+    const { concurrency } = this.#options;
+    return records >= concurrency + recordsMax || (records > concurrency && bytes >= bytesMax);
+  }
+
+  #add(taken: RecordInProgress): Promise<void> {
+    const { state, raw } = taken;
+    const partition = this.#partitions.get(state) ?? this.#addPartition(state);
+    this.#count(taken, partition, 1);
+    return this.#runner.add(raw.key === null ? undefined : `${state.name} ${raw.key.toString("latin1")}`, async () => {
+      if (await this.#process(taken, partition)) markRecordProcessed(taken);
+      else partition.leave(taken);
+      this.#count(taken, partition, -1);
+    });
+  }
+
+  #addPartition(state: ConsumedPartitionState): PartitionRun {
+    const partition = new PartitionRun(this.#context.world.clock, this.#options.concurrency);
+    this.#partitions.set(state, partition);
+    state.onLeaving = () => {
+      partition.stop(`the partition ${state.name} is no longer assigned to this consumer`);
+      this.#partitions.delete(state);
+    };
+    if (state.isLeaving || state.isGone || this.#context.closing.aborted) state.onLeaving();
+    return partition;
+  }
+
+  #count({ state, raw }: RecordInProgress, partition: PartitionRun, change: 1 | -1): void {
+    const bytes = change * rawRecordSize(raw);
+    this.#records += change;
+    this.#bytes += bytes;
+    partition.records += change;
+    partition.bytes += bytes;
+    if (partition.isStopped) return;
+    const { partitionRecords, partitionBytes } = waitingMax;
+    const wasFull = state.isFull;
+    state.isFull = this.#isOver(partition.records, partitionRecords, partition.bytes, partitionBytes);
+    if (wasFull && !state.isFull) this.#context.ready.wake();
+  }
+
+  /** Resolves with whether the record is finished. */
+  async #process(taken: RecordInProgress, partition: PartitionRun): Promise<boolean> {
+    const { world, logger, handlerTimeoutMs, prepared, decoded, handle, failed } = this.#context;
+    const { state, raw } = taken;
+    for (let number = 1; ; number++) {
+      while (state.isPaused && this.#continues(partition)) await this.#wait(partition, pauseCheckMs);
+      if (this.#runner.hasFailed || !partition.mayStart(taken)) return false;
+      const attempt = partition.begin(taken, number);
+      let error: unknown;
+      try {
+        const preparing = prepared(taken);
+        if (preparing !== undefined && !(await preparing)) return false;
+        // Each attempt gets its own value, because a handler may change it.
+        const record = await decoded(taken);
+        if (record === undefined) return true;
+        try {
+          const what = (): string => `the record at offset ${raw.offset} of ${state.name}`;
+          await attempt.within(world.clock, handlerTimeoutMs, handle(taken, record, attempt), what);
+          return true;
+        } catch (thrown) {
+          error = thrown;
+        }
+      } finally {
+        partition.end(attempt);
+      }
+      if (attempt.isInterrupted) return false;
+      if (number >= this.#options.attempts || isPermanentError(error)) return failed(taken, error).then(() => true);
+      if (!this.#continues(partition)) return false;
+      const backoffMs = backoffAfter(number, this.#options.backoffMs, world.random);
+      const position = { topic: state.topic, partition: state.partition, offset: raw.offset };
+      logger.warn("A handler failed, and will be retried", { ...position, attempt: number, backoffMs, error });
+      await this.#wait(partition, backoffMs);
+      if (!this.#continues(partition)) return false;
+    }
+  }
+
+  #continues(partition: PartitionRun): boolean {
+    return !partition.isStopped && !this.#runner.hasFailed;
+  }
+
+  /** With a concurrency of 1 the record keeps its slot, so that all records stay in order. */
+  #wait({ sleepers }: PartitionRun, delayMs: number): Promise<void> {
+    const sleeping = sleepers.sleep(delayMs);
+    return this.#options.concurrency <= 1 ? sleeping : this.#runner.withoutSlot(sleeping);
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * The records of one partition that `run` has taken: how many may wait, and which still start when the partition is
+ * revoked or the consumer is closed.
+ *
+ * Invariant: after a record is left to the next owner of the partition, no later one starts, so its key keeps its order.
+ */
+import type { Clock } from "@samsa/env";
+import type { RecordInProgress } from "../reading/fetched-record-iterator.ts";
+import { Attempt } from "./attempt.ts";
+import { Sleepers } from "./retries.ts";
+
+/**
+ * A committed offset cannot pass a waiting record, so the finished records after it would be delivered again. Such
+ * records therefore still start for this long after a stop.
+ */
+const drainMsMax = 5000;
+
+export class PartitionRun {
+  readonly sleepers: Sleepers;
+  /** The number and the size of the records that are taken and not finished. */
+  records = 0;
+  bytes = 0;
+  readonly #clock: Clock;
+  readonly #attempts = new Set<Attempt>();
+  #stop: { readonly reason: string; readonly atMs: number } | undefined;
+  /** So many records start after a stop, however long they take. */
+  #drainsLeft: number;
+  #lastStartedOffset = -1;
+  #firstLeftOffset = Number.POSITIVE_INFINITY;
+
+  constructor(clock: Clock, concurrency: number) {
+    this.#clock = clock;
+    this.#drainsLeft = concurrency;
+    this.sleepers = new Sleepers(clock);
+  }
+
+  get isStopped(): boolean {
+    return this.#stop !== undefined;
+  }
+
+  stop(reason: string): void {
+    this.#stop ??= { reason, atMs: this.#clock.monotonicMs() };
+    for (const attempt of this.#attempts) attempt.interrupt(reason);
+    this.sleepers.wakeAll();
+  }
+
+  mayStart({ state, progress, raw: { offset } }: RecordInProgress): boolean {
+    if (state.isGone || state.progress !== progress) return false;
+    if (this.#stop === undefined) return true;
+    if (offset > this.#lastStartedOffset || offset > this.#firstLeftOffset) return false;
+    return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < drainMsMax;
+  }
+
+  begin({ raw }: RecordInProgress, number: number): Attempt {
+    const attempt = new Attempt(number);
+    this.#lastStartedOffset = Math.max(this.#lastStartedOffset, raw.offset);
+    this.#attempts.add(attempt);
+    if (this.#stop !== undefined) attempt.interrupt(this.#stop.reason);
+    return attempt;
+  }
+
+  end(attempt: Attempt): void {
+    this.#attempts.delete(attempt);
+  }
+
+  /** The record stays unfinished, and is delivered again. */
+  leave({ state, progress, raw: { offset } }: RecordInProgress): void {
+    if (state.progress === progress) this.#firstLeftOffset = Math.min(this.#firstLeftOffset, offset);
+    progress.letGoOnly(offset);
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * Moves delayed jobs to a lower level, or to the queue when they are due. The workers of a queue share its levels as a
+ * consumer group. All jobs of a level wait equally long, so only the first ones are in memory, and the level is paused.
+ *
+ * Invariant: no offset is committed or deleted before the copies of all jobs below it are acknowledged.
+ */
+import type { Logger, Timer, World } from "@samsa/env";
+import type { Consumer } from "../consumer/consumer.ts";
+import { Sleepers } from "../consumer/running/retries.ts";
+import type { Kafka } from "../kafka.ts";
+import { copyJob, delayedTopicOf, holdMsOf, readJobFields, type StoredJob } from "./job-record.ts";
+import type { JobWriter } from "./job-writer.ts";
+
+/** Jobs that are due within this time are moved together. */
+const sleepMsMin = 25;
+/** A timer does not follow the wall clock, as after a suspend. */
+const sleepMsMax = 10_000;
+const cleanUpIntervalMs = 2000;
+const cleanUpOptions = { timeoutMs: 5000 };
+const batchLimits = { recordsMax: 1000, bytesMax: 131_072 };
+
+export interface DelayMoverContext {
+  readonly queue: string;
+  readonly kafka: Kafka;
+  readonly world: World;
+  readonly logger: Logger;
+  readonly writer: JobWriter;
+}
+
+/** The progress in a level since it was assigned. */
+interface Level {
+  /** Set while a batch is not moved completely. */
+  moving: Promise<void> | undefined;
+  moved: number;
+  committed: number;
+  deleted: number;
+}
+
+export class DelayMover {
+  readonly #context: DelayMoverContext;
+  readonly #topic: string;
+  readonly #consumer: Consumer<Buffer | null, Buffer | null>;
+  readonly #sleepers: Sleepers;
+  /** Replaced at each rebalance, which ends the moves of the former assignment. */
+  #levels = new Map<number, Level>();
+  #timer: Timer | undefined;
+  #isClosed = false;
+  #hasLoggedDeletion = false;
+
+  constructor(context: DelayMoverContext) {
+    this.#context = context;
+    this.#topic = delayedTopicOf(context.queue);
+    this.#sleepers = new Sleepers(context.world.clock);
+    this.#consumer = context.kafka.consumer({
+      group: this.#topic,
+      topics: this.#topic,
+      from: "earliest",
+      autoCommit: false,
+      // Each rebalance then revokes all levels.
+      assignors: ["range"],
+      sessionTimeoutMs: 10_000,
+      heartbeatIntervalMs: 1000,
+      // A resumed level is read only after the fetch in flight.
+      fetchWaitMsMax: 100,
+      fetchPartitionBytesMax: batchLimits.bytesMax,
+      onAssigned: (partitions) => {
+        for (const { partition } of partitions)
+          this.#levels.set(partition, { moving: undefined, moved: 0, committed: 0, deleted: 0 });
+        this.#consumer.resume(partitions);
+      },
+      onRevoked: () => this.#stopMoving(),
+      onLost: () => void this.#stopMoving(),
+    });
+  }
+
+  /** Resolves after `close`. */
+  async run(): Promise<void> {
+    this.#scheduleCleanUp();
+    for await (const records of this.#consumer.batches(batchLimits)) {
+      const { partition } = records[0] as StoredJob;
+      const level = this.#levels.get(partition);
+      if (level === undefined) continue;
+      this.#consumer.pause([{ topic: this.#topic, partition }]);
+      level.moving = this.#move(partition, level, records);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    await this.#consumer.close();
+    void this.#stopMoving();
+  }
+
+  /** Jobs that are being written are still committed, so that the next owner does not write them again. */
+  async #stopMoving(): Promise<void> {
+    const levels = this.#levels;
+    this.#levels = new Map();
+    this.#sleepers.wakeAll();
+    await Promise.all(Array.from(levels.values(), ({ moving }) => moving));
+    await this.#cleanUp(levels);
+  }
+
+  /** Never rejects. */
+  async #move(partition: number, level: Level, records: readonly StoredJob[]): Promise<void> {
+    const { world, writer } = this.#context;
+    const isOwned = (): boolean => this.#levels.get(partition) === level;
+    const leavesAt = (record: StoredJob): number =>
+      Math.min(readJobFields(record).at, record.timestamp + holdMsOf(partition));
+    for (let left = records; left[0] !== undefined; ) {
+      const waitMs = leavesAt(left[0]) - world.clock.nowMs();
+      if (waitMs > 0 && isOwned()) await this.#sleepers.sleep(Math.min(sleepMsMax, Math.max(sleepMsMin, waitMs)));
+      if (!isOwned()) return;
+      const nowMs = world.clock.nowMs();
+      const count = left.findIndex((record) => leavesAt(record) > nowMs);
+      const due = count < 0 ? left : left.slice(0, count);
+      const last = due.at(-1);
+      if (last === undefined) continue;
+      const written = await Promise.all(due.map((record) => writer.writeCopy(copyJob(record), isOwned)));
+      if (written.includes(false)) return;
+      left = left.slice(due.length);
+      level.moved = last.offset + 1;
+      await this.#commit(partition, level);
+    }
+    level.moving = undefined;
+    if (isOwned()) this.#consumer.resume([{ topic: this.#topic, partition }]);
+  }
+
+  /** Never rejects, because the next clean-up retries it. */
+  async #commit(partition: number, level: Level): Promise<void> {
+    const offset = level.moved;
+    if (offset <= level.committed) return;
+    try {
+      await this.#consumer.commitOffsets([{ topic: this.#topic, partition, offset }], cleanUpOptions);
+      level.committed = Math.max(level.committed, offset);
+    } catch (error) {
+      this.#context.logger.debug("The offset of delayed jobs could not be committed", { topic: this.#topic, error });
+    }
+  }
+
+  #scheduleCleanUp(): void {
+    const cleanUp = (): void => {
+      // Transaction markers after the last job would otherwise count as delayed jobs.
+      for (const { partition, offset } of this.#consumer.finishedOffsets) {
+        const level = this.#levels.get(partition);
+        if (level !== undefined && level.moving === undefined) level.moved = Math.max(level.moved, offset);
+      }
+      void this.#cleanUp(this.#levels).then(() => this.#scheduleCleanUp());
+    };
+    if (!this.#isClosed) this.#timer = this.#context.world.clock.setTimer(cleanUpIntervalMs, cleanUp);
+  }
+
+  /** The topic has no retention, and the group's offsets expire, so moved jobs are deleted. Never rejects. */
+  async #cleanUp(levels: ReadonlyMap<number, Level>): Promise<void> {
+    const { kafka, logger } = this.#context;
+    const topic = this.#topic;
+    await Promise.all(Array.from(levels, ([partition, level]) => this.#commit(partition, level)));
+    const offsets = [...levels].flatMap(([partition, { committed, deleted }]) =>
+      committed > deleted ? { topic, partition, offset: committed } : [],
+    );
+    if (offsets.length === 0) return;
+    const deleting = kafka.admin().records.delete(offsets, cleanUpOptions);
+    for (const { partition, lowWatermark = 0, error } of await deleting.catch(() => [])) {
+      const level = levels.get(partition);
+      if (level === undefined || error?.retriable === true) continue;
+      level.deleted = error === undefined ? lowWatermark : level.committed;
+      if (error === undefined || this.#hasLoggedDeletion) continue;
+      this.#hasLoggedDeletion = true;
+      logger.warn("Moved jobs cannot be deleted, so the topic grows", { topic, error });
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/** How jobs are stored: the topics of a queue, the headers of a job, and the levels of delays. */
+import type { HeaderToWrite } from "@samsa/protocol/records";
+import type { ReceivedRecord } from "../consumer/received-record.ts";
+
+export const delayedTopicOf = (queue: string): string => `${queue}.delayed`;
+export const deadTopicOf = (queue: string): string => `${queue}.dead`;
+
+/** Each level is a partition of the topic for delayed jobs. */
+export const delayLevels = 20;
+/** The longest time that a job stays in a level. */
+export const holdMsOf = (level: number): number => 125 * 2 ** level;
+
+/** The highest level that does not hold a job for longer than `leftMs`. */
+export function levelOf(leftMs: number): number {
+  return Math.max(0, Math.min(delayLevels - 1, Math.floor(Math.log2(leftMs / holdMsOf(0)))));
+}
+
+export type StoredJob = ReceivedRecord<Buffer | null, Buffer | null>;
+
+/** The headers `samsa.job.*`. All are optional, so that any producer can add jobs. */
+export interface JobFields {
+  readonly id: string;
+  /** When the job is due, in milliseconds since 1970; 0 if it has no delay. */
+  readonly at: number;
+  readonly attempt: number;
+  /** The error of the last failed attempt. */
+  readonly error: string | undefined;
+}
+
+export interface JobToWrite extends JobFields {
+  readonly key: Buffer | null;
+  readonly value: string | Uint8Array | null;
+  /** Without those of the fields. */
+  readonly headers: readonly HeaderToWrite[];
+}
+
+const prefix = "samsa.job.";
+
+/** A header that is not a positive number counts as missing. */
+export function readJobFields({ partition, offset, headers }: StoredJob): JobFields {
+  const positive = (bytes: Buffer | null | undefined): number | undefined => {
+    const number = Math.ceil(Number(bytes?.toString()));
+    return Number.isSafeInteger(number) && number > 0 ? number : undefined;
+  };
+  return {
+    id: headers["samsa.job.id"]?.toString() || `${partition}-${offset}`,
+    at: positive(headers["samsa.job.at"]) ?? 0,
+    attempt: positive(headers["samsa.job.attempt"]) ?? 1,
+    error: headers["samsa.job.error"]?.toString(),
+  };
+}
+
+export function copyJob(record: StoredJob, changes: Partial<JobFields> = {}): JobToWrite {
+  const { key, value, headerList } = record;
+  return { key, value, headers: withoutJobHeaders(headerList), ...readJobFields(record), ...changes };
+}
+
+export function withoutJobHeaders(headers: readonly HeaderToWrite[]): HeaderToWrite[] {
+  return headers.filter(({ key }) => !key.startsWith(prefix));
+}
+
+export function headersOfJob({ headers, id, at, attempt, error }: JobToWrite): HeaderToWrite[] {
+  const all = [...headers, { key: "samsa.job.id", value: id }];
+  if (at > 0) all.push({ key: "samsa.job.at", value: String(at) });
+  if (attempt > 1) all.push({ key: "samsa.job.attempt", value: String(attempt) });
+  if (error !== undefined) all.push({ key: "samsa.job.error", value: error });
+  return all;
+}

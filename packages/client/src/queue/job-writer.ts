@@ -1,0 +1,76 @@
+/** Writes jobs to the topic that their time and their state call for. */
+import type { Logger, World } from "@samsa/env";
+import { Deadline } from "../cluster/deadline.ts";
+import { KafkaError } from "../kafka-error.ts";
+import type { Producer, RecordToSend } from "../producer/producer.ts";
+import { deadTopicOf, delayedTopicOf, headersOfJob, type JobToWrite, levelOf } from "./job-record.ts";
+
+type Bytes = string | Uint8Array | null;
+
+export interface PlacedJob {
+  readonly topic: string;
+  readonly record: RecordToSend<Bytes, Bytes>;
+}
+
+/** A fetch transfers whole batches, also for one job. `add` limits the size of jobs itself. */
+export const jobProducerOptions = { batchBytes: 16_384, requestBytesMax: 2 ** 30 };
+const retryMs = 1000;
+const sizeCodes: ReadonlySet<string> = new Set(["MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"]);
+
+export class JobWriter {
+  readonly #queue: string;
+  readonly #producer: Producer<Bytes, Bytes>;
+  readonly #world: World;
+  readonly #logger: Logger;
+
+  constructor(queue: string, producer: Producer<Bytes, Bytes>, world: World, logger: Logger) {
+    this.#queue = queue;
+    this.#producer = producer;
+    this.#world = world;
+    this.#logger = logger;
+  }
+
+  place(job: JobToWrite, isDead = false): PlacedJob {
+    const record = { key: job.key, value: job.value, headers: headersOfJob(job) };
+    if (isDead) return { topic: deadTopicOf(this.#queue), record: { ...record, partition: 0 } };
+    const leftMs = job.at - this.#world.clock.nowMs();
+    if (leftMs <= 0) return { topic: this.#queue, record };
+    return { topic: delayedTopicOf(this.#queue), record: { ...record, partition: levelOf(leftMs) } };
+  }
+
+  write(job: JobToWrite, isDead = false): Promise<unknown> {
+    const { topic, record } = this.place(job, isDead);
+    return this.#producer.send(topic, record);
+  }
+
+  /**
+   * Writes the copy of a stored job, and retries while `isWanted`. Resolves with whether it is acknowledged, and never
+   * rejects. A job from another producer may have no room for the headers; it then becomes dead.
+   */
+  async writeCopy(copy: JobToWrite, isWanted: () => boolean, toDead = false): Promise<boolean> {
+    for (let job = copy, isDead = toDead; isWanted(); ) {
+      try {
+        await this.write(job, isDead);
+        return true;
+      } catch (error) {
+        const fields = { queue: this.#queue, job: job.id, error };
+        if (KafkaError.is(error) && error.code === "CLOSED") break;
+        if (KafkaError.is(error) && sizeCodes.has(error.code) && (job.value !== null || !isDead)) {
+          const reason = `The job is too large to be copied${isDead ? ", so its value is left out" : ""}.`;
+          this.#logger.error(`${reason} It is dead`, fields);
+          job = { ...copy, ...(isDead && { key: null, value: null, headers: [] }) };
+          job = { ...job, error: `${reason} ${copy.error ?? ""}`.trimEnd() };
+          isDead = true;
+        } else {
+          this.#logger.warn("A job could not be copied, which will be retried", fields);
+          await new Deadline(this.#world.clock, retryMs).sleep(retryMs);
+        }
+      }
+    }
+    return false;
+  }
+
+  close(): Promise<void> {
+    return this.#producer.close();
+  }
+}

@@ -1,0 +1,61 @@
+/** The options of a queue, of its jobs and of its workers, and the rules for them. */
+import { minimumRule, type OptionRules, objectRule, wholeNumberRule } from "../check-options.ts";
+import type { RecordHeaders } from "../consumer/received-record.ts";
+import type { RecordToSend } from "../producer/producer.ts";
+import type { Transaction } from "../producer/transactions/transaction.ts";
+import type { ValueType } from "../values/value-type.ts";
+
+export interface QueueOptions<Value> {
+  /** The type of the jobs' values; `json()` by default. */
+  readonly value?: ValueType<Value>;
+}
+
+export interface AddJobOptions {
+  /** The job does not start before this time has passed; 0 by default. */
+  readonly delayMs?: number;
+  readonly headers?: RecordToSend<never, never>["headers"];
+  /** The job is added only if this transaction commits. The types of its producer do not matter. */
+  // biome-ignore lint/suspicious/noExplicitAny: no other type admits the transactions of all producers.
+  readonly transaction?: Transaction<any, any>;
+}
+
+export interface WorkOptions {
+  /** The number of jobs that this worker runs at a time; 10 by default. */
+  readonly concurrency?: number;
+  /** After so many failed attempts a job is dead; 10 by default. */
+  readonly attempts?: number;
+  /** The wait before the second attempt; one second by default. It doubles up to an hour, plus up to 25% jitter. */
+  readonly backoffMs?: number;
+  /** An attempt fails after this time; 15 minutes by default. 0 means no limit. */
+  readonly timeoutMs?: number;
+}
+
+export interface Job<Value> {
+  /** The same in all attempts, and after a redrive. */
+  readonly id: string;
+  readonly value: Value;
+  readonly headers: RecordHeaders;
+  /** 1 for the first attempt. */
+  readonly attempt: number;
+  /** Aborts at the timeout, and when the job's lock is lost, because another worker then gets the job. */
+  readonly signal: AbortSignal;
+}
+
+/** A hundred years. */
+const delayMsMax = 3_155_760_000_000;
+
+export const queueOptionRules: OptionRules<QueueOptions<never>> = { value: objectRule };
+
+export const addJobOptionRules: OptionRules<AddJobOptions> = {
+  // A time in the past is valid, as in `dueAt - Date.now()`.
+  delayMs: { admits: (ms) => Number.isFinite(ms) && Number(ms) <= delayMsMax, expected: "at most a hundred years" },
+  headers: objectRule,
+  transaction: objectRule,
+};
+
+export const workOptionRules: OptionRules<WorkOptions> = {
+  concurrency: wholeNumberRule(1),
+  attempts: minimumRule(1),
+  backoffMs: minimumRule(0),
+  timeoutMs: minimumRule(0),
+};

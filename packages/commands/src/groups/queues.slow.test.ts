@@ -1,0 +1,40 @@
+/** `samsa queues` and the findings of `samsa health` about queues, with a real node. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka, PermanentError, silentLogger } from "@samsa/client";
+import { startNode } from "samsa";
+import { callCommand } from "../testing/call-command.ts";
+
+test("samsa queues counts jobs, shows and redrives dead ones, and samsa health names the problems", async () => {
+  await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const samsa = async (...args: string[]): Promise<string> =>
+    (await callCommand({ brokers: node.bootstrapServers }, args)).output.toString();
+  assert.match(await samsa("queues"), /^No queues/);
+
+  const mails = kafka.queue("mails");
+  const id = await mails.add("to nobody");
+  await mails.add("tomorrow", { delayMs: 86_400_000 });
+  await mails.work(() => {
+    void mails.close();
+    throw new PermanentError("no such address");
+  });
+  assert.equal(
+    await samsa("queues"),
+    "QUEUE  PENDING  DELAYED  DEAD  WORKERS\nmails        0        1     1        0\n",
+  );
+  assert.match(await samsa("queues", "dead", "mails"), new RegExp(`\n${id} .* 1  no such address\n$`));
+  const health = await samsa("health", "--json");
+  for (const code of ["jobs-dead", "queue-without-workers"]) assert(health.includes(`"${code}"`), health);
+
+  assert.equal(await samsa("queues", "redrive", "mails"), "Redrove 1 dead job of mails.\n");
+  assert.deepEqual(JSON.parse(await samsa("queues", "--json")), [
+    { name: "mails", pending: 1, delayed: 1, dead: 0, workers: 0, isExpiring: false },
+  ]);
+  assert(!(await samsa("health", "--json")).includes("jobs-dead"));
+
+  await kafka.queue("older").add("recent");
+  await kafka.admin().records.delete([{ topic: "older", partition: 0, offset: 1 }]);
+  await kafka.producer().send("older", { value: "1", timestamp: Date.now() - 4 * 86_400_000 });
+  assert.match(await samsa("queues"), /0\nWarning: the oldest pending job of older has used half [^\n]*\n$/);
+});

@@ -1,0 +1,13 @@
+/** Dead jobs, and jobs that no worker runs. */
+import type { QueueState } from "@samsa/client/internals";
+import { createProblem, type Problem } from "../problems/problem.ts";
+import { type OwnedProblem, ownedBy } from "../problems/problem-source.ts";
+
+export function problemsOfQueue({ name, pending, delayed, dead, workers, isExpiring }: QueueState): OwnedProblem[] {
+  const problems: Problem[] = [];
+  const waiting = `Pending jobs: ${pending}. Delayed jobs: ${delayed}.`;
+  if (dead > 0) problems.push(createProblem("jobs-dead", "", `Dead jobs: ${dead}.`));
+  if (workers === 0 && pending + delayed > 0) problems.push(createProblem("queue-without-workers", "", waiting));
+  if (isExpiring) problems.push(createProblem("jobs-expiring", "", waiting));
+  return ownedBy({ kind: "queue", name }, problems);
+}

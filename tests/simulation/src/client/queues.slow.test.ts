@@ -1,0 +1,191 @@
+/** `kafka.queue()` in virtual time: each job succeeds or is dead, and none starts early. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { type Job, PermanentError, text, type WorkOptions } from "@samsa/client";
+import { readDeadJobs } from "@samsa/client/internals";
+import { silentLogger } from "@samsa/env";
+import { OneNode } from "./one-node.ts";
+
+const scene = new OneNode({ "share.coordinator.state.topic.num.partitions": "1", "connections.max.idle.ms": "600000" });
+const { node, simulation, sleep, until } = scene;
+const { clock } = simulation.world("client");
+
+before(() => scene.start());
+after(() => scene.stop());
+
+function startWorker<Value>(name: string, handler: (job: Job<Value>) => unknown, options: WorkOptions = {}) {
+  const kafka = scene.connect({ logger: silentLogger });
+  const working = kafka.queue<Value>(name).work(handler, options);
+  return { kafka, stop: (timeoutMs = Number.POSITIVE_INFINITY) => Promise.all([kafka.close({ timeoutMs }), working]) };
+}
+
+async function untilCounts(name: string, expected: { pending: number; delayed: number; dead: number }): Promise<void> {
+  const queue = scene.kafka.queue(name);
+  for (let tries = 0; tries < 100 && JSON.stringify(await queue.counts()) !== JSON.stringify(expected); tries++)
+    await sleep(100);
+  assert.deepEqual(await queue.counts(), expected);
+}
+
+test("delayed jobs start on time, and are deleted from their levels afterwards", () =>
+  scene.play(async () => {
+    const lateness: number[] = [];
+    const worker = startWorker<number>("delays", ({ value }) => lateness.push(clock.nowMs() - value));
+    const queue = scene.kafka.queue<number>("delays");
+    await sleep(3000);
+    for (let index = 0; index < 100; index++) {
+      const delayMs = (index * 7919) % 70_000;
+      await queue.add(clock.nowMs() + delayMs, { delayMs });
+    }
+    await until("all jobs have run", () => lateness.length === 100, 80_000);
+    lateness.sort((a, b) => a - b);
+    assert(Number(lateness[0]) >= 0 && Number(lateness[50]) < 250 && Number(lateness[99]) < 500, `${lateness}`);
+    await untilCounts("delays", { pending: 0, delayed: 0, dead: 0 });
+    await worker.stop();
+    const levels = Array.from({ length: 20 }, (_, partition) => ({ topic: "delays.delayed", partition }));
+    const offsets = async (at: "earliest" | "latest") =>
+      (await scene.kafka.admin().records.offsets(levels, at)).map(({ offset }) => offset);
+    assert.deepEqual(await offsets("earliest"), await offsets("latest"));
+  }));
+
+test("a failing job is retried with backoff, becomes dead with its error, and keeps its id in a redrive", () =>
+  scene.play(async () => {
+    const seen: { id: string; attempt: number; atMs: number }[] = [];
+    let isDown = true;
+    const handler = ({ id, attempt, headers }: Job<string>): void => {
+      seen.push({ id, attempt, atMs: clock.nowMs() });
+      assert.equal(String(headers.tenant), "a");
+      if (isDown) throw new Error("the database is down");
+    };
+    const worker = startWorker("retries", handler, { attempts: 3 });
+    const queue = scene.kafka.queue("retries");
+    const id = await queue.add("mail", { headers: { tenant: "a" } });
+    await until("three attempts", () => seen.length === 3);
+    await untilCounts("retries", { pending: 0, delayed: 0, dead: 1 });
+    const [first = 0, second = 0, third = 0] = seen.map(({ atMs }) => atMs);
+    assert(second - first >= 1000 && third - second >= 2000 && third - second < 3000, `${[first, second, third]}`);
+    const [dead] = await readDeadJobs(scene.kafka, "retries", 10);
+    assert.deepEqual([dead?.id, dead?.attempts, dead?.error, dead?.value], [id, 3, "the database is down", '"mail"']);
+    isDown = false;
+    assert.equal(await queue.redrive(), 1);
+    await untilCounts("retries", { pending: 0, delayed: 0, dead: 0 });
+    assert.deepEqual(
+      seen.map((each) => [each.id, each.attempt]),
+      [1, 2, 3, 1].map((attempt) => [id, attempt]),
+    );
+    await worker.stop();
+  }));
+
+test("jobs that cannot be decoded, fail permanently, time out or are too large become dead, and others run", () =>
+  scene.play(async () => {
+    const configs = { "max.message.bytes": "10000" };
+    await scene.kafka.admin().topics.create(["bad", "bad.dead"].map((name) => ({ name, partitions: 1, configs })));
+    const queue = scene.kafka.queue("bad");
+    for (const value of ["permanent", "slow"]) await queue.add(value);
+    await assert.rejects(queue.add("x".repeat(7000)), { code: "MESSAGE_TOO_LARGE" });
+    const producer = scene.kafka.producer();
+    for (const value of ["{", null, JSON.stringify("x".repeat(9900))]) await producer.send("bad", { value });
+    await producer.send("bad", { value: '"good"', headers: { "samsa.job.at": "soon", "samsa.job.attempt": "-1" } });
+    const seen: string[] = [];
+    const handler = async ({ value, signal, attempt }: Job<string>): Promise<void> => {
+      if (value === "permanent") throw new PermanentError("no such user");
+      if (value.length > 100) throw new Error("large");
+      if (value === "slow") await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      seen.push(`${value} ${attempt}`);
+    };
+    const worker = startWorker("bad", handler, { attempts: 2, timeoutMs: 1000 });
+    await untilCounts("bad", { pending: 0, delayed: 0, dead: 5 });
+    assert.deepEqual(seen, ["good 1", "slow 1", "slow 2"]);
+    const errors = (await readDeadJobs(scene.kafka, "bad", 10)).map(({ error }) => error).join("\n");
+    for (const reason of [/no such user/, /cannot be deserialized/, /is null/, /too large/, /did not finish the job/])
+      assert.match(errors, reason);
+    await worker.stop();
+  }));
+
+test("jobs that are added in a transaction run only if it commits, and its markers stop nothing", () =>
+  scene.play(async () => {
+    const producer = scene.kafka.producer({ transactionalId: "jobs", value: text });
+    const queue = scene.kafka.queue<{ name: string }>("once");
+    const addBoth = (name: string, isAborted: boolean) =>
+      producer.transaction(async (transaction) => {
+        void queue.add({ name }, { transaction });
+        const later = queue.add({ name: `${name} later` }, { transaction, delayMs: 500 });
+        if (isAborted) throw new Error(await later);
+      });
+    await addBoth("committed", false);
+    await assert.rejects(addBoth("aborted", true));
+    const seen: string[] = [];
+    const slow = Promise.withResolvers<void>();
+    const worker = startWorker<{ name: string }>("once", ({ value }) =>
+      value.name === "slow" ? slow.promise : seen.push(value.name),
+    );
+    await untilCounts("once", { pending: 0, delayed: 0, dead: 0 });
+    assert.deepEqual(seen, ["committed", "committed later"]);
+    await queue.add({ name: "slow" });
+    for (let index = 0; index < 1100; index++)
+      await producer.transaction((transaction) => queue.add({ name: "fast" }, { transaction }));
+    await until("the jobs behind the slow one have run", () => seen.length === 1102);
+    slow.resolve();
+    await worker.stop();
+  }));
+
+test("workers share slow jobs, and a deploy waits for them and runs none twice", () =>
+  scene.play(async () => {
+    const done: number[][] = [];
+    const start = () => {
+      const own: number[] = [];
+      done.push(own);
+      const handler = ({ value }: Job<number>) => sleep(40_000).then(() => own.push(value));
+      return startWorker("deploy", handler, { concurrency: 2, attempts: 1 });
+    };
+    const old = [start(), start(), start()];
+    await sleep(10_000);
+    const queue = scene.kafka.queue<number>("deploy");
+    await Promise.all(Array.from({ length: 12 }, (_, index) => queue.add(index, { delayMs: index < 6 ? 0 : 20_000 })));
+    await sleep(5000);
+    const fresh = [start(), start(), start()];
+    await Promise.all(old.map(({ stop }) => stop()));
+    await until("all jobs have run", () => done.flat().length >= 12, 60_000);
+    await Promise.all(fresh.map(({ stop }) => stop()));
+    assert.deepEqual([done.map(({ length }) => length), new Set(done.flat()).size], [[2, 2, 2, 2, 2, 2], 12]);
+    await untilCounts("deploy", { pending: 0, delayed: 0, dead: 0 });
+  }));
+
+test("a job whose workers are lost twice fails an attempt, and their signals abort", () =>
+  scene.play(async () => {
+    await scene.kafka.queue("lost").add("job");
+    const seen: Job<string>[] = [];
+    for (let round = 1; round <= 3; round++) {
+      const worker = startWorker<string>("lost", (job) => (seen.push(job) < 3 ? new Promise(() => {}) : undefined), {
+        timeoutMs: 0,
+      });
+      await until("the job has started", () => seen.length === round);
+      await worker.stop(1000);
+    }
+    assert.deepEqual(
+      seen.map(({ attempt, signal }) => `${attempt} ${signal.aborted}`),
+      ["1 true", "1 true", "2 false"],
+    );
+  }));
+
+test("a minute's outage of the handler's database or of the broker makes no job dead", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<number>("outage");
+    await Promise.all(Array.from({ length: 100 }, (_, index) => queue.add(index)));
+    const done = new Set<number>();
+    const signals: AbortSignal[] = [];
+    const upAtMs = clock.nowMs() + 60_000;
+    const worker = startWorker<number>("outage", async ({ value, signal }) => {
+      if (value === 0 && signals.push(signal) === 1) await sleep(100_000);
+      await sleep(100);
+      if (clock.nowMs() < upAtMs) throw new Error("the database is down");
+      done.add(value);
+    });
+    await sleep(20_000);
+    await node.stop();
+    await sleep(60_000);
+    assert.equal(signals[0]?.aborted, true);
+    await node.start();
+    await until("all jobs have run", () => done.size === 100, 120_000);
+    await worker.stop();
+    assert.equal((await queue.counts()).dead, 0);
+  }));
