@@ -6,7 +6,7 @@ import type { KafkaConfig } from "./api/configuration.ts";
 import type { Consumer, ConsumerConfig } from "./api/consumer.ts";
 import type { EventsOfConsumer } from "./api/events.ts";
 import type { Producer, ProducerConfig } from "./api/producer.ts";
-import { checkArgument, configWithoutNaN } from "./common/arguments.ts";
+import { configWithoutNaN } from "./common/arguments.ts";
 import { connectionEventKeys, InstrumentationEmitter } from "./common/events.ts";
 import type { TransactionalCommitListeners } from "./common/offsets.ts";
 import { resolveRetryPolicy } from "./common/retries.ts";
@@ -28,10 +28,6 @@ export class Kafka {
   readonly #commits: TransactionalCommitListeners = new Set();
 
   constructor(config: KafkaConfig, own: typeof factories = factories) {
-    checkArgument(
-      "withResolvers" in Promise,
-      `@samsa/kafkajs needs Node 22 or later, but this is Node ${process.versions.node}`,
-    );
     this.#settings = resolveConnectionSettings(config);
     this.#factories = own;
   }

@@ -39,7 +39,8 @@ export function HealthFindings({ findings }: Pick<PlatformHealth, "findings">) {
 function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: OwnedProblem }) {
   const [isOpen, setOpen] = useState(false);
   const queries = useQueryClient();
-  if (!useCanModifyCluster()) return null;
+  const { kind, name } = owner;
+  if (!useCanModifyCluster() || kind === "queue") return null;
   return (
     <>
       <p>
@@ -52,7 +53,7 @@ function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: Own
           title={`Acknowledge ${code} of ${owner.name}?`}
           command={["health", "acknowledge", owner.kind, owner.name, "--code", code]}
           action="Acknowledge the problem"
-          change={() => callApi("acknowledgeProblems", { ...owner, code })}
+          change={() => callApi("acknowledgeProblems", { kind, name, code })}
           done={() => {
             setOpen(false);
             void queries.invalidateQueries({ queryKey: ["health"] });
