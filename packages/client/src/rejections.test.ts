@@ -12,6 +12,7 @@ const throwing: ReadonlySet<string> = new Set([
   "producer",
   "consumer",
   "shareConsumer",
+  "queue",
   "partitionReader",
   "fencedWriter",
   "limitedProducer",
@@ -47,6 +48,7 @@ test("every asynchronous client method rejects instead of throwing when its argu
     "transactional producer": () => kafka.producer({ transactionalId: "payer", deliveryTimeoutMs: 10 }),
     consumer: () => kafka.consumer({ group: "readers", topics: "orders" }),
     "share consumer": () => kafka.shareConsumer({ group: "workers", topics: "orders" }),
+    queue: () => kafka.queue("jobs"),
     ...Object.fromEntries(Object.entries(admin).map(([name, part]) => [`admin.${name}`, () => part as object])),
   };
   assert(Object.keys(parts).length > 12, "the parts of the administration are there");
