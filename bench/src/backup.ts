@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- backup`: the rate and the peak memory of `samsa backup` and `samsa restore` with a folder, for two
- * sizes. The exit code is 1 if the memory grows with the size.
+ * sizes, beside `cp` and `sync` of the same files. The exit code is 1 if the memory grows with the size.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,6 +20,8 @@ const printPeak = "data:text/javascript,process.on('exit',()=>console.error('pea
 export async function runBackupBench(name: keyof typeof sizes): Promise<void> {
   const [small, large] = [await measure(sizes[name][0]), await measure(sizes[name][1])];
   console.log("| command | size | MB/s | peak memory |\n|---|--:|--:|--:|");
+  for (const { bytes, copySeconds } of [small, large])
+    console.log(`| \`cp\` and \`sync\` | ${bytes / 1e9} GB | ${(bytes / 1e6 / copySeconds).toFixed(0)} | |`);
   for (const command of ["backup", "restore"] as const) {
     for (const { bytes, [command]: result } of [small, large])
       console.log(
@@ -39,9 +41,21 @@ async function measure(bytes: number) {
       return timed(["backup", location, "--bootstrap-server", brokers]);
     });
     const restore = await withBroker((brokers) => timed(["restore", location, "--bootstrap-server", brokers]));
-    return { bytes, backup, restore };
+    return { bytes, backup, restore, copySeconds: await timeCopy(location) };
   } finally {
     rmSync(location, { recursive: true });
+  }
+}
+
+/** Both commands flush what they write, so the copy does, too. */
+async function timeCopy(folder: string): Promise<number> {
+  const copy = `${folder}-copy`;
+  const startMs = performance.now();
+  try {
+    await run("sh", ["-ec", 'cp -R "$0" "$1"; sync -f "$1"', folder, copy], { timeoutMs: 3_600_000 });
+    return (performance.now() - startMs) / 1000;
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
   }
 }
 
