@@ -16,10 +16,40 @@ clusterId: ""
 clusterDomain: cluster.local
 
 # Servers on each node, from: registry, connect, sql, tables, web.
+# Several nodes with tables need one location: samsa.tables.location in `config`, such as s3://lake/tables.
 servers: []
 
 # The protocol of the listeners BROKER and CONTROLLER. With PLAINTEXT, every pod that reaches them has full access.
 securityProtocol: PLAINTEXT
+
+tls:
+  # A Secret with node.pem, ca.pem and client.properties of `samsa security init`. It replaces securityProtocol, and
+  # enables ACLs. Clients log in with a certificate on port 9092, or with a SCRAM password on port 9094.
+  secretName: ""
+
+# A listener for clients outside of Kubernetes, with TLS and SCRAM passwords. Each pod gets a Service.
+external:
+  # With example.com, the pod kafka-0 is advertised as kafka-0.example.com:9095. Requires tls.secretName.
+  domain: ""
+  type: LoadBalancer
+  annotations: {}
+
+# The pod's label that has its rack. From 1.35 on, Kubernetes copies topology.kubernetes.io/zone from the machine.
+rackLabel: ""
+# Or the rack of each pod, in their order. This does not place the pods, so name the zones of their volumes.
+racks: []
+
+# A CronJob for `samsa backup`. It gets serviceAccountName, extraEnv and extraVolumes, too.
+backup:
+  # s3://BUCKET/PREFIX, or a folder in extraVolumeMounts. Empty for no backups.
+  location: ""
+  schedule: "0 * * * *"
+  keep: 48
+  # Such as [--exclude-topics, "logs-*"].
+  extraArgs: []
+
+# An existing service account, for example with a role for a bucket.
+serviceAccountName: ""
 
 # Keys of server.properties. They override those of the chart.
 config: {}
@@ -29,6 +59,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 storage:
+  # The manual has the steps to enlarge it.
   size: 20Gi
   # Empty for the default class.
   className: ""
@@ -40,6 +71,9 @@ resources:
 
 # A clean shutdown moves the node's leaders and flushes its logs.
 terminationGracePeriodSeconds: 120
+# Before that, a pod waits this long while another node is down or not in sync. With 0 it stops at once.
+stopWaitSeconds: 3600
 podAnnotations: {}
+affinity: {}
 nodeSelector: {}
 tolerations: []

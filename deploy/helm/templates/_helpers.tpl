@@ -20,11 +20,33 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- define "samsa.config" -}}
 {{- $copies := min 3 (int .Values.controllers) }}
 {{- $inSync := max 1 (sub $copies 1) }}
-advertised.listeners: BROKER://$(POD_NAME).{{ include "samsa.domain" . }}:9092
+{{- $host := printf "$(POD_NAME).%s" (include "samsa.domain" .) }}
+{{- $tls := (.Values.tls).secretName }}
+{{- $outside := (.Values.external).domain }}
+listeners: BROKER://:9092{{ if $tls }},USERS://:9094{{ end }}{{ if $outside }},EXTERNAL://:9095{{ end }},CONTROLLER://:9093
+advertised.listeners: BROKER://{{ $host }}:9092{{ if $tls }},USERS://{{ $host }}:9094{{ end }}{{ with $outside }},EXTERNAL://$(POD_NAME).{{ . }}:9095{{ end }}
 controller.listener.names: CONTROLLER
 controller.quorum.voters: {{ include "samsa.voters" . }}
 inter.broker.listener.name: BROKER
+{{- if $tls }}
+listener.security.protocol.map: BROKER:SSL,CONTROLLER:SSL,USERS:SASL_SSL,EXTERNAL:SASL_SSL
+{{- range $listener := compact (list "users" (ternary "external" "" (not (empty $outside)))) }}
+listener.name.{{ $listener }}.sasl.enabled.mechanisms: SCRAM-SHA-256,SCRAM-SHA-512
+{{- range list "scram-sha-256" "scram-sha-512" }}
+listener.name.{{ $listener }}.{{ . }}.sasl.jaas.config: org.apache.kafka.common.security.scram.ScramLoginModule required;
+{{- end }}
+{{- end }}
+ssl.keystore.type: PEM
+ssl.keystore.location: /etc/samsa/tls/node.pem
+ssl.truststore.type: PEM
+ssl.truststore.location: /etc/samsa/tls/ca.pem
+ssl.client.auth: required
+ssl.principal.mapping.rules: RULE:CN=([^,]*)/$1/,DEFAULT
+authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users: User:admin;User:node
+{{- else }}
 listener.security.protocol.map: BROKER:{{ .Values.securityProtocol }},CONTROLLER:{{ .Values.securityProtocol }}
+{{- end }}
 log.dirs: /var/lib/samsa/data
 default.replication.factor: {{ $copies }}
 offsets.topic.replication.factor: {{ $copies }}
@@ -37,6 +59,41 @@ samsa.metrics.host: 0.0.0.0
 samsa.metrics.port: 9404
 {{- with .Values.servers }}
 samsa.servers: {{ join "," . }}
+{{- end }}
+{{- end }}
+
+{{/* What the nodes and the backup job share. `--reuse-values` leaves out the defaults of values that are new. */}}
+{{- define "samsa.pod" -}}
+{{- with .Values.serviceAccountName }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+automountServiceAccountToken: false
+# A service named kafka would add variables that look like settings.
+enableServiceLinks: false
+imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+volumes:
+  {{- with (.Values.tls).secretName }}
+  - { name: samsa-tls, secret: { secretName: {{ quote . }}, defaultMode: 288 } }
+  {{- end }}
+  {{- with .Values.extraVolumes }}{{ toYaml . | nindent 2 }}{{ end }}
+{{- end }}
+
+{{- define "samsa.mounts" -}}
+{{- if (.Values.tls).secretName }}
+- { name: samsa-tls, mountPath: /etc/samsa/tls, readOnly: true }
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
 {{- end }}
 {{- end }}
 
@@ -53,10 +110,26 @@ samsa.servers: {{ join "," . }}
 {{- if lt $replicas (int .Values.controllers) }}
 {{- fail "replicas must be at least controllers. For a single node, set both to 1." }}
 {{- end }}
+{{- if and (.Values.external).domain (not (.Values.tls).secretName) }}
+{{- fail "external.domain requires tls.secretName, because everybody who reaches the listener would have full access." }}
+{{- end }}
+{{- if and (has "tables" .Values.servers) (gt $replicas 1) }}
+{{- $location := get .Values.config "samsa.tables.location" }}
+{{- $isShared := regexMatch "^(s3|https?)://" $location }}
+{{- range .Values.extraVolumeMounts }}{{ if hasPrefix .mountPath (trimPrefix "file://" $location) }}{{ $isShared = true }}{{ end }}{{ end }}
+{{- range .Values.extraEnv }}{{ if eq .name "KAFKA_SAMSA_TABLES_LOCATION" }}{{ $isShared = true }}{{ end }}{{ end }}
+{{- if not $isShared }}
+{{- fail "Each pod would write its own tables. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts." }}
+{{- end }}
+{{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $installed := index .metadata.annotations "samsa/controllers" }}
 {{- if ne $installed (toString $.Values.controllers) }}
 {{- fail (printf "controllers is %s, and cannot be changed after the installation." $installed) }}
+{{- end }}
+{{- $size := index .metadata.annotations "samsa/storage-size" }}
+{{- if and $size (ne $size (toString $.Values.storage.size)) }}
+{{- fail (printf "storage.size is %s, and Kubernetes cannot change it in a StatefulSet. Enlarge each claim with `kubectl patch pvc data-%s-0 -p '{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"%v\"}}}}'`, run `kubectl delete statefulset %s --cascade=orphan`, and repeat this command." $size $.Release.Name $.Values.storage.size $.Release.Name) }}
 {{- end }}
 {{- range untilStep $replicas (int .spec.replicas) 1 }}
 {{- if not (has (toString (add1 .)) (toStrings $.Values.removedNodes)) }}

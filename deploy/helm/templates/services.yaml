@@ -8,6 +8,9 @@ spec:
   selector: {{- include "samsa.selector" . | nindent 4 }}
   ports:
     - { name: kafka, port: 9092 }
+    {{- if (.Values.tls).secretName }}
+    - { name: users, port: 9094 }
+    {{- end }}
     {{- $ports := dict "registry" 8081 "connect" 8083 "sql" 8088 "tables" 8181 "web" 9081 }}
     {{- range .Values.servers }}
     - { name: {{ . }}, port: {{ get $ports . | required (printf "%s is not a server: expected registry, connect, sql, tables or web." .) }} }
@@ -27,3 +30,26 @@ spec:
     - { name: kafka, port: 9092 }
     - { name: controller, port: 9093 }
     - { name: metrics, port: 9404 }
+{{- if (.Values.external).domain }}
+{{- range until (int .Values.replicas) }}
+{{- $pod := printf "%s-%d" $.Release.Name . }}
+---
+# A client connects to each node by its own name.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $pod }}-external
+  labels: {{- include "samsa.selector" $ | nindent 4 }}
+  annotations:
+    {{- $name := dict "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $pod $.Values.external.domain) }}
+    {{- merge (deepCopy ($.Values.external.annotations | default dict)) $name | toYaml | nindent 4 }}
+spec:
+  type: {{ $.Values.external.type | default "LoadBalancer" }}
+  # A node leads partitions before all its replicas have caught up, and while it waits to stop.
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
+  ports:
+    - { name: kafka, port: 9095 }
+{{- end }}
+{{- end }}

@@ -1,4 +1,11 @@
 {{- include "samsa.check" . -}}
+{{- $config := include "samsa.config" . | fromYaml }}
+{{- range $key, $value := .Values.config }}{{ $_ := set $config $key $value }}{{ end }}
+{{- $ofBrokers := list }}
+{{- range include "samsa.value" $config.listeners | nospace | splitList "," }}
+{{- if not (hasPrefix "CONTROLLER:" .) }}{{ $ofBrokers = append $ofBrokers . }}{{ end }}
+{{- end }}
+{{- $stopWaitSeconds := hasKey .Values "stopWaitSeconds" | ternary .Values.stopWaitSeconds 3600 | int -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -6,6 +13,7 @@ metadata:
   labels: {{- include "samsa.selector" . | nindent 4 }}
   annotations:
     samsa/controllers: {{ .Values.controllers | quote }}
+    samsa/storage-size: {{ .Values.storage.size | quote }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
@@ -19,21 +27,11 @@ spec:
       annotations:
         {{- merge (deepCopy .Values.podAnnotations) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9404") | toYaml | nindent 8 }}
     spec:
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      automountServiceAccountToken: false
-      # A service named kafka would add variables that look like settings.
-      enableServiceLinks: false
-      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+      terminationGracePeriodSeconds: {{ add .Values.terminationGracePeriodSeconds $stopWaitSeconds }}
+      {{- include "samsa.pod" . | nindent 6 }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       topologySpreadConstraints:
         {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
         - topologyKey: {{ . }}
@@ -51,10 +49,16 @@ spec:
             - -c
             - |
               export KAFKA_NODE_ID=`expr "$POD_INDEX" + 1`
-              export KAFKA_PROCESS_ROLES=broker KAFKA_LISTENERS=BROKER://:9092
+              export KAFKA_PROCESS_ROLES=broker KAFKA_LISTENERS={{ join "," $ofBrokers | squote }}
               if [ "$POD_INDEX" -lt {{ .Values.controllers }} ]; then
-                export KAFKA_PROCESS_ROLES=broker,controller KAFKA_LISTENERS=BROKER://:9092,CONTROLLER://:9093
+                export KAFKA_PROCESS_ROLES=broker,controller KAFKA_LISTENERS="$KAFKA_LISTENERS,CONTROLLER://:9093"
               fi
+              {{- with .Values.racks }}
+              POD_RACK=`echo {{ join "," . | squote }} | cut -d, -f"$KAFKA_NODE_ID"`
+              {{- end }}
+              {{- if or .Values.racks .Values.rackLabel }}
+              export KAFKA_BROKER_RACK="${POD_RACK:?this pod has no rack: check racks or rackLabel}"
+              {{- end }}
               exec samsa start --from-environment
           env:
             - name: POD_NAME
@@ -65,11 +69,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+            {{- with .Values.rackLabel }}
+            - name: POD_RACK
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['{{ . }}']
+            {{- end }}
             - name: CLUSTER_ID
               value: {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 21 | printf "%sA") | quote }}
-            {{- $config := include "samsa.config" . | fromYaml }}
-            {{- range $key, $value := .Values.config }}{{ $_ := set $config $key $value }}{{ end }}
-            {{- range $key, $value := $config }}
+            {{- range $key, $value := omit $config "listeners" }}
             - name: KAFKA_{{ $key | replace "_" "__" | replace "-" "___" | replace "." "_" | upper }}
               value: {{ include "samsa.value" $value | quote }}
             {{- end }}
@@ -78,6 +86,26 @@ spec:
             - { name: kafka, containerPort: 9092 }
             - { name: controller, containerPort: 9093 }
             - { name: metrics, containerPort: 9404 }
+          {{- if $stopWaitSeconds }}
+          # A rollout only looks at the pods that it has replaced. This pod does not wait if it is not ready itself, or
+          # if the Service is gone, as after `helm uninstall`.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - node
+                  - --input-type=module
+                  - --eval
+                  - |
+                    import { lookup } from "node:dns/promises";
+                    const url = "http://127.0.0.1:9404/readyz";
+                    const isOk = (query) => fetch(url + query, { signal: AbortSignal.timeout(10000) }).then(({ ok }) => ok, () => false);
+                    const isInstalled = () => lookup("{{ include "samsa.domain" . }}").then(() => true, ({ code }) => code !== "ENOTFOUND");
+                    const endMs = Date.now() + {{ $stopWaitSeconds }} * 1000;
+                    while (Date.now() < endMs && (await isOk("?caught-up")) && !(await isOk("?others-in-sync")) && (await isInstalled()))
+                      await new Promise((resolve) => setTimeout(resolve, 1000));
+                    process.exit(0);
+          {{- end }}
           # The next pod of a rollout stops only when this one's replicas are in sync again.
           readinessProbe:
             httpGet: { path: "/readyz?caught-up", port: 9404 }
@@ -97,8 +125,7 @@ spec:
           volumeMounts:
             # Not /var/lib/kafka, where the image's own volumes would hide it. SQL's state is beside the log directory.
             - { name: data, mountPath: /var/lib/samsa }
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      volumes: {{ toJson .Values.extraVolumes }}
+            {{- include "samsa.mounts" . | nindent 12 }}
   volumeClaimTemplates:
     - metadata:
         name: data

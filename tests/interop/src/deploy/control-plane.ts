@@ -40,7 +40,7 @@ export async function startControlPlane(directory: string): Promise<ControlPlane
     "--disable-admission-plugins=ServiceAccount",
   ]).printed(/Resetting endpoints for master service/, 180_000);
   startDaemon(program("kube-controller-manager"), [
-    ...[`--kubeconfig=${env.KUBECONFIG}`, "--controllers=statefulset,disruption"],
+    ...[`--kubeconfig=${env.KUBECONFIG}`, "--controllers=statefulset,disruption,garbagecollector"],
     ...["--leader-elect=false", "--secure-port=0"],
   ]);
   await startDaemon(program("kubectl"), ["proxy", `--port=${proxyPort}`], { env }).printed(/Starting to serve/);

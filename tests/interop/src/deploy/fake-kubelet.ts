@@ -2,6 +2,7 @@
  * Runs pods as processes, each with its own network, host name and volume, and a new address at each start. It edits
  * /etc/hosts, so it needs a mount namespace of its own.
  */
+import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,12 +18,14 @@ interface Pod {
   readonly metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
   readonly spec: {
     readonly subdomain: string;
+    readonly volumes?: readonly { readonly secret?: { readonly secretName: string } }[];
     readonly containers: readonly [
       {
         readonly command: readonly string[];
         readonly env: readonly { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
         readonly workingDir: string;
         readonly readinessProbe: Probe;
+        readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
       },
     ];
   };
@@ -32,19 +35,26 @@ interface RunningPod {
   readonly pod: Pod;
   readonly address: string;
   container: Daemon | undefined;
+  preStop?: Daemon;
   isReady: boolean;
 }
 
 export interface PodHooks {
   beforeStart(name: string): Promise<void>;
   beforeStop(name: string): Promise<void>;
+  /** A pod's `preStop` hook is still running. */
+  waitsToStop?(name: string): void;
   /** A pod's readiness probe has failed. */
-  notReady(name: string, address: string): Promise<void>;
+  notReady?(name: string, address: string): Promise<void>;
 }
 
 const pollMs = 300;
+/** Stands for the mount of the chart's Secret, which would need a folder in the machine's /etc. */
+const secretPath = "/etc/samsa/tls";
 
 export class FakeKubelet {
+  /** The names of the pods whose containers are killed, and are not started again. */
+  readonly broken = new Set<string>();
   readonly #plane: ControlPlane;
   readonly #directory: string;
   readonly #hooks: PodHooks;
@@ -70,6 +80,11 @@ export class FakeKubelet {
     ).join("\n");
   }
 
+  /** Replaces the path of the Secret in a pod's setting or argument. */
+  mounted(text: string): string {
+    return text.replace(secretPath, join(this.#directory, "secret"));
+  }
+
   /** Only ends by rejecting. */
   async run(): Promise<never> {
     const [node, args] = samsaCommand([]);
@@ -86,6 +101,18 @@ export class FakeKubelet {
     const { name, uid, deletionTimestamp } = pod.metadata;
     const running = this.#pods.get(uid) ?? (await this.#bind(pod));
     if (deletionTimestamp !== undefined) {
+      const preStop = pod.spec.containers[0].lifecycle?.preStop.exec.command;
+      if (preStop !== undefined) {
+        running.preStop ??= startDaemon("ip", [
+          "netns",
+          "exec",
+          uid.slice(0, 8),
+          process.execPath,
+          ...preStop.slice(1),
+        ]);
+        if (running.preStop.process.exitCode === null) return this.#hooks.waitsToStop?.(name);
+        assert.equal(running.preStop.process.exitCode, 0, running.preStop.output());
+      }
       await this.#hooks.beforeStop(name);
       if (running.container?.process.exitCode === null) await running.container.end("SIGTERM", 120_000);
       this.#pods.delete(uid);
@@ -93,12 +120,15 @@ export class FakeKubelet {
       await this.#plane.request("DELETE", `pods/${name}?gracePeriodSeconds=0`);
       return;
     }
-    if (running.container?.process.exitCode !== null) await this.#startContainer(running);
+    if (this.broken.has(name)) {
+      await running.container?.end("SIGKILL");
+      running.container = undefined;
+    } else if (running.container?.process.exitCode !== null) await this.#startContainer(running);
     const { path, port } = pod.spec.containers[0].readinessProbe.httpGet;
     const response = await fetch(`http://${running.address}:${port}${path}`).catch(() => undefined);
     await response?.arrayBuffer();
     const isReady = response?.ok === true;
-    if (!isReady) await this.#hooks.notReady(name, running.address);
+    if (!isReady) await this.#hooks.notReady?.(name, running.address);
     if (isReady === running.isReady) return;
     running.isReady = isReady;
     const conditions = [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: new Date() }];
@@ -138,17 +168,26 @@ export class FakeKubelet {
       `cd ${workingDir}`,
       'exec "$@"',
     ];
-    const env = { ...variablesOf(running.pod), PATH: `${this.#directory}:${process.env.PATH}` };
+    for (const { secret } of spec.volumes ?? []) if (secret !== undefined) await this.#writeSecret(secret.secretName);
+    const variables = Object.entries(variablesOf(running.pod)).map(([name, value]) => [name, this.mounted(value)]);
+    const env = { ...Object.fromEntries(variables), PATH: `${this.#directory}:${process.env.PATH}` };
     const inPod = ["netns", "exec", metadata.uid.slice(0, 8), "unshare", "--uts", "sh", "-ec", script.join("\n"), "sh"];
     running.container = startDaemon("ip", [...inPod, ...command], { env });
   }
 
+  async #writeSecret(name: string): Promise<void> {
+    const folder = this.mounted(secretPath);
+    const { data } = await this.#plane.request<{ data: Record<string, string> }>("GET", `secrets/${name}`);
+    if (mkdirSync(folder, { recursive: true }) === undefined) return;
+    for (const [file, content] of Object.entries(data)) writeFileSync(join(folder, file), content, "base64");
+  }
+
   #writeHosts(): void {
-    const lines = Array.from(
-      this.#pods.values(),
-      ({ address, pod: { metadata, spec } }) =>
-        `${address} ${metadata.name}.${spec.subdomain}.default.svc.cluster.local ${metadata.name}\n`,
-    );
+    const lines = Array.from(this.#pods.values(), ({ address, pod: { metadata, spec } }) => {
+      const domain = `${spec.subdomain}.default.svc.cluster.local`;
+      const services = `${domain} kafka.default.svc.cluster.local ${metadata.name}.example.com`;
+      return `${address} ${metadata.name}.${domain} ${metadata.name}\n${address} ${services}\n`;
+    });
     writeFileSync(join(this.#directory, "hosts"), `127.0.0.1 localhost\n${lines.join("")}`);
   }
 }

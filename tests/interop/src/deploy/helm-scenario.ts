@@ -1,4 +1,4 @@
-/** The program of `kubernetes.interop.test.ts`, which gives it namespaces of its own and a directory. */
+/** A program of `kubernetes.interop.test.ts`, which gives it namespaces of its own and a directory. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -4,14 +4,20 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 
-test("the Helm chart installs, does a rolling restart with slow followers, and scales to four nodes and back without a failed send", (context) => {
+function runScenario(context: TestContext, file: string): void {
   const directory = mkdtempSync(join(tmpdir(), "samsa-kubernetes-"));
   context.after(() => rmSync(directory, { recursive: true, force: true }));
   const asRoot = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
   const namespaces = [...asRoot, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
-  const program = [process.execPath, join(import.meta.dirname, "helm-scenario.ts"), directory];
+  const program = [process.execPath, join(import.meta.dirname, file), directory];
   const options = { stdio: "inherit", timeout: 1_200_000, killSignal: "SIGKILL" } as const;
   assert.equal(spawnSync("unshare", [...namespaces, ...program], options).status, 0);
-});
+}
+
+test("the Helm chart installs, does a rolling restart with slow followers, and scales to four nodes and back without a failed send", (context) =>
+  runScenario(context, "helm-scenario.ts"));
+
+test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup", (context) =>
+  runScenario(context, "second-day-scenario.ts"));
