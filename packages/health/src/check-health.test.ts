@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { checkHealth } from "./check-health.ts";
-import { checkNodeStop } from "./checks/node-stop.ts";
+import { checkNodeErase, checkNodeStop } from "./checks/node-stop.ts";
 import type { ClusterState, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
@@ -123,4 +123,31 @@ test("the health check's advice for low disk space states the size of the topic'
   const configs = new Map(Object.entries({ "cleanup.policy": "delete", "segment.bytes": "1048576" }));
   const [low] = checkHealth(stateWith({ logDirectories, topicConfigs: new Map([["t", configs]]) }));
   assert.match(low?.advice ?? "", /newest 1(\.0)? GiB of each partition, of which the largest has 100(\.0)? GiB/);
+});
+
+test("a node may not be erased if it has the last in-sync replica or a vote that the quorum needs, also while it is down", () => {
+  const mayErase = (state: ClusterState) => checkNodeErase(state, [2]).mayStop;
+  assert.equal(verdict(withPartition([2], [2], 1), 2), "may stop no-leader");
+  assert.equal(mayErase(withPartition([2], [2], 1)), false);
+  assert.equal(mayErase(withPartition([2], [], 1, 2)), false);
+  assert.equal(mayErase(withPartition([1, 2], [2], 1)), false);
+  assert.equal(mayErase(withPartition([1, 2], [1, 2], 1, 1)), false);
+  assert.equal(mayErase(stateWith({ quorum: quorumOf([replica(1), replica(2)]) })), false);
+  assert.equal(mayErase(withPartition([1, 2], [1, 2], 2)), true);
+  assert.equal(mayErase(withPartition([1, 2], [1], 1, 2)), true);
+  assert.equal(mayErase(withPartition([1], [1], 1)), true);
+});
+
+test("a full disk with partitions below two segments gets a retention that frees one, or the reason why none can", () => {
+  const findingFor = (sizeInBytes: number) => {
+    const replicas = [{ topic: "t", partition: 0, sizeInBytes, offsetLag: 0, isFuture: false }];
+    const logDirectories = new Map([
+      [1, [{ path: "/d", totalBytes: 2000, usableBytes: 1, isCordoned: false, replicas }]],
+    ]);
+    const configs = new Map(Object.entries({ "cleanup.policy": "delete", "segment.bytes": "1000" }));
+    const state = stateWith({ logDirectories, topicConfigs: new Map([["t", configs]]) });
+    return checkHealth(state).find(({ code }) => code === "disk-low");
+  };
+  assert.equal(findingFor(1500)?.command, "samsa configs alter --topic=t retention.bytes=500");
+  assert.match(findingFor(900)?.advice ?? "", /only whole segments.*samsa delete-records/);
 });

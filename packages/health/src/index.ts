@@ -7,6 +7,6 @@ export {
   type HealthFinding,
   isActionableFinding,
 } from "./checks/finding.ts";
-export { checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
+export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";

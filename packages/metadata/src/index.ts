@@ -19,6 +19,7 @@ export {
 } from "./controller/controller-apis.ts";
 export {
   lowestMetadataVersion,
+  oldKafkaReason,
   supportedFeatures,
   UnsupportedFeatureLevelError,
 } from "./features/feature-levels.ts";

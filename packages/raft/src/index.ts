@@ -28,3 +28,4 @@ export { createRaftClient, type RaftOptions } from "./raft-driver.ts";
 export type { ReplicatedLog } from "./replicated-log.ts";
 export type { MetadataRetentionConfig } from "./retention.ts";
 export type { RecordSerde } from "./serde.ts";
+export { findLastStoredRecord, storedRecordFiles } from "./stored-records.ts";

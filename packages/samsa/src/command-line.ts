@@ -74,6 +74,11 @@ function addCompletion(program: Command): void {
 const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
 const path = (value: string) => resolveFromCallerDirectory(value);
 
+function parseNodeId(text: string): number {
+  if (!/^\d+$/.test(text.trim())) throw new InvalidArgumentError("Expected a node id such as 2.");
+  return Number(text);
+}
+
 function addStart(program: Command): void {
   const start = program
     .command("start")
@@ -101,6 +106,7 @@ function addStart(program: Command): void {
       path,
     )
     .option("--controller", "with --join: also become a voter of the controller quorum")
+    .option("--replace <id>", "with --join: take the place of this node, which has lost its disk", parseNodeId)
     .option("--port <number>", "the port for clients, or that of the first node", count)
     .option(
       "--remote-storage <location>",

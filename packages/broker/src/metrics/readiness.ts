@@ -2,8 +2,9 @@
 import type { NodeServices } from "../handlers/node-services.ts";
 
 /** Returns one sentence for each reason; empty if the node is ready. */
-export function notReadyReasons({ config, partitions, raft }: NodeServices): string[] {
-  const reasons: string[] = [];
+export function notReadyReasons({ config, partitions, raft, tls, world }: NodeServices): string[] {
+  const expired = tls.expiries.filter(({ expiresMs }) => expiresMs <= world.clock.nowMs());
+  const reasons = expired.map(({ listener }) => `The certificate of ${listener} has expired.`);
   const { cluster, provenance } = partitions.visible;
   if (raft.leader.leaderId < 0) reasons.push("This node knows of no active controller.");
   const behind = (raft.quorumHighWatermark ?? 0) - provenance.lastContainedOffset - 1;
@@ -27,4 +28,18 @@ export function replicasOutOfSyncReasons({ config: { nodeId }, partitions }: Nod
       if (leader >= 0 && replicas.includes(nodeId) && !isr.includes(nodeId) && !addingReplicas.includes(nodeId))
         behind++;
   return behind === 0 ? [] : [`${behind} of this node's replicas are not in sync yet.`];
+}
+
+/** Why a planned stop of this node should wait: another broker is down, or has not caught up with its partitions. */
+export function otherBrokersBehindReasons({ config: { nodeId }, partitions }: NodeServices): string[] {
+  const { cluster, topics } = partitions.visible;
+  const behind = new Set<number>();
+  for (const { id, fenced, inControlledShutdown } of cluster.brokers.values())
+    if (fenced || inControlledShutdown) behind.add(id);
+  for (const topic of topics.byName.values())
+    for (const { replicas, isr, addingReplicas } of topic.partitions.values())
+      if (isr.includes(nodeId))
+        for (const id of replicas) if (!isr.includes(id) && !addingReplicas.includes(id)) behind.add(id);
+  behind.delete(nodeId);
+  return Array.from(behind, (id) => `Node ${id} is down, or its replicas are not in sync.`);
 }

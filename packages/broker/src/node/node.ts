@@ -30,7 +30,7 @@ import type { FaultInjector } from "../faults/fault-injector.ts";
 import { bufferPoolIdleBytesMax, shutdownDrainTimeoutMs } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
-import { notReadyReasons, replicasOutOfSyncReasons } from "../metrics/readiness.ts";
+import { notReadyReasons, otherBrokersBehindReasons, replicasOutOfSyncReasons } from "../metrics/readiness.ts";
 import type { RemoteLogSummary } from "../partitions/partition.ts";
 import type { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { type NodeComponents, openNode } from "./node-parts.ts";
@@ -75,7 +75,10 @@ export interface KafkaNode {
    * Why clients cannot use the node now; empty if it is ready. With `caughtUp` its replicas must be in sync, too, until
    * a call has found that once: a follower that is slow later must not take its node out of service.
    */
-  reasonsAgainstReadiness(options?: { readonly caughtUp?: boolean }): readonly string[];
+  reasonsAgainstReadiness(options?: {
+    readonly caughtUp?: boolean;
+    readonly othersInSync?: boolean;
+  }): readonly string[];
   /** The segments of the topic's partitions on this node, by partition index; empty unless the node runs. */
   inspectSegments(topic: string): Promise<ReadonlyMap<number, readonly SegmentDescription[]>>;
   /** What remote storage has of the topic's partitions on this node, by partition index; empty unless the node runs. */
@@ -210,11 +213,12 @@ class RunningNode implements KafkaNode {
     return this.#watched;
   }
 
-  reasonsAgainstReadiness({ caughtUp = false } = {}): readonly string[] {
+  reasonsAgainstReadiness({ caughtUp = false, othersInSync = false } = {}): readonly string[] {
     if (this.#stopping !== undefined) return ["The node is shutting down."];
     const services = this.#parts?.services;
     if (services === undefined) return ["The node is starting."];
     const reasons = notReadyReasons(services);
+    if (othersInSync) reasons.push(...otherBrokersBehindReasons(services));
     if (!caughtUp || this.#hasCaughtUp || reasons.length > 0) return reasons;
     const behind = replicasOutOfSyncReasons(services);
     this.#hasCaughtUp = behind.length === 0;

@@ -33,6 +33,7 @@ const nodeTimeoutShare = 1 / 6;
 export function defineCommand(command: Command, terminal: Terminal): void {
   command
     .option("--without <ids>", "check only whether these nodes may stop now, such as 2 or 2,5", parseNodeIds)
+    .option("--erase", "with --without: check that no partition and no quorum is lost with their disks")
     .option("--wait [seconds]", "with --without: wait until they may, or at most this long", parseWholeNumber)
     .option("--ignore <codes>", "leave out findings with these codes, such as single-replicas", parseFindingCodes);
   addClusterOptions(command);
@@ -41,6 +42,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action(async (options: HealthOptions) => {
     const { without, wait, ignore, timeout = 0 } = options;
     if (wait !== undefined && without === undefined) throw new StartError("--wait requires --without.");
+    if (options.erase && without === undefined) throw new StartError("--erase requires --without.");
     if (ignore !== undefined && without !== undefined) throw new StartError("--ignore cannot be used with --without.");
     const nodeTimeoutMs = timeout * nodeTimeoutShare;
     await using kafka = await openKafka(options);

@@ -81,18 +81,22 @@ function freeingSpace(
   const general = "Enlarge the disk, add a node, or delete topics";
   const [largest] = Array.from(
     Map.groupBy(replicas, ({ topic }) => topic),
-    ([topic, ofTopic]) => ({
-      topic,
-      configs: topicConfigs.get(topic),
-      bytes: sizeOf(ofTopic),
-      keptBytes: Math.floor(ofTopic.reduce((max, { sizeInBytes }) => Math.max(max, sizeInBytes), 0) / 2),
-    }),
+    ([topic, ofTopic]) => {
+      const configs = topicConfigs.get(topic);
+      const largestBytes = ofTopic.reduce((max, { sizeInBytes }) => Math.max(max, sizeInBytes), 0);
+      // A segment is deleted only if `retention.bytes` remain without it.
+      const keptBytes = Math.min(Math.floor(largestBytes / 2), largestBytes - Number(configs?.get("segment.bytes")));
+      return { topic, configs, bytes: sizeOf(ofTopic), keptBytes };
+    },
   )
     .filter(({ topic, configs }) => !topic.startsWith("_") && configs?.get("cleanup.policy") === "delete")
-    .filter(({ keptBytes, configs }) => keptBytes >= Number(configs?.get("segment.bytes")))
+    .filter(({ keptBytes }) => keptBytes > 0)
     .toSorted((a, b) => b.bytes - a.bytes);
   if (largest === undefined)
-    return { advice: `${general}. This lists the largest replicas:`, command: "samsa log-dirs describe" };
+    return {
+      advice: `${general}. Retention frees only whole segments, so a smaller partition must be emptied with samsa delete-records; a lower segment.bytes avoids that next time. This lists the largest replicas:`,
+      command: "samsa log-dirs describe",
+    };
   const { topic, bytes, keptBytes, configs } = largest;
   const isTiered = configs?.get("remote.storage.enable") === "true";
   // The setting also applies to the partitions on other nodes, which may be much larger.

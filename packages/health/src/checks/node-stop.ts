@@ -12,7 +12,7 @@ const voterLagMsMax = 2000;
 
 export interface NodeStopObstacle {
   /** `unknown`: the quorum or the settings of a topic could not be read. */
-  readonly kind: "quorum" | "no-leader" | "below-min-insync-replicas" | "unknown";
+  readonly kind: "quorum" | "no-leader" | "below-min-insync-replicas" | "unknown" | "last-replica";
   /** True if there is no spare voter or replica, so that not even one node can ever stop without this effect. */
   readonly isPermanent: boolean;
   /** A whole sentence. */
@@ -29,6 +29,30 @@ export interface NodeStopCheckResult {
 export function checkNodeStop(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheckResult {
   const obstacles = [...quorumObstacles(state, nodeIds), ...partitionObstacles(state, nodeIds)];
   return { mayStop: obstacles.every(({ isPermanent }) => isPermanent), obstacles };
+}
+
+/** Like `checkNodeStop`, for nodes that return without their data. They may already be down. */
+export function checkNodeErase(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheckResult {
+  const down = downBrokerIds(state);
+  const lost = state.partitions.filter(
+    (partition) =>
+      partition.replicas.some((id) => nodeIds.includes(id)) &&
+      liveInSyncReplicas(partition, down).every((id) => nodeIds.includes(id)),
+  );
+  const partitions = lost.map(({ topic, partition }) => ({ topic, partition }));
+  const ofRecords: NodeStopObstacle = {
+    kind: "last-replica",
+    isPermanent: lost.some(({ replicas }) => replicas.every((id) => nodeIds.includes(id))),
+    reason: `${formatPartitionSummary(partitions)} would be lost, because no other replica is in sync. samsa reassign --replication-factor 3 --internal adds replicas.`,
+    partitions,
+  };
+  const obstacles = [
+    ...(lost.length === 0 ? [] : [ofRecords]),
+    ...checkNodeStop(state, nodeIds).obstacles.filter(({ kind }) => kind !== "no-leader"),
+  ];
+  // A voter regains its vote only from a majority of the others.
+  const mayStop = obstacles.every(({ kind, isPermanent }) => isPermanent && kind === "below-min-insync-replicas");
+  return { mayStop, obstacles };
 }
 
 function quorumObstacles(state: ReplicationState, nodeIds: readonly number[]): NodeStopObstacle[] {

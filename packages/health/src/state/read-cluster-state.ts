@@ -41,7 +41,9 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
     reader.queues(replicas.partitions, up),
   ]);
   const quorum = await reader.quorum();
-  const reassignments = KafkaError.is(quorum) ? undefined : await reader.reassignments();
+  // The controller of a diskless node responds only when its journal continues.
+  const isStalled = replicas.brokers.some(({ health }) => health?.journalProblem !== undefined);
+  const reassignments = KafkaError.is(quorum) || isStalled ? undefined : await reader.reassignments();
   return {
     ...replicas,
     quorum,

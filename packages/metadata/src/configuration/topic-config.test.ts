@@ -86,7 +86,7 @@ test("invalid topic configs are rejected with the messages of Kafka's controller
     ],
     [
       { "remote.storage.enable": "true" },
-      "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Controllers need remote.log.storage.system.enable=true, too.",
+      "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Start all nodes, also the controllers, with samsa start --remote-storage LOCATION (remote.log.storage.system.enable).",
     ],
     [{ "segment.bytes": "5" }, "Invalid value 5 for configuration segment.bytes: Value must be at least 1048576"],
     [

@@ -151,7 +151,7 @@ function remoteStorageError(
   if (!isRemoteStorageEnabled(overrides))
     return isRemoteStorageEnabled(existing) ? switchOffError(overrides, broker) : undefined;
   if (!broker.boolean("remote.log.storage.system.enable"))
-    return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Controllers need remote.log.storage.system.enable=true, too.";
+    return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Start all nodes, also the controllers, with samsa start --remote-storage LOCATION (remote.log.storage.system.enable).";
   const cleanupPolicy = effectiveTopicConfigValue("cleanup.policy", overrides, broker);
   if (Array.isArray(cleanupPolicy) && cleanupPolicy.includes("compact"))
     return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.";

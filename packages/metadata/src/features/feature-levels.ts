@@ -49,10 +49,15 @@ export function featureLevelsError(levels: FeatureLevels): string | undefined {
       return `${name} is at level ${level}, but only ${lowest} to ${highest} are supported`;
   }
   const metadataVersion = levels.get(metadataVersionFeature) ?? lowestMetadataVersion;
-  if (metadataVersion >= lowestMetadataVersion) return undefined;
+  return metadataVersion >= lowestMetadataVersion ? undefined : oldKafkaReason(metadataVersion);
+}
+
+/** Names the ways in for a cluster whose metadata.version is too low. */
+export function oldKafkaReason(metadataVersion: number): string {
   return (
-    `metadata.version is at level ${metadataVersion}, but ${lowestMetadataVersion} (4.3-IV0) is the lowest whose records can be written. ` +
-    "Finalize the upgrade with Apache Kafka first (kafka-features.sh upgrade --release-version 4.3)"
+    `metadata.version is at level ${metadataVersion}, but ${lowestMetadataVersion} (Kafka 4.3) is the lowest that Samsa can write. ` +
+    "To move from an older Kafka, keep it running, start a new cluster, and copy it with samsa standby follow, or single topics with a mirror. " +
+    "Or upgrade Apache Kafka first (kafka-features.sh upgrade --release-version 4.3)"
   );
 }
 

@@ -225,7 +225,7 @@ function reasonToRefuse(state: RaftState, lastEpoch: number): string | undefined
   if (voters.length === 0 && !state.hasBootstrapServers) {
     return (
       `there are no voters in controller.quorum.voters or in the metadata log. Set controller.quorum.voters=${id}@host:port (of the controller's listener) ` +
-      "if this directory was used with it; format a new directory with storage format --standalone"
+      "if this directory was used with it. To enter a running cluster, start with --join HOST:PORT"
     );
   }
   const [only, ...others] = voters;

@@ -21,7 +21,7 @@ export function joinRequestFromOptions(
 ): JoinRequest {
   if (file !== undefined || options.fromEnvironment === true)
     throw new StartError(
-      "--join cannot be combined with a configuration file or --from-environment; use --override to change settings.",
+      "--join with --brokers cannot be combined with a configuration file; use --override to change settings.",
     );
   const overrides = parseOverrides(options.override ?? []);
   rejectPerNodeKeys(overrides.filter(([key]) => !key.endsWith("listeners")));
@@ -30,6 +30,7 @@ export function joinRequestFromOptions(
     commandConfig: options.commandConfig,
     directories: directoriesIn(overrides.findLast(([key]) => key === "log.dirs")?.[1] ?? defaultDirectory),
     isController: options.controller === true,
+    replaces: options.replace,
     port: options.port,
     overrides,
   };

@@ -41,6 +41,8 @@ export interface StartOptions {
   readonly commandConfig?: string;
   /** The node also joins the controller quorum. */
   readonly controller?: true;
+  /** The id of the lost node that this one replaces. */
+  readonly replace?: number;
   /** The port for clients of the node, or of the first of several nodes. */
   readonly port?: number;
   /** The folder or the bucket for the old segments of tiered topics. */
@@ -68,6 +70,14 @@ export async function runStartCommand(file: string | undefined, given: StartOpti
     if (options.port !== undefined && isConfigured)
       throw new StartError("--port cannot be combined with a configuration that sets listeners.");
     if (join === undefined && options.controller === true) throw new StartError("--controller requires --join.");
+    if (options.replace !== undefined && (join === undefined || brokers !== undefined))
+      throw new StartError(
+        "--replace requires --join with the address of another node, and replaces one node at a time.",
+      );
+    if (options.controller === true && options.fromEnvironment === true)
+      throw new StartError(
+        "With --from-environment, set KAFKA_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE=true instead of --controller.",
+      );
     if (join === undefined && options.commandConfig !== undefined)
       throw new StartError("--command-config requires --join.");
     if ((brokers !== undefined || join !== undefined) && isDiskless(new Map(parseOverrides(override))))
@@ -79,6 +89,7 @@ export async function runStartCommand(file: string | undefined, given: StartOpti
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
+    if (isConfigured) return await runNode(file, await joinedOptions(file, { ...options, join }, logger), run);
     const [{ joinRequestFromOptions: joinRequestOf }, { joinCluster }] = await Promise.all([
       import("./start-join.ts"),
       import("../start/join-cluster.ts"),
@@ -90,6 +101,34 @@ export async function runStartCommand(file: string | undefined, given: StartOpti
     if (given.logFormat === "json") logFailure(logger, error);
     throw error;
   }
+}
+
+/** Prepares a node that has its own configuration for `--join`, and returns the options of its start. */
+async function joinedOptions(
+  file: string | undefined,
+  options: StartOptions & { readonly join: string },
+  logger: Logger,
+): Promise<StartOptions> {
+  const { joinWithConfiguration } = await import("../start/join-configured.ts");
+  const { config } = await loadSettings(file, options);
+  if (isDiskless(config.layers.fixed)) throw new StartError("A diskless node runs alone, and cannot use --join.");
+  const overrides = await joinWithConfiguration(createRealWorld({ logger }), config, {
+    bootstrap: options.join,
+    commandConfig: options.commandConfig,
+    replaces: options.replace,
+    becomesVoter: options.controller === true,
+  });
+  return { ...options, override: [...(options.override ?? []), ...overrides] };
+}
+
+function loadSettings(file: string | undefined, options: StartOptions): ReturnType<typeof loadStartSettings> {
+  return loadStartSettings({
+    file,
+    overrides: options.override ?? [],
+    environment: options.fromEnvironment ? process.env : undefined,
+    port: options.port,
+    javaOptions: process.env.KAFKA_OPTS,
+  });
 }
 
 function logFailure(logger: Logger, error: unknown): void {
@@ -109,13 +148,7 @@ async function runNode(
   options: StartOptions,
   { logger, startedMs, requested }: Run,
 ): Promise<number> {
-  const { config, warnings, prepare, hasDefaultListeners } = await loadStartSettings({
-    file,
-    overrides: options.override ?? [],
-    environment: options.fromEnvironment ? process.env : undefined,
-    port: options.port,
-    javaOptions: process.env.KAFKA_OPTS,
-  });
+  const { config, warnings, prepare, hasDefaultListeners } = await loadSettings(file, options);
   nameProcess(config);
   for (const warning of [...warnings, ...unauthenticatedPortWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);

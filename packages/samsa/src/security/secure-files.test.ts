@@ -78,3 +78,13 @@ test("samsa security certificate renews a certificate with its old and additiona
     await assert.rejects(writeCertificate(first, name, []), /not a valid certificate name/);
   await assert.rejects(writeCertificate(directory, "node", []), /contains no CA: .* security init creates one/);
 });
+
+test("a wildcard host makes the certificate valid for each pod, and is not advertised", async () => {
+  const pods = join(directory, "pods");
+  await writeSecurityFiles({ directory: pods, hosts: ["*.kafka-nodes.shop.svc.cluster.local", "kafka"], port: 9092 });
+  const pem = read(pods, "node.pem");
+  const certificate = new X509Certificate(pem.slice(pem.indexOf("-----BEGIN CERTIFICATE")));
+  assert.ok(certificate.checkHost("kafka-2.kafka-nodes.shop.svc.cluster.local"));
+  assert.equal(certificate.checkHost("kafka-2.example.com"), undefined);
+  assert.doesNotMatch(read(pods, "server.properties"), /\*\.kafka-nodes/);
+});

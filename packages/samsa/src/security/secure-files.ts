@@ -133,8 +133,13 @@ async function writeNew(path: string, text: string): Promise<void> {
   }
 }
 
+/** A wildcard such as `*.example.com` is only valid in a certificate. */
+export function advertisedHostOf(hosts: readonly string[]): string | undefined {
+  return hosts.find((host) => !host.startsWith("*"));
+}
+
 function nodeSettings({ directory, hosts, port }: SecurityFilesOptions): ReadonlyMap<string, string> {
-  const [host] = hosts;
+  const host = advertisedHostOf(hosts);
   const listenersAt = (address: string) =>
     `SSL://${address}:${port},USERS://${address}:${port + 2},CONTROLLER://${address}:${port + 1}`;
   return new Map([

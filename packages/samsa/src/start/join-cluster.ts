@@ -3,12 +3,11 @@
  * use. Then the directories are formatted, and the settings are saved next to the data, so that later starts need no
  * running cluster.
  */
-import { dirname, resolve } from "node:path";
-import type { Admin } from "@samsa/client";
+import { resolve } from "node:path";
+import type { Admin, Kafka } from "@samsa/client";
 import { commandLinePrefix, isUserFacingError, StartError } from "@samsa/commands/calling";
-import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
+import { withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
-import { describeServers } from "@samsa/commands/servers";
 import type { Logger, World } from "@samsa/env";
 import { shellQuote } from "@samsa/env/platform";
 import { BrokerConfig } from "@samsa/metadata/configuration";
@@ -16,6 +15,7 @@ import { randomUuid } from "@samsa/protocol";
 import { findFreePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { replicationSettingsForBrokers } from "../local-cluster/node-settings.ts";
+import { metadataLogDirectory } from "../settings/node-config.ts";
 import { autoReplicationFactorSetting } from "../settings/one-node-defaults.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
@@ -23,16 +23,15 @@ import { formatStorage } from "../storage/format-storage.ts";
 import { voterFromConfigFile } from "../storage/voter-from-config-file.ts";
 import { fetchInheritedDefaults, fetchInheritedTableSettings } from "./join-defaults.ts";
 import { checkCertificateHost, resolveJoinSecuritySettings } from "./join-security.ts";
+import { type JoinConnection, joinConnectionOptions, readJoinTarget, refuseFixedVoters } from "./join-target.ts";
 
-export interface JoinRequest {
-  /** Bootstrap servers of the cluster. */
-  readonly bootstrap: string;
-  /** The client configuration for connecting to the cluster, with the node's own credentials. */
-  readonly commandConfig?: string | undefined;
+export interface JoinRequest extends JoinConnection {
   /** The node's log directories, at least one. The first one contains the metadata log and the saved settings. */
   readonly directories: readonly string[];
   /** The node also joins the controller quorum. */
   readonly isController: boolean;
+  /** The id of a lost node. This one also takes its port, its rack and its vote. */
+  readonly replaces?: number | undefined;
   /** A free port if undefined. */
   readonly port: number | undefined;
   readonly overrides: readonly (readonly [key: string, value: string])[];
@@ -40,7 +39,7 @@ export interface JoinRequest {
   readonly siblings?: { readonly ids: readonly number[]; readonly ports: readonly number[] };
 }
 
-/** The file next to the settings whose existence shows that the node has been a voter. */
+/** The file in the metadata directory whose existence shows that the node has been a voter. */
 const voterMarkName = ".samsa_voter";
 const firstPort = 9092;
 const defaultFactorKey = "default.replication.factor";
@@ -63,11 +62,9 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
       `${directory} already belongs to a node. Choose another directory for the new one: --override log.dirs=DIRECTORY`,
     );
   }
-  const { clusterId, settings } = await withKafka(connectionOf(request), async (kafka) => {
-    if ((await describeServers(kafka, "any")).ofBroker?.journal !== undefined)
-      throw new StartError(`The node at ${request.bootstrap} is diskless, and accepts no other nodes.`);
-    return settingsToJoin(world, kafka.admin(), { ...request, directories });
-  });
+  const { clusterId, settings } = await withKafka(joinConnectionOptions(request), (kafka) =>
+    settingsToJoin(world, kafka, { ...request, directories }),
+  );
   // The listeners are registered with the cluster, so these overrides must also apply to later starts.
   const isKept = (listener: string) =>
     !request.siblings?.ids.length || !listener.trim().startsWith(`${settings.get("controller.listener.names")}:`);
@@ -83,16 +80,13 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
   return file;
 }
 
-/** The part of a request that describes the connection to the cluster. */
-type Connection = Pick<JoinRequest, "bootstrap" | "commandConfig">;
-
-function connectionOf({ bootstrap, commandConfig }: Connection): ClusterOptions {
-  return { bootstrapServer: bootstrap, ...(commandConfig === undefined ? {} : { commandConfig }) };
-}
-
 /** The listeners and roles of a node that has already joined can only be changed in its configuration file. */
-function rejectChangedOptions(file: string, { isController, port }: JoinRequest): void {
+function rejectChangedOptions(file: string, { isController, port, replaces }: JoinRequest): void {
   const config = BrokerConfig.ofFile(readProperties(file));
+  if (replaces !== undefined && replaces !== config.number("node.id"))
+    throw new StartError(
+      `--replace ${replaces} needs an empty directory: ${file} is of node ${config.number("node.id")}.`,
+    );
   const listeners = config.list("listeners");
   if (port !== undefined && !listeners.some((listener) => listener.endsWith(`:${port}`)))
     throw new StartError(
@@ -104,28 +98,16 @@ function rejectChangedOptions(file: string, { isController, port }: JoinRequest)
     );
 }
 
-async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) {
-  const [{ clusterId, brokers }, quorum] = await Promise.all([
-    admin.cluster.describe({ includeFenced: true }),
-    admin.cluster.quorum(),
-  ]);
-  const controllers = quorum.voters
-    .map(({ id }) => quorum.nodes.find((node) => node.id === id)?.endpoints[0])
-    .map((endpoint) => /^(?<name>[^:]+):\/\/(?<address>.+)$/.exec(endpoint ?? "")?.groups)
-    .filter((endpoint) => endpoint !== undefined);
-  if (clusterId === null || controllers.length === 0)
-    throw new StartError(
-      `The cluster at ${request.bootstrap} cannot be joined, because it does not report the addresses of its controllers.`,
-    );
-  if (request.isController) await refuseFixedVoters(admin);
-  const registered = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
-  // An unregistered broker may still have replicas.
-  const assigned = (await admin.topics.list()).flatMap(({ partitions }) =>
-    partitions.flatMap(({ replicas }) => replicas),
-  );
-  const nodeId = Math.max(...registered, ...new Set(assigned), ...(request.siblings?.ids ?? [])) + 1;
+async function settingsToJoin(world: World, kafka: Kafka, request: JoinRequest) {
+  const admin = kafka.admin();
+  const { clusterId, brokers, controllers, usedIds } = await readJoinTarget(kafka, request);
+  const nodeId = request.replaces ?? Math.max(...usedIds, ...(request.siblings?.ids ?? [])) + 1;
+  const [oldBroker, oldVoter] = [brokers.find(({ id }) => id === nodeId), controllers.find(({ id }) => id === nodeId)];
+  const isController = request.isController || oldVoter !== undefined;
+  if (isController) await refuseFixedVoters(admin);
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
-  const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
+  const broker = brokers.find(({ id, isFenced }) => !isFenced && id !== nodeId)?.id ?? nodeId;
+  const own = { ...request, isController, port: request.port ?? oldBroker?.port };
   const overrides = new Map(request.overrides);
   const security = await resolveJoinSecuritySettings(admin, broker, { file: request.commandConfig, overrides });
   const isLocal = brokers.every(({ host }) => isLoopback(host));
@@ -134,25 +116,18 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
     ...(await fetchInheritedDefaults(admin, broker, overrides)),
     ...(await fetchInheritedTableSettings(world, admin, { broker, isLocal, overrides })),
     ["node.id", String(nodeId)],
-    ["process.roles", request.isController ? "broker,controller" : "broker"],
-    ["listeners", await listenersFor(request, isLocal, { ...security, controllerListener })],
+    ["process.roles", isController ? "broker,controller" : "broker"],
+    ["listeners", await listenersFor(own, isLocal, { ...security, controllerListener })],
     ["controller.listener.names", controllerListener],
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
+    ...(oldBroker?.rack ? [["broker.rack", oldBroker.rack] as const] : []),
     autoReplicationFactorSetting,
     ...replicationSettingsForBrokers(
       new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size,
     ).filter(([key]) => key !== defaultFactorKey),
   ]);
   return { clusterId, settings };
-}
-
-async function refuseFixedVoters(admin: Admin): Promise<void> {
-  const { features } = await admin.cluster.features();
-  if ((features.find(({ name }) => name === "kraft.version")?.level ?? 0) > 0) return;
-  throw new StartError(
-    "This cluster has a static controller quorum (controller.quorum.voters), so no voters can be added. Without --controller the node joins as a broker.",
-  );
 }
 
 /** If all brokers are on this machine, the node listens on loopback only, otherwise on all addresses. */
@@ -176,7 +151,7 @@ async function listenersFor(
  */
 export async function finishJoiningCluster(
   world: World,
-  cluster: Connection,
+  cluster: JoinConnection,
   voterFile: string | undefined,
 ): Promise<void> {
   try {
@@ -189,10 +164,10 @@ export async function finishJoiningCluster(
 }
 
 /** A node becomes a voter only once, so that a restart does not undo its removal. */
-async function joinControllers({ logger, files }: World, cluster: Connection, file: string): Promise<void> {
-  const mark = `${dirname(file)}/${voterMarkName}`;
+async function joinControllers({ logger, files }: World, cluster: JoinConnection, file: string): Promise<void> {
   const voter = await voterFromConfigFile(file);
-  await withKafka(connectionOf(cluster), async (kafka) => {
+  const mark = `${metadataLogDirectory(BrokerConfig.ofFile(readProperties(file)))}/${voterMarkName}`;
+  await withKafka(joinConnectionOptions(cluster), async (kafka) => {
     const admin = kafka.admin();
     if ((await admin.cluster.quorum()).voters.some(({ id }) => id === voter.id)) return;
     if ((await files.status(mark)) !== undefined)
@@ -212,8 +187,8 @@ async function joinControllers({ logger, files }: World, cluster: Connection, fi
  * Logs how many topics are on one broker only, and how to add replicas. Topics that were created while there was only
  * one broker stay on it until they are reassigned.
  */
-async function logUnreplicatedTopics({ logger, random }: World, cluster: Connection): Promise<void> {
-  await withKafka(connectionOf(cluster), async (kafka) => {
+async function logUnreplicatedTopics({ logger, random }: World, cluster: JoinConnection): Promise<void> {
+  await withKafka(joinConnectionOptions(cluster), async (kafka) => {
     const admin = kafka.admin();
     const [topics, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()]);
     if (brokers.length < 2) return;

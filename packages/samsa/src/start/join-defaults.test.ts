@@ -1,9 +1,9 @@
-/** The settings of tables that a joining node inherits. */
+/** The settings that a joining node inherits. */
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { fetchInheritedTableSettings } from "./join-defaults.ts";
+import { fetchInheritedDefaults, fetchInheritedTableSettings } from "./join-defaults.ts";
 
 test("a joining node without the cluster's samsa.tables.registry setting warns, and inherits no Iceberg tables location", async () => {
   const configs = [
@@ -21,4 +21,11 @@ test("a joining node without the cluster's samsa.tables.registry setting warns, 
   assert.equal(warnings.length, 2, "a node with its own location is warned, too");
   const withRegistry = await inherited(new Map([["samsa.tables.registry", "http://127.0.0.1:1"]]));
   assert.deepEqual(withRegistry, new Map([["samsa.tables.location", tmpdir()]]));
+});
+
+test("a joining node inherits the settings that clients notice, but not those of the broker's machine", async () => {
+  const shared = ["auto.create.topics.enable", "message.max.bytes", "group.max.session.timeout.ms"];
+  const configs = [...shared, "broker.rack"].map((name) => ({ name, value: "1", source: "STATIC_BROKER_CONFIG" }));
+  const admin = { configs: { describe: async () => [{ configs }] } };
+  assert.deepEqual([...(await fetchInheritedDefaults(admin as never, 1, new Map())).keys()], shared);
 });

@@ -1,4 +1,4 @@
-/** The settings that a joining node must share with its cluster, because they decide how long records are kept. */
+/** The settings that a joining node must share with its cluster, because clients notice them. */
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { timeUnitSynonyms, topicConfigSynonyms } from "@samsa/metadata/configuration";
@@ -11,6 +11,16 @@ const sharedKeys: readonly string[] = [
   "offsets.retention.minutes",
   "transactional.id.expiration.ms",
   "producer.id.expiration.ms",
+  "auto.create.topics.enable",
+  "num.partitions",
+  "delete.topic.enable",
+  "transaction.max.timeout.ms",
+  "offset.metadata.max.bytes",
+  "socket.request.max.bytes",
+  "fetch.max.bytes",
+  "replica.fetch.max.bytes",
+  "replica.selector.class",
+  "connections.max.idle.ms",
 ];
 const tableNameKey = "samsa.table.name";
 
@@ -23,7 +33,8 @@ export async function fetchInheritedDefaults(admin: Admin, broker: number, overr
     const isOwn = source === "STATIC_BROKER_CONFIG" || source === "DYNAMIC_BROKER_CONFIG";
     // A copied key in milliseconds would take precedence over an override in hours.
     const isOverridden = timeUnitSynonyms(name).some((key) => key !== name && overrides.has(key));
-    if (isOwn && value !== null && !isOverridden && sharedKeys.includes(name)) defaults.set(name, value);
+    const isShared = sharedKeys.includes(name) || name.startsWith("group.");
+    if (isOwn && value !== null && !isOverridden && isShared) defaults.set(name, value);
   }
   return defaults;
 }

@@ -30,7 +30,7 @@ export async function requireNoOtherControllers(config: BrokerConfig, addressesO
     throw new StartError(
       `controller.quorum.bootstrap.servers contains ${server.host}:${server.port}, which is not this node, so this controller cannot determine ` +
         "the initial voters. Set controller.quorum.voters on each node, such as 1@host:port,2@host:port (in a container KAFKA_CONTROLLER_QUORUM_VOTERS). " +
-        "Or format the directories first: samsa storage format supports --standalone, --initial-controllers and --no-initial-controllers " +
+        "To enter a running cluster, start with --join HOST:PORT. For a new cluster, samsa storage format supports --standalone and --initial-controllers " +
         "(in a container STORAGE_FORMAT_ARGS).",
     );
   }

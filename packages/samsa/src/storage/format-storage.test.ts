@@ -166,6 +166,10 @@ test("samsa start suggests storage format for unformatted storage, or formats th
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await assert.rejects(prepareLogDirectories(world, configWith({ "log.dirs": "/d1" }), strict), (error: Error) => {
       assert.match(error.message, /No readable meta\.properties files found: \/d1 is not formatted/);
+      assert.match(
+        error.message,
+        /other nodes.*\n.* start my\.properties --join HOST:PORT --replace \d+\nOnly to create a new/,
+      );
       assert.match(error.message, / storage format --config my\.properties --cluster-id .* --standalone$/);
       return true;
     });
@@ -179,7 +183,7 @@ test("samsa start suggests storage format for unformatted storage, or formats th
       );
       assert.match(
         error.message,
-        / --config my\.properties --cluster-id MkU3OEVBNTcwNTJENDM2Qk --ignore-formatted --stand/,
+        / --config my\.properties --cluster-id MkU3OEVBNTcwNTJENDM2Qk --ignore-formatted --no-initial-controllers$/,
       );
       return true;
     });
@@ -250,4 +254,26 @@ test("an unreadable log directory fails the start only if it is the metadata dir
   second.remove();
   fail("/d1");
   await assert.rejects(prepare(), /\/d1.*EIO/);
+});
+
+test("a controller's directory of an older Kafka is refused with the way in, unless its log has been upgraded", async () => {
+  await inSimulation(async (world, print) => {
+    const { files } = world;
+    await formatStorage(
+      world,
+      requestFor({ "log.dirs": "/old" }, { features: new Map([["metadata.version", 21]]) }),
+      print,
+    );
+    await formatStorage(world, requestFor({ "log.dirs": "/new" }), print);
+    // A bootstrap checkpoint has the format of a snapshot.
+    const addSnapshot = async (offset: number, source: string) => {
+      const name = `${String(offset).padStart(20, "0")}-0000000001.checkpoint`;
+      await files.replace(`/old/__cluster_metadata-0/${name}`, await files.readWhole(`${source}/bootstrap.checkpoint`));
+    };
+    const start = () => prepareLogDirectories(world, configWith({ "log.dirs": "/old" }), withoutFile);
+    await addSnapshot(10, "/old");
+    await assert.rejects(start(), /\/old is left unchanged: metadata\.version is at level 21.*samsa standby follow/);
+    await addSnapshot(20, "/new");
+    await start();
+  });
 });

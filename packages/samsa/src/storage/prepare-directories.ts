@@ -28,6 +28,7 @@ import {
   type InspectedLogDirectory,
   inspectLogDirectories,
 } from "./log-directories.ts";
+import { refuseOldKafkaDirectory } from "./old-kafka-directory.ts";
 
 export interface PrepareDirectoriesOptions {
   /** Format the directories if none of them is formatted yet. */
@@ -68,6 +69,7 @@ export async function prepareLogDirectories(
     new StartError(await formatHint(path, config, { clusterId, configFile: options.configFile }));
   if (clusterId === undefined || metadata.some(({ properties }) => properties === undefined))
     throw await notFormatted(metadataDirectory);
+  if (config.list("process.roles").includes("controller")) await refuseOldKafkaDirectory(world, metadataDirectory);
   for (const { path } of directories) await refuseStrayMetadata(world, path, metadataDirectory);
   for (const directory of directories) {
     if (directory.properties !== undefined || directory.failure !== undefined) continue;
@@ -187,24 +189,23 @@ async function formatHint(
   config: BrokerConfig,
   { clusterId, configFile }: { readonly clusterId: string | undefined; readonly configFile: string | undefined },
 ): Promise<string> {
-  const hasOthers = mayVoteAlone(config) && (await findOtherController(config)) !== undefined;
-  const standalone = hasOthers ? " --no-initial-controllers" : mayVoteAlone(config) ? " --standalone" : "";
-  const file = shellQuote(configFile ?? "server.properties");
   const samsa = commandLinePrefix();
+  const file = shellQuote(configFile ?? "server.properties");
   const format = `${samsa} storage format --config ${file} --cluster-id`;
+  const following = mayVoteAlone(config) ? " --no-initial-controllers" : "";
+  const missing =
+    clusterId === undefined
+      ? `No readable meta.properties files found: ${path} is not formatted. Is its disk mounted?`
+      : `No meta.properties found in ${path}, while the other log directories belong to the cluster ${clusterId}. Is its disk mounted?`;
+  if (clusterId !== undefined && path !== metadataLogDirectory(config))
+    return `${missing} If the directory is new, format it first:\n  ${format} ${clusterId} --ignore-formatted${following}`;
+  // A file that names only its own controller may still belong to a cluster that other nodes have joined.
+  const start = `${samsa} start${configFile === undefined ? "" : ` ${file}`} --join HOST:PORT`;
+  const joining = `${missing}\nIf the cluster has other nodes, name one that runs. Leave out --replace for a node that is new:\n  ${start} --replace ${config.number("node.id")}`;
   if (clusterId !== undefined)
-    return (
-      `No meta.properties found in ${path}, while the other log directories belong to the cluster ${clusterId}. Is its disk mounted? ` +
-      `If the directory is new, format it first:\n  ${format} ${clusterId} --ignore-formatted${standalone}`
-    );
-  if (hasOthers)
-    return (
-      `No readable meta.properties files found: ${path} is not formatted. If the other controllers have formed the cluster, ` +
-      `format it with the id that samsa cluster shows:\n  ${format} ID${standalone}\n` +
-      "For a new cluster, format all controllers with the same --initial-controllers."
-    );
-  return (
-    `No readable meta.properties files found: ${path} is not formatted. Format it first:\n` +
-    `  ${format} "$(${samsa} storage random-uuid)"${standalone}`
-  );
+    return `${joining}\nA single node has lost its metadata, and needs a restore from a backup.`;
+  if (mayVoteAlone(config) && (await findOtherController(config)) !== undefined)
+    return `${joining}\nFor a new cluster, format all controllers with the same --initial-controllers.`;
+  const standalone = mayVoteAlone(config) ? " --standalone" : "";
+  return `${joining}\nOnly to create a new, empty cluster, with the same id on all its nodes:\n  ${format} "$(${samsa} storage random-uuid)"${standalone}`;
 }

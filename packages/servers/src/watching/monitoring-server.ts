@@ -81,7 +81,8 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
     else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
     else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
     else if (path === "/readyz") {
-      const reasons = node.reasonsAgainstReadiness({ caughtUp: new URLSearchParams(query).has("caught-up") });
+      const has = (name: string) => new URLSearchParams(query).has(name);
+      const reasons = node.reasonsAgainstReadiness({ caughtUp: has("caught-up"), othersInSync: has("others-in-sync") });
       send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
     } else
       send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });
