@@ -14,6 +14,8 @@ export interface DataFlowNode {
   readonly id: string;
   readonly kind: DataFlowNodeKind;
   readonly name: string;
+  /** The `connector.class` of a connector. */
+  readonly plugin?: string;
   readonly problem: DataFlowNodeProblem | null;
 }
 

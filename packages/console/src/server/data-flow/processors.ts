@@ -54,7 +54,7 @@ export function buildDataFlowProcessors({
   return [
     ...connectors.map((connector): DataFlowProcessor => {
       const { name, type, topics: own, deadLetterTopic, groupId, progress } = connector;
-      const node = nodeOf("connector", name, connectorProblem(connector));
+      const node = { ...nodeOf("connector", name, connectorProblem(connector)), plugin: connector.plugin };
       if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
       const outputs = deadLetterTopic === null ? [] : [deadLetterTopic];
       return { ...node, inputs: inputsOf(groupId, own, progress?.behindRecords), outputs };

@@ -44,7 +44,10 @@ export const readClusterDataFlow = cacheRecentResult(async (context): Promise<Cl
   // Groups that only read internal or hidden topics are left out.
   const shown = processors.filter(({ id, kind }) => connected.has(id) || kind === "connector" || kind === "query");
   return {
-    nodes: [...topics.map(topicNode), ...shown.map(({ id, kind, name, problem }) => ({ id, kind, name, problem }))],
+    nodes: [
+      ...topics.map(topicNode),
+      ...shown.map(({ id, kind, name, problem, plugin }) => ({ id, kind, name, problem, ...(plugin && { plugin }) })),
+    ],
     edges: edges.map((edge) => {
       return { from: edge.from, to: edge.to, lag: edge.lag, recordsPerSecond: perSecond.get(keyOf(edge)) ?? null };
     }),

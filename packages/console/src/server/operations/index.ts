@@ -50,6 +50,7 @@ import { checkFilter } from "./records/check-filter.ts";
 import { findPositions } from "./records/find-positions.ts";
 import { offsetsAtTime } from "./records/offsets-at-time.ts";
 import { produceRecord } from "./records/produce-record.ts";
+import { readNewestRows } from "./records/read-newest-rows.ts";
 import { readRecord } from "./records/read-record.ts";
 import { readRecords } from "./records/read-records.ts";
 import { topicTimes } from "./records/topic-times.ts";
@@ -125,6 +126,7 @@ export const apiOperations = {
   readGroupLags,
   readHealth,
   readNeighbours,
+  readNewestRows,
   readRecord,
   readRecords,
   readSchema,

@@ -7,10 +7,11 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
-import type { SchemaReader } from "../context.ts";
+import type { SchemaDecodedValue, SchemaReader } from "../context.ts";
 import { findInvalidHeaderNames } from "./header-names.ts";
 import { decodeWithSchema } from "./record-schemas.ts";
 import { type BytesPreview, toBytesPreview } from "./record-value.ts";
+import { type RowChangeDto, toRowChangeDto } from "./row-change.ts";
 
 /** Headers are usually short, and a record may have thousands of them. */
 const headersMax = 50;
@@ -33,6 +34,8 @@ export interface RecordDto {
   readonly timestampType: "create" | "append";
   readonly key: BytesPreview | null;
   readonly value: BytesPreview | null;
+  /** If the value is a change event of a database. */
+  readonly change?: RowChangeDto;
   /** The first 50 headers, each with the first 256 bytes. */
   readonly headers: readonly HeaderDto[];
   /** The total number of headers. */
@@ -49,13 +52,16 @@ export type PartitionPosition = Readonly<Static<typeof partitionPositionSchema>>
 export function toRecordDto(partition: number, record: RawRecord, schemas?: SchemaReader): RecordDto {
   const headers = record.headers?.headers ?? [];
   const invalidNames = findInvalidHeaderNames(record);
+  const reading = decodeWithSchema("value", record, schemas);
+  const change = toRowChangeDto(reading?.text ?? record.value);
   return {
     partition,
     offset: record.offset,
     timestamp: record.timestamp,
     timestampType: record.timestampType,
-    key: shownPart("key", record, schemas),
-    value: shownPart("value", record, schemas),
+    key: shownPart(record.key, decodeWithSchema("key", record, schemas)),
+    value: shownPart(record.value, reading),
+    ...(change && { change }),
     headers: headers.slice(0, headersMax).map(({ key, value }, index) => ({
       name: key.length > headerBytesMax ? `${key.slice(0, headerBytesMax)}…` : key,
       ...(invalidNames.has(index) && { hasInvalidName: true }),
@@ -65,9 +71,8 @@ export function toRecordDto(partition: number, record: RawRecord, schemas?: Sche
   };
 }
 
-function shownPart(part: "key" | "value", record: RawRecord, schemas: SchemaReader | undefined): BytesPreview | null {
-  const shown = toBytesPreview(record[part]);
-  const reading = decodeWithSchema(part, record, schemas);
+function shownPart(bytes: Buffer | null, reading: SchemaDecodedValue | undefined): BytesPreview | null {
+  const shown = toBytesPreview(bytes);
   if (shown === null || reading === undefined) return shown;
   return { ...shown, bySchema: { ...reading, text: reading.text.slice(0, schemaTextMax) } };
 }

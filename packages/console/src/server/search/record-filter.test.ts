@@ -84,3 +84,20 @@ test("a syntax error in the console's search filter is reported with its positio
   }
   assert.equal(findFilterError("total > 100"), undefined);
 });
+
+test("the console's search filter finds the columns of change events, and compares numeric texts as numbers", () => {
+  const row = { price: "68.30", city: "Oslo", op: "own" };
+  const [insert, deletion] = [
+    { op: "c", after: row },
+    { op: "d", before: row, after: null },
+  ].map((event) => ({ ...event, source: {} }));
+  for (const event of [insert, deletion, { schema: {}, payload: insert }])
+    for (const [filter, isMatch] of [
+      ["price > 50 and city = Oslo", true],
+      ["price <= 68.3", true],
+      ["price > 100", false],
+      ["city > 1 or city <= 1", false],
+    ] as const)
+      assert.equal(matches(filter, record(null, JSON.stringify(event))), isMatch, filter);
+  assert(matches("after.price > 9 and op = c", record(null, JSON.stringify(insert))));
+});

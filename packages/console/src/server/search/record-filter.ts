@@ -8,6 +8,7 @@ import { type ASTNode, Environment, type ParseError, type ParseResult } from "@m
 import { KafkaError } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { decodeTextOrNull, parseJsonOrNull } from "../records/record-value.ts";
+import { withRowFields } from "../records/row-change.ts";
 import { celLoopMacros } from "./filter-tokens.ts";
 import { type TextSpan, translateFilterToCel } from "./friendly-filter.ts";
 import { needsNoJsonEscape } from "./json-members.ts";
@@ -30,6 +31,19 @@ const environment = new Environment({ limits: { maxAstNodes: 500, maxDepth: 50 }
   .registerVariable("partition", "int")
   .registerVariable("offset", "int")
   .registerVariable("timestamp", "int");
+
+/** Connectors write decimals as texts. Other texts are neither less nor greater than a number. */
+function numberIn(text: string): number | bigint {
+  if (/^-?\d+$/.test(text)) return BigInt(text);
+  return /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text) ? Number(text) : Number.NaN;
+}
+
+for (const type of ["int", "double"])
+  environment
+    .registerOperator(`string < ${type}`, (text: string, number: number) => numberIn(text) < number)
+    .registerOperator(`string <= ${type}`, (text: string, number: number) => numberIn(text) <= number)
+    .registerOperator(`string > ${type}`, (text: string, number: number) => numberIn(text) > number)
+    .registerOperator(`string >= ${type}`, (text: string, number: number) => numberIn(text) >= number);
 
 /** Regular expressions could run forever, and bound texts could grow without limit. */
 const refused: ReadonlySet<string> = new Set(["matches", "bind"]);
@@ -148,7 +162,7 @@ class FilteredRecord {
 
   /** The value as JSON; null if it is not JSON. */
   get json(): unknown {
-    this.#json ??= parseJsonOrNull(this.#record.value);
+    this.#json ??= withRowFields(parseJsonOrNull(this.#record.value));
     return this.#json;
   }
 

@@ -11,6 +11,22 @@ export const flowNodeKinds: Readonly<Record<DataFlowNodeKind, { readonly title: 
   table: { title: "Table", path: "/tables" },
 };
 
+const systemsOfConnectors: readonly (readonly [RegExp, string])[] = [
+  [/^postgresql(?:-sink)?$|PostgresConnector$/, "PostgreSQL"],
+  [/^mysql$|MySqlConnector$/, "MySQL"],
+  [/^mariadb$|MariaDbConnector$/, "MariaDB"],
+  [/^mongodb(?:-sink)?$|MongoDbConnector$/, "MongoDB"],
+  [/^redis$/, "Redis"],
+  [/^opensearch$/, "OpenSearch"],
+  [/ElasticsearchSink/, "Elasticsearch"],
+  [/^s3$|S3SinkConnector$/, "S3"],
+];
+
+/** A connector has the name of its system, if that is known. */
+export function flowNodeTitle({ kind, plugin = "" }: DataFlowNode): string {
+  return systemsOfConnectors.find(([pattern]) => pattern.test(plugin))?.[1] ?? flowNodeKinds[kind].title;
+}
+
 /** A table's page has the name of its topic, like its id. */
 export function flowNodePath({ id, kind }: DataFlowNode): string {
   const name = id.slice(kind.length + 1);

@@ -20,10 +20,10 @@ export const readDataFlow = defineApiOperation({
     const words = find.toLowerCase().split(/\s+/).filter(Boolean);
     const connected = new Set(flow.edges.flatMap(({ from, to }) => [from, to]));
     const seeds = flow.nodes
-      .filter(({ id, kind, name, problem }) => {
+      .filter(({ id, kind, name, problem, plugin = "" }) => {
         if (focus !== undefined) return id === focus;
         if (words.length === 0) return connected.has(id) || kind !== "topic" || problem !== null;
-        return words.every((word) => `${kind} ${name}`.toLowerCase().includes(word));
+        return words.every((word) => `${kind} ${name} ${plugin}`.toLowerCase().includes(word));
       })
       .toSorted(compareFlowNodesBySeverity)
       .map(({ id }) => id);

@@ -4,7 +4,7 @@ import { useRef } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { flowNodeKinds, flowNodePath, ProblemBadge } from "../../parts/flow-nodes.tsx";
+import { flowNodePath, flowNodeTitle, ProblemBadge } from "../../parts/flow-nodes.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
@@ -102,8 +102,7 @@ function Problems({ flow }: { readonly flow: Flow }) {
     <ul className="entries panel" aria-label="Problems">
       {nodes.slice(0, problemsMax).map((node) => (
         <li key={node.id}>
-          <ProblemBadge node={node} /> {flowNodeKinds[node.kind].title}{" "}
-          <Link href={flowNodePath(node)}>{node.name}</Link>
+          <ProblemBadge node={node} /> {flowNodeTitle(node)} <Link href={flowNodePath(node)}>{node.name}</Link>
           {node.problem?.reason && `: ${node.problem.reason}`}
         </li>
       ))}

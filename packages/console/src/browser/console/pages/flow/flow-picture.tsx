@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from "reac
 import { Link } from "wouter";
 import type { DataFlowEdge, DataFlowGraph, DataFlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount } from "../../../look/format.ts";
-import { flowNodeKinds, flowNodePath, ProblemBadge } from "../../parts/flow-nodes.tsx";
+import { flowNodePath, flowNodeTitle, ProblemBadge } from "../../parts/flow-nodes.tsx";
 import { flowEdgeKey, flowNodeSize, layOutDataFlow } from "./flow-layout.ts";
 
 /** A picture that is wider than this allows scrolls, because smaller texts are not legible. */
@@ -87,7 +87,7 @@ export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
             title={describe(node, edges, byId)}
           >
             <span className="flow-kind">
-              {flowNodeKinds[node.kind].title} <ProblemBadge node={node} />
+              {flowNodeTitle(node)} <ProblemBadge node={node} />
             </span>{" "}
             <span className="flow-name">{node.name}</span>
           </Link>

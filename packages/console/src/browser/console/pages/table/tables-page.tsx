@@ -1,4 +1,5 @@
 /** All Iceberg tables with their rows, lag and problems, and the page of one, where it is rebuilt or ended. */
+
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
@@ -13,6 +14,7 @@ import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { NewestRows } from "./newest-rows.tsx";
 import { TableStateBadge } from "./table-dialog.tsx";
 
 type Table = NonNullable<ApiResult<"listTables">["tables"]>[number];
@@ -162,6 +164,7 @@ export function TablePage() {
           )
         }
       </WithTables>
+      {table !== undefined && <NewestRows topic={topic} isLatest={table.isLatest} />}
       {open === "rebuild" && table !== undefined && (
         <ConfirmChangeDialog
           title={`Rebuild the table ${table.name}?`}

@@ -12,6 +12,7 @@ import { BytesPreviewLine } from "../values/preview.tsx";
 import { markControlCharacters } from "../values/record-text.ts";
 import { decodeBase64, decodeUtf8, guessDisplayFormat } from "../values/value-kinds.ts";
 import { recordDownloadUrl } from "./record-address.ts";
+import { RowChangeDetails } from "./row-change.tsx";
 
 interface RecordDetailsProps {
   readonly topic: string;
@@ -71,6 +72,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
           </button>
         )}
       </div>
+      {record.change && <RowChangeDetails change={record.change} />}
       {/* The key resets the chosen type for each record. */}
       <BytesView
         key={`value ${formatRecordLocation(record)}`}

@@ -16,6 +16,7 @@ import { formatRecordLocation, type RecordLocation } from "../address.ts";
 import { formatTimeWithMillis } from "../format-time.ts";
 import { BytesPreviewLine } from "../values/preview.tsx";
 import type { RecordListRows } from "./records-in-view.ts";
+import { RowChangeLine } from "./row-change.tsx";
 
 const rowPixels = 30;
 /** Rows that are rendered above and below the visible ones. */
@@ -173,7 +174,7 @@ interface RecordRowProps {
 
 /** Memoized, because rendering all rows again would make scrolling slow. */
 const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open }: RecordRowProps) {
-  const { partition, offset, timestamp, key, value } = record;
+  const { partition, offset, timestamp, key, value, change } = record;
   return (
     // The keyboard's way is the list's own: arrows and Enter.
     // biome-ignore lint/a11y/useKeyWithClickEvents: see above
@@ -195,7 +196,11 @@ const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open
         <BytesPreviewLine bytes={key} missing="no key" />
       </span>
       <span className="record-value">
-        <BytesPreviewLine bytes={value} missing={key === null ? "null" : "tombstone"} />
+        {change ? (
+          <RowChangeLine change={change} />
+        ) : (
+          <BytesPreviewLine bytes={value} missing={key === null ? "null" : "tombstone"} />
+        )}
       </span>
     </div>
   );

@@ -9,15 +9,30 @@ import { visibleRecordCount } from "../log/to-log-view-input.ts";
 const countedMax = { offsets: 1000, partitions: 50 };
 
 export function useRecordCount(topic: string, log: TopicLog): string {
-  const offsets = visibleRecordCount(log);
   const partitions = log.partitions
     .filter(({ start, highWatermark }) => highWatermark > start)
     .map(({ partition, start: from, highWatermark: to }) => ({ topic, partition, from, to }));
+  const { count, isExact } = useCountInRanges(partitions, visibleRecordCount(log));
+  return `${isExact ? "" : "up to "}${formatRecordCount(count)}`;
+}
+
+export interface OffsetRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** `offsets`: how many the ranges have. That is the result if they are too large to be counted. */
+export function useCountInRanges(
+  partitions: readonly OffsetRange[],
+  offsets: number,
+): { readonly count: number; readonly isExact: boolean } {
   const isCounted = offsets > 0 && offsets <= countedMax.offsets && partitions.length <= countedMax.partitions;
   const { data } = useQuery({
     queryKey: ["record-count", partitions],
     async queryFn({ signal }) {
-      const lags = await callApi("countLag", { partitions }, signal);
+      const lags = await callApi("countLag", { partitions: [...partitions] }, signal);
       const count = lags.reduce((rest, { withoutRecord }) => rest - withoutRecord, offsets);
       return { count, isExact: lags.every(({ isExact }) => isExact) };
     },
@@ -25,6 +40,5 @@ export function useRecordCount(topic: string, log: TopicLog): string {
     placeholderData: keepPreviousData,
     gcTime: 0,
   });
-  const { count, isExact } = (isCounted ? data : undefined) ?? { count: offsets, isExact: offsets === 0 };
-  return `${isExact ? "" : "up to "}${formatRecordCount(count)}`;
+  return (isCounted ? data : undefined) ?? { count: offsets, isExact: offsets === 0 };
 }

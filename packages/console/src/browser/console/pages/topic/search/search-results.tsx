@@ -8,6 +8,7 @@ import { formatTime } from "../format-time.ts";
 import { RecordList } from "../records/record-list.tsx";
 import type { LogPosition, RecordListRows } from "../records/records-in-view.ts";
 import type { PartitionOffsetRanges } from "../records/rows.ts";
+import { useCountInRanges } from "../records/use-record-count.ts";
 import type { RecordSearch } from "./search-query.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
 
@@ -27,7 +28,16 @@ interface SearchResultsProps {
 const nothing = (): void => {};
 
 export function SearchResults({ topic, search, at, bounds, find, ...list }: SearchResultsProps) {
-  const { found, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+  const { found, start, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+  // The ends at the start of the search. The progress counts offsets, which include transaction markers.
+  const [ends] = useState(bounds);
+  const ranges = start
+    .map(({ partition, offset: from }) => ({ topic, partition, from, to: ends.get(partition)?.end ?? from }))
+    .filter(({ from, to }) => to > from);
+  const offsets = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+  const isComplete = progress.searched === progress.total && offsets === progress.total;
+  const { count, isExact } = useCountInRanges(ranges, isComplete ? offsets : 0);
+  const counted = isComplete && isExact ? { ...progress, searched: count, total: count } : progress;
   const [target] = useState({ row: 0 });
   const rows = useMemo<RecordListRows>(
     () => ({
@@ -48,7 +58,7 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
   return (
     <div className="messages-list">
       <div className="messages-status">
-        <p role="status">{formatProgress(found.length, at, progress)}</p>
+        <p role="status">{formatProgress(found.length, at, counted)}</p>
         {progress.isRunning && (
           <button type="button" className="button small" onClick={progress.stop}>
             Stop

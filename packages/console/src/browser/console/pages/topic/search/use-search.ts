@@ -40,6 +40,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
   const [state, setState] = useState({ searched: 0, total: 0, time: null as number | null });
   const [part, setPart] = useState(wholeTopic);
   const [next, setNext] = useState<readonly PartitionPosition[]>();
+  const [start, setStart] = useState<readonly PartitionPosition[]>([]);
   const [error, setError] = useState<Error>();
   const [isRunning, setRunning] = useState(true);
   const [lacksSchemas, setLacksSchemas] = useState(false);
@@ -56,6 +57,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
     };
     const begin = (from: readonly PartitionPosition[]): void => {
       if (isOver) return;
+      setStart(from);
       const range = { topic, from: [...from], ...(part.until && { until: [...part.until] }) };
       end.current = subscribeToJobFeed(
         "search",
@@ -83,7 +85,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
   }, []);
   const isLeft = !isRunning && state.searched < state.total;
   const goOn = isLeft ? () => setPart({ until: next, searchedBefore: state.searched }) : undefined;
-  return { found, error, lacksSchemas, progress: { ...state, isRunning, goOn, stop } satisfies SearchProgress };
+  return { found, start, error, lacksSchemas, progress: { ...state, isRunning, goOn, stop } satisfies SearchProgress };
 }
 
 /** The positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */

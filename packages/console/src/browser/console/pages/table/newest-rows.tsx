@@ -1,0 +1,42 @@
+/** The rows of a table that have changed last, as its topic has them. */
+import { useQuery } from "@tanstack/react-query";
+import { callApi } from "../../api.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+
+const refreshMs = 5000;
+
+export function NewestRows({ topic, isLatest }: { readonly topic: string; readonly isLatest: boolean }) {
+  const { data: rows = [], error } = useQuery({
+    queryKey: ["newest-rows", topic, isLatest],
+    queryFn: ({ signal }) => callApi("readNewestRows", { topic, isLatest }, signal),
+    refetchInterval: refreshMs,
+  });
+  if (error !== null) return <ErrorNotice error={error} />;
+  if (rows.length === 0) return null;
+  const names = [...new Set(rows.flatMap((row) => row.map(({ name }) => name)))];
+  return (
+    <section className="newest-rows">
+      <h2>Newest rows</h2>
+      <p className="quiet small">They are read from the topic, so the table may not have them yet.</p>
+      <table aria-label="Newest rows">
+        <thead>
+          <tr>
+            {names.map((name) => (
+              <th key={name}>{name}</th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, at) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: rows may be equal, and have no state
+            <tr key={at}>
+              {names.map((name) => (
+                <td key={name}>{row.find((field) => field.name === name)?.value}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}

@@ -1,0 +1,79 @@
+/** A change event of a database as the row that it inserts, updates or deletes. */
+import { isPlainObject, type PlainObject, printJson } from "@samsa/values";
+import { parseJsonWithBigints } from "./record-value.ts";
+
+export interface RowFieldDto {
+  readonly name: string;
+  /** JSON; long values are cut. */
+  readonly value: string;
+  /** The earlier value, if an update has changed it. */
+  readonly before?: string;
+}
+
+export interface RowChangeDto {
+  readonly operation: "insert" | "update" | "delete" | "snapshot" | "truncate";
+  readonly fields: readonly RowFieldDto[];
+  /** False for an update without the old row, whose changed fields are unknown. */
+  readonly isCompared: boolean;
+}
+
+const operations: ReadonlyMap<unknown, RowChangeDto["operation"]> = new Map([
+  ["c", "insert"],
+  ["u", "update"],
+  ["d", "delete"],
+  ["r", "snapshot"],
+  ["t", "truncate"],
+]);
+const eventBytesMax = 256 * 1024;
+const fieldsMax = 200;
+const valueLengthMax = 200;
+
+interface ChangeEvent {
+  readonly operation: RowChangeDto["operation"];
+  readonly before: PlainObject | undefined;
+  readonly after: PlainObject | undefined;
+}
+
+function changeEventOf(json: unknown): ChangeEvent | undefined {
+  if (!isPlainObject(json)) return undefined;
+  const event = "schema" in json && isPlainObject(json.payload) ? json.payload : json;
+  const operation = operations.get(event.op);
+  if (operation === undefined || !isPlainObject(event.source)) return undefined;
+  const rowOf = event.source.connector === "mongodb" ? documentOf : objectOf;
+  return { operation, before: rowOf(event.before), after: rowOf(event.after) };
+}
+
+const objectOf = (value: unknown): PlainObject | undefined => (isPlainObject(value) ? value : undefined);
+
+/** A document of MongoDB is JSON in a string, alone or in the column `document`. */
+function documentOf(row: unknown): PlainObject | undefined {
+  const text = isPlainObject(row) ? row.document : row;
+  return objectOf(typeof text === "string" ? parseJsonWithBigints(text) : row);
+}
+
+/** Lets a filter name the columns of a change event without `after.`. The event's own fields have precedence. */
+export function withRowFields(json: unknown): unknown {
+  const event = changeEventOf(json);
+  return event === undefined ? json : { ...(event.after ?? event.before), ...(json as PlainObject) };
+}
+
+export function formatRowFields(row: PlainObject, before?: PlainObject): RowFieldDto[] {
+  const cut = (text: string): string => (text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text);
+  return Object.entries(row)
+    .slice(0, fieldsMax)
+    .map(([name, field]) => {
+      const value = printJson(field);
+      const old = before !== undefined && Object.hasOwn(before, name) ? printJson(before[name]) : value;
+      return { name: cut(name), value: cut(value), ...(old !== value && { before: cut(old) }) };
+    });
+}
+
+/** Returns undefined unless the value is a change event in JSON. */
+export function toRowChangeDto(value: Buffer | string | null): RowChangeDto | undefined {
+  if (value === null || value.length > eventBytesMax || !value.includes('"op"')) return undefined;
+  const event = changeEventOf(parseJsonWithBigints(value.toString()));
+  if (event === undefined) return undefined;
+  const { operation, before, after } = event;
+  const fields = formatRowFields(after ?? before ?? {}, after && before);
+  return { operation, fields, isCompared: operation !== "update" || before !== undefined };
+}

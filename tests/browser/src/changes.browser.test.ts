@@ -1,0 +1,35 @@
+/** Change events of a database, shown as rows. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkAccessibility } from "./check-access.ts";
+import { openConsole } from "./console-under-test.ts";
+
+const { kafka, openPage } = await openConsole();
+await kafka.admin().topics.create([{ name: "products" }]);
+const [lamp, chair] = [
+  { id: 1, name: "Lamp", price: "19.90" },
+  { id: 2, name: "Chair", price: "45.00" },
+];
+const producer = kafka.producer({ transactionalId: "changes" });
+for (const event of [
+  { op: "c", before: null, after: lamp },
+  { op: "c", before: null, after: chair },
+  { op: "u", before: chair, after: { ...chair, price: "68.36" } },
+  { op: "d", before: lamp, after: null },
+])
+  await producer.transaction(async () => {
+    const key = String((event.after ?? event.before).id);
+    await producer.send("products", { key, value: JSON.stringify({ ...event, source: { table: "products" } }) });
+  });
+
+test("change events are shown as rows with their changed fields, and are found by a column", async () => {
+  const page = await openPage("/topics/products");
+  await page.getByText('delete id: 1 name: "Lamp" price: "19.90"').waitFor();
+  await page.getByRole("searchbox").fill("price > 50");
+  await page.getByRole("searchbox").press("Enter");
+  await page.getByText("1 found in 4 messages").waitFor();
+  await page.locator(".record .changed-field").click();
+  assert.deepEqual(await page.locator(".row-change .changed-field").allTextContents(), ['"45.00" → "68.36"']);
+  await checkAccessibility(page);
+  await page.close();
+});
