@@ -1,25 +1,19 @@
 /** `samsa connect`: what connectors do, and how to add, stop and remove them, at a worker of Samsa or Kafka. */
 
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "@samsa/env";
-import { parseRoundedJson } from "@samsa/values";
 import { type Command, Option } from "commander";
-import { resolveFromCallerDirectory } from "../calling/invocation.ts";
-import { StartError } from "../calling/start-error.ts";
-import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
-  type ConnectorConfig,
   type ConnectorStatus,
   ConnectRestClient,
   type ListedConnector,
   type PluginSetting,
   pluginConfigPath,
 } from "./connect-service.ts";
+import { parseConnectorArguments, parseJsonArgument } from "./connector-file.ts";
 import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 
@@ -47,20 +41,28 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   });
   addServiceOptions(command.command("add"))
     .description("add a connector, or change its settings")
-    .argument("<name>", "its name")
-    .argument("<connector>", "a plug-in listed by connect plugins")
+    .argument("[name]", "its name; by default that in the file")
+    .argument("[connector]", "a plug-in listed by connect plugins; by default that in the file")
     .argument("[settings...]", "as key=value")
     .option("--config <file>", "settings from a JSON or .properties file; the command line overrides them")
-    .action(async (name: string, connector: string, pairs: string[], _: unknown, called: Command) => {
-      await using worker = await opened(called, terminal);
-      const { options, service } = worker;
-      const { config } = called.opts<{ readonly config?: string }>();
-      const given = { ...configIn(config), ...Object.fromEntries(propertiesFromPairsAndFile(pairs)) };
-      await service.request("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
-      const status = await startedStatus(service, name);
-      printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
-      if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
-    });
+    .action(
+      async (
+        _name: unknown,
+        _connector: unknown,
+        _pairs: unknown,
+        { config: file }: { readonly config?: string },
+        called: Command,
+      ) => {
+        const { name, config, warning } = parseConnectorArguments(called.args, file);
+        if (warning !== undefined) terminal.writeMessage(warning);
+        await using worker = await opened(called, terminal);
+        const { options, service } = worker;
+        await service.request("PUT", `${pathOf(name)}/config`, config);
+        const status = await startedStatus(service, name);
+        printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
+        if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
+      },
+    );
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     addServiceOptions(command.command(word))
       .description(description)
@@ -94,7 +96,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
       const path = `${pathOf(name)}/offsets`;
       if (reset === true) await service.request("DELETE", path);
-      if (set !== undefined) await service.request("PATCH", path, { offsets: jsonIn(set, "--set") });
+      if (set !== undefined) await service.request("PATCH", path, { offsets: parseJsonArgument(set, "--set") });
       const { offsets } = await service.request<{
         readonly offsets: readonly { partition: unknown; offset: unknown }[];
       }>("GET", path);
@@ -177,23 +179,6 @@ async function startedStatus(service: ConnectRestClient, name: string): Promise<
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
     if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
     await sleep(pollIntervalMs);
-  }
-}
-
-/** A file as Kafka Connect's, with the settings alone or in `config`. */
-function configIn(file: string | undefined): ConnectorConfig {
-  if (file === undefined) return {};
-  const path = resolveFromCallerDirectory(file);
-  if (!/\.json$/i.test(file)) return Object.fromEntries(propertiesFromPairsAndFile([], path));
-  const json = jsonIn(readFileSync(path, "utf8"), file) as { readonly config?: ConnectorConfig } & ConnectorConfig;
-  return typeof json.config === "object" ? json.config : json;
-}
-
-function jsonIn(text: string, where: string): unknown {
-  try {
-    return parseRoundedJson(text);
-  } catch (error) {
-    throw new StartError(`${where} is not valid JSON: ${messageOf(error)}`);
   }
 }
 

@@ -1,0 +1,18 @@
+/** The arguments of `connect add`. */
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parseConnectorArguments } from "./connector-file.ts";
+
+test("connect add takes the name and the class from a file, unless the command line has them", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "samsa-connector-"));
+  const file = join(folder.path, "shop.json");
+  writeFileSync(file, JSON.stringify({ name: "shop", config: { "connector.class": "a.Class", x: "1" } }));
+  const config = { name: "shop", "connector.class": "a.Class", x: "2" };
+  assert.deepEqual(parseConnectorArguments(["x=2"], file), { name: "shop", config, warning: undefined });
+  assert.deepEqual(parseConnectorArguments(["other", "x=2"], file).config, { ...config, name: "other" });
+  assert.match(parseConnectorArguments(["shop", "postgresql"], file).warning ?? "", /replaces the class a.Class/);
+  assert.throws(() => parseConnectorArguments(["shop"], undefined), /The connector is missing/);
+});

@@ -1,0 +1,52 @@
+/** The name and the settings of a connector, from the arguments of `connect add` and a file for Kafka Connect. */
+import { readFileSync } from "node:fs";
+import { messageOf } from "@samsa/env";
+import { parseRoundedJson } from "@samsa/values";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
+import type { ConnectorConfig } from "./connect-service.ts";
+
+export interface ConnectorToAdd {
+  readonly name: string;
+  readonly config: ConnectorConfig;
+  readonly warning: string | undefined;
+}
+
+/** `words`: the name, the connector and the settings. The first two may be left to the file. */
+export function parseConnectorArguments(words: readonly string[], file: string | undefined): ConnectorToAdd {
+  const count = words.slice(0, 2).findLastIndex((word) => !word.includes("=")) + 1;
+  const [givenName, givenClass] = words.slice(0, count);
+  const given = { ...readConnectorFile(file), ...Object.fromEntries(propertiesFromPairsAndFile(words.slice(count))) };
+  const [name, connector] = [givenName ?? given.name, givenClass ?? given["connector.class"]];
+  if (name === undefined || connector === undefined)
+    throw new StartError(
+      `The ${name === undefined ? "name" : "connector"} is missing. Use connect add NAME CONNECTOR, or --config with a file that has name and connector.class.`,
+    );
+  const replaced = given["connector.class"] ?? connector;
+  const warning = `${connector} replaces the class ${replaced}, and may have other defaults. Omit it to keep the class.`;
+  return {
+    name,
+    config: { ...given, ...("name" in given && { name }), "connector.class": connector },
+    warning: replaced === connector ? undefined : warning,
+  };
+}
+
+/** The settings stand alone, or in `config` beside `name`. */
+function readConnectorFile(file: string | undefined): ConnectorConfig {
+  if (file === undefined) return {};
+  const path = resolveFromCallerDirectory(file);
+  if (!/\.json$/i.test(file)) return Object.fromEntries(propertiesFromPairsAndFile([], path));
+  const text = readFileSync(path, "utf8").replace(/^\uFEFF/, "");
+  const json = parseJsonArgument(text, file) as { readonly config?: ConnectorConfig } & ConnectorConfig;
+  if (typeof json.config !== "object") return json;
+  return json.name === undefined ? json.config : { name: json.name, ...json.config };
+}
+
+export function parseJsonArgument(text: string, where: string): unknown {
+  try {
+    return parseRoundedJson(text);
+  } catch (error) {
+    throw new StartError(`${where} is not valid JSON: ${messageOf(error)}`);
+  }
+}
