@@ -125,6 +125,13 @@ export const commonSourceSettings = {
     group: "Topic Creation",
     doc: "The replication factor of topics that the connector creates; -1: the broker's default.",
   },
+  "topic.creation.groups": {
+    type: "list",
+    default: [],
+    importance: "low",
+    group: "Topic Creation",
+    doc: "Groups of topics with their own settings, such as topic.creation.GROUP.include and topic.creation.GROUP.partitions.",
+  },
   "types.header": {
     type: "boolean",
     optional: true,

@@ -43,8 +43,8 @@ test("a connector configuration accepts comments, plugin versions and other conv
 test("topic.creation.default.* accepts only topic configs", async () => {
   const source = { name: "in", "connector.class": "file-source", file: "a.txt", topic: "a" };
   const more = { "topic.creation.default.cleanup.policy": "compact", "topic.creation.default.partition": "3" };
-  const { newTopicConfigs, errors } = await readConnectorConfiguration({ ...source, ...more }, context);
-  assert.deepEqual(newTopicConfigs, { "cleanup.policy": "compact" });
+  const { newTopicSettingsOf, errors } = await readConnectorConfiguration({ ...source, ...more }, context);
+  assert.deepEqual(newTopicSettingsOf("a").configs, { "cleanup.policy": "compact" });
   assert.deepEqual(
     errors.map(({ setting }) => setting),
     ["topic.creation.default.partition"],

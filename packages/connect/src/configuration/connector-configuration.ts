@@ -27,8 +27,9 @@ import {
   commonSourceSettings,
 } from "./common-settings.ts";
 import { createSecretMasker, type SecretMasker } from "./hidden-secrets.ts";
+import { canIgnoreUnknownSetting, hasJavaClass, translateSettings } from "./java-classes/index.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
-import { parseTopicCreationSettings } from "./new-topics.ts";
+import { parseTopicCreationSettings, type TopicCreation } from "./new-topics.ts";
 import { type ConnectorPlugin, findPlugin, type PluginRegistry } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
 import { withSamsaDefaults } from "./samsa-defaults.ts";
@@ -65,7 +66,7 @@ export interface ConnectorConfiguration {
   /** Returns the transforms that decide the key of a record, with their settings. */
   readonly keySteps: TransformChain["keySteps"];
   /** The settings of topics that a source creates. */
-  readonly newTopicConfigs: StringMap;
+  readonly newTopicSettingsOf: TopicCreation["settingsOf"];
   readonly errors: readonly SettingError[];
   /** Settings that change nothing here, for the log. */
   readonly ignored: readonly string[];
@@ -95,8 +96,9 @@ export async function readConnectorConfiguration(
   const written = withSamsaDefaults(stored, plugin, connector.config);
   const defaults = connector.copiesBytes === true ? {} : defaultValue;
   const resolved = await resolveSecrets(written, secrets);
-  const given: RawSettings = { written, texts: resolved.texts };
-  const errors = [...resolved.errors];
+  const translation = translateSettings(resolved.texts, plugin, connector.config);
+  const given: RawSettings = { written, texts: { ...resolved.texts, ...translation.settings } };
+  const errors = [...resolved.errors, ...translation.errors];
   const ofType = plugin.type === "source" ? commonSourceSettings : commonSinkSettings;
   const framework = readSettings(frameworkSettings, given);
   const own = readSettings(connector.config, given);
@@ -108,7 +110,7 @@ export async function readConnectorConfiguration(
   const chain = createTransformChain(framework.values, given, () => world.clock.nowMs(), plugins.transforms);
   errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
-  const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
+  const rules: SettingRules[] = [connector.rules ?? {}, translation.rules ?? {}, commonRules(chain.definitions)];
   const hasCustomCode = !plugin.isBuiltIn || chain.hasCustomTransform;
   const converter = (setting: string, available: readonly ConverterPlugin[], defaultValue: Converter): Converter => {
     const found = converterIn(setting, available, given, { defaults, registry, registrations, world }, hasCustomCode);
@@ -130,7 +132,11 @@ export async function readConnectorConfiguration(
       connector.copiesBytes ? plainConverter : simpleHeaderConverter,
     ),
   };
-  const newTopics = parseTopicCreationSettings(plugin.type === "source" ? resolved.texts : {});
+  const newTopics = parseTopicCreationSettings(
+    framework.values,
+    plugin.type === "source" ? given : { written, texts: {} },
+  );
+  errors.push(...newTopics.errors);
   const definitions = {
     ...commonConnectorSettings,
     ...ofType,
@@ -140,9 +146,12 @@ export async function readConnectorConfiguration(
     ...used,
     ...clientOverrideSettings,
   };
-  const others = otherSettings(written, definitions, rules);
+  const others = otherSettings(written, definitions, rules, {
+    translated: translation.translated,
+    isLenient: hasJavaClass(written, plugin),
+  });
   errors.push(...others.errors);
-  const hide = createSecretMasker(resolved.texts, definitions, resolved.used);
+  const hide = createSecretMasker(given.texts, definitions, resolved.used);
   // The names of transforms and predicates may come from a secret, and are a part of their settings' names.
   const shown = (setting: string): string =>
     Object.hasOwn(chain.definitions, setting) && !Object.hasOwn(written, setting) ? hide(setting) : setting;
@@ -154,16 +163,23 @@ export async function readConnectorConfiguration(
     own: own.values,
     converters: made,
     keyFormat: formatOf(given.texts["key.converter"] ?? defaults["key.converter"], made.key),
-    transform: chain.apply,
+    transform: translation.transform === undefined ? chain.apply : compose(chain.apply, translation.transform),
     hasCustomTransform: chain.hasCustomTransform,
     keySteps: chain.keySteps,
-    newTopicConfigs: newTopics.configs,
+    newTopicSettingsOf: newTopics.settingsOf,
     errors: onceEach(errors.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
     ignored: others.ignored,
     hide,
     definitions: Object.fromEntries(Object.entries(definitions).map(([setting, each]) => [shown(setting), each])),
   };
 }
+
+const compose =
+  (first: Transform, second: Transform): Transform =>
+  (record, report) => {
+    const result = first(record, report);
+    return result && second(result, report);
+  };
 
 function formatOf(written: string | undefined, { structs }: Converter): string {
   const name = findPlugin(builtInConverters, written ?? "plain")?.names[0];
@@ -269,14 +285,19 @@ function wrongNames(setting: string, topic: unknown): SettingError[] {
 }
 
 /** Settings that nobody reads: each is an error, unless the connector takes it from the one that it replaces. */
-function otherSettings(written: StringMap, definitions: SettingDefinitions, rules: readonly SettingRules[]) {
+function otherSettings(
+  written: StringMap,
+  definitions: SettingDefinitions,
+  rules: readonly SettingRules[],
+  { translated, isLenient }: { readonly translated: readonly string[]; readonly isLenient: boolean },
+) {
   const ignored = rules.flatMap((each) => each.ignored ?? []);
   const refused = rules.flatMap((each) => Object.entries(each.refused ?? {}));
   const accepted = new Map(rules.flatMap((each) => Object.entries(each.refusedUnless ?? {})));
   const errors: SettingError[] = [];
   const passedOver: string[] = [];
   for (const setting of Object.keys(written)) {
-    if (Object.hasOwn(definitions, setting)) continue;
+    if (Object.hasOwn(definitions, setting) || translated.includes(setting)) continue;
     const [, reason] = refused.find(([pattern]) => isLike(setting, pattern)) ?? [];
     const [, converter] = /^((?:key|value|header)\.converter)\./.exec(setting) ?? [];
     const only = accepted.get(setting);
@@ -287,6 +308,7 @@ function otherSettings(written: StringMap, definitions: SettingDefinitions, rule
     else if (converter !== undefined && written[converter] === undefined)
       // Kafka Connect passes over it, too: the worker's converter has settings of its own.
       passedOver.push(`${setting} (without ${converter})`);
+    else if (isLenient && canIgnoreUnknownSetting(setting, definitions)) passedOver.push(setting);
     else {
       const hint = formatDidYouMeanHint(setting, [
         ...Object.keys(definitions),

@@ -18,6 +18,9 @@ const secretName = /password|secret|credential|token|user\.info|jaas|private|lic
 const reference = /^\$\{[^}]*\}$/;
 const urlPassword = /(:\/\/[^\s/:@]*:)[^\s,]*@/g;
 
+/** As in JDBC URLs. */
+const passwordParameter = /([?&;]\w*password=)[^&;]*/gi;
+
 /** For settings without a definition, such as those that are ignored. */
 export function hasSecretName(setting: string): boolean {
   return secretName.test(setting);
@@ -39,7 +42,9 @@ function isSecret(setting: string, definitions: SettingDefinitions): boolean {
 export function withoutSecrets(config: StringMap, definitions: SettingDefinitions): StringMap {
   const shown = (setting: string, value: string): string => {
     if (value === "" || isSecretReference(value)) return value;
-    return isSecret(setting, definitions) ? hidden : value.replace(urlPassword, `$1${hidden}@`);
+    return isSecret(setting, definitions)
+      ? hidden
+      : value.replace(urlPassword, `$1${hidden}@`).replace(passwordParameter, `$1${hidden}`);
   };
   return Object.fromEntries(Object.entries(config).map(([setting, value]) => [setting, shown(setting, value)]));
 }

@@ -2,6 +2,7 @@
 import type { SettingDefinitions, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { builtInConverters, builtInHeaderConverters } from "../converters/index.ts";
 import { builtInPredicates, builtInTransforms, type TransformPlugin } from "../transforms/index.ts";
+import { formatReplacementHint } from "./java-classes/replacements.ts";
 import { formatDidYouMeanHint } from "./nearest-name.ts";
 
 export interface ConnectorPlugin {
@@ -67,7 +68,8 @@ export class PluginRegistry {
     const names = this.connectors.map(({ name }) => name).join(", ");
     if (written === "") return `The configuration needs connector.class. Available connectors are ${names}.`;
     const known = this.connectors.flatMap(({ name, replaces }) => [name, ...replaces]);
-    return `There is no connector ${written.slice(0, 200)}.${formatDidYouMeanHint(written, known)} Available connectors are: ${names}.`;
+    const shown = written.slice(0, 200);
+    return `There is no connector ${shown}.${formatReplacementHint(shown) ?? formatDidYouMeanHint(written, known)} Available connectors are: ${names}.`;
   }
 
   /** A transform, predicate or converter. */

@@ -46,7 +46,7 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       name: "postgresql-sink",
       type: "sink",
       version,
-      replaces: [],
+      replaces: ["io.confluent.connect.jdbc.JdbcSinkConnector", "io.debezium.connector.jdbc.JdbcSinkConnector"],
       load: async () => (await import("./postgresql-sink/postgresql-sink.ts")).postgresqlSink,
     },
     {
@@ -60,7 +60,7 @@ export function builtInConnectors(version: string): readonly ConnectorPlugin[] {
       name: "opensearch",
       type: "sink",
       version,
-      replaces: [],
+      replaces: ["io.confluent.connect.elasticsearch.ElasticsearchSinkConnector"],
       load: async () => (await import("./opensearch/opensearch-sink.ts")).opensearchSink,
     },
     {

@@ -122,12 +122,11 @@ class SourceTask {
     this.#context = context;
     this.#options = options;
     this.#producer = producer;
-    const { framework, newTopicConfigs, written, plugin } = context.configuration;
+    const { framework, newTopicSettingsOf, written, plugin } = context.configuration;
     this.#topics = new MissingTopicCreator(context.kafka, (topic) => ({
-      partitions: framework["topic.creation.default.partitions"],
-      replicationFactor: framework["topic.creation.default.replication.factor"],
+      ...newTopicSettingsOf(topic),
       // A compacted topic would refuse dead letters without a key, and drop others.
-      configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicConfigs,
+      configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicSettingsOf(topic).configs,
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);

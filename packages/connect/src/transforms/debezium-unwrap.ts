@@ -72,7 +72,7 @@ const deleteModes = ["drop", "tombstone", "rewrite", "rewrite-with-tombstone"] a
 const oldModes = ["drop", "none", "rewrite"] as const;
 
 export const unwrapEnvelopeTransform = defineTransformPlugin({
-  names: ["unwrap", "io.debezium.transforms.ExtractNewRecordState"],
+  names: ["unwrap", "io.debezium.transforms.UnwrapFromEnvelope", "io.debezium.transforms.ExtractNewRecordState"],
   doc: "Replaces Debezium's envelope with the row after the change.",
   config: {
     "delete.tombstone.handling.mode": {

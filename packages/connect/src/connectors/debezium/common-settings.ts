@@ -25,6 +25,13 @@ export const snapshotModeSetting = {
   doc: "Whether existing rows are read at the first start (initial), skipped (no_data), or read without later changes (initial_only).",
 } as const;
 
+export const snapshotOnLostPositionSetting = {
+  type: "boolean",
+  default: false,
+  group: "Replication",
+  doc: "Whether all rows are read again if the database no longer has the changes after the stored position. snapshot.mode=when_needed enables it.",
+} as const;
+
 export const propagateSourceTypeSetting = {
   type: "string",
   default: "",

@@ -14,6 +14,8 @@ export interface MongoConnection extends AsyncDisposable {
 
 /** Below the time limit of a connector's check, so that the cause is shown. */
 const serverSelectionTimeoutMs = 8000;
+/** The driver would wait forever on a silent connection. A change stream can search the oplog for minutes. */
+const socketTimeoutMs = 300_000;
 const passwordMechanisms = /^(?:DEFAULT|SCRAM-SHA-1|SCRAM-SHA-256|PLAIN)$/i;
 
 function partsOf(url: string): { readonly database: string; readonly options: URLSearchParams } | undefined {
@@ -64,6 +66,7 @@ export async function connectToMongo(
   signal.throwIfAborted();
   const client = new driver.MongoClient(url, {
     ...(/serverSelectionTimeoutMS=/i.test(url) ? {} : { serverSelectionTimeoutMS: serverSelectionTimeoutMs }),
+    ...(/socketTimeoutMS=/i.test(url) ? {} : { socketTimeoutMS: socketTimeoutMs }),
     ...options,
     ...(ca === undefined ? {} : { ca, tls: true }),
     // A secondary may lack changes that the position has passed.

@@ -1,9 +1,11 @@
 /** Finds what would keep rows or changes from the connector, before it is created. */
+
 import type { SettingError, SnapshotRequest, SnapshotRequestCheck } from "../../connector/index.ts";
 import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
+import { isAmazonRds } from "./amazon-rds.ts";
 import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseProblems } from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 import {
@@ -61,8 +63,13 @@ async function lacksLock(server: MysqlDatabase, config: MysqlSettings, grants: s
 }
 
 async function serverErrors(server: MysqlDatabase, config: MysqlSettings): Promise<readonly string[]> {
+  const isRds = await isAmazonRds(server);
   if ((await server.variable("log_bin")) !== "ON")
-    return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
+    return [
+      isRds
+        ? "The server writes no binlog. Enable automated backups, and set binlog_format=ROW and binlog_row_metadata=FULL in its parameter group."
+        : "The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL.",
+    ];
   const errors: string[] = [];
   const isMysql = server.flavor === "mysql";
   for (const [name, required] of [
@@ -75,9 +82,11 @@ async function serverErrors(server: MysqlDatabase, config: MysqlSettings): Promi
     const value = await server.variable(name);
     if (value.toUpperCase() !== required)
       errors.push(
-        isMysql
-          ? `${name} is ${value}, but must be ${required}. Run: SET PERSIST ${name} = '${required}';`
-          : `${name} is ${value}, but must be ${required}. Set it in the server's configuration file, and run: SET GLOBAL ${name} = '${required}';`,
+        isRds
+          ? `${name} is ${value}, but must be ${required}. Set it in the parameter group of the instance or cluster.`
+          : isMysql
+            ? `${name} is ${value}, but must be ${required}. Run: SET PERSIST ${name} = '${required}';`
+            : `${name} is ${value}, but must be ${required}. Set it in the server's configuration file, and run: SET GLOBAL ${name} = '${required}';`,
       );
   }
   const grants = await server.grants();

@@ -1,5 +1,7 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
+import type { Clock } from "@samsa/env";
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
+import { rejectIfSilent, type SilenceProbe } from "../silent-connection.ts";
 import type { TableName } from "./binlog/statements.ts";
 import { emptyGtidSet, normalizeGtidSet } from "./gtids.ts";
 import type { BinlogPosition } from "./position.ts";
@@ -55,10 +57,13 @@ export class MysqlDatabase implements AsyncDisposable {
   readonly flavor: MysqlServerFlavor;
   /** Its `sslMode` is not `preferred`. */
   readonly address: MysqlAddress;
+  /** With a clock, requests fail if the connection goes silent. */
+  readonly clock: Clock | undefined;
   #connection: Connection;
   #version = 0;
 
-  private constructor(address: MysqlAddress, flavor: MysqlServerFlavor) {
+  private constructor(address: MysqlAddress, flavor: MysqlServerFlavor, clock: Clock | undefined) {
+    this.clock = clock;
     this.flavor = flavor;
     this.address = address;
     this.#connection = createConnection(mysqlConnectionOptions(address));
@@ -66,16 +71,17 @@ export class MysqlDatabase implements AsyncDisposable {
     this.#connection.on("error", () => {});
   }
 
-  static async open(address: MysqlAddress, flavor: MysqlServerFlavor): Promise<MysqlDatabase> {
+  static async open(address: MysqlAddress, flavor: MysqlServerFlavor, clock?: Clock): Promise<MysqlDatabase> {
     if (address.sslMode === "preferred") {
-      const plain = (): Promise<MysqlDatabase> => MysqlDatabase.open({ ...address, sslMode: "disabled" }, flavor);
+      const plain = (): Promise<MysqlDatabase> =>
+        MysqlDatabase.open({ ...address, sslMode: "disabled" }, flavor, clock);
       if (flavor === "mariadb") return plain();
-      return MysqlDatabase.open({ ...address, sslMode: "required" }, flavor).catch(
+      return MysqlDatabase.open({ ...address, sslMode: "required" }, flavor, clock).catch(
         (error: { readonly code?: string }) =>
           error.code === "HANDSHAKE_NO_SSL_SUPPORT" ? plain() : Promise.reject(error),
       );
     }
-    const database = new MysqlDatabase(address, flavor);
+    const database = new MysqlDatabase(address, flavor, clock);
     try {
       await database.#checkVersion();
       await database.query(`SET ${sessionTimeoutVariablesSql(flavor)}, ${session}, ${ownSession[flavor]}`);
@@ -88,7 +94,7 @@ export class MysqlDatabase implements AsyncDisposable {
 
   /** Begins a new session, because a session keeps the global privileges and the roles that it had at its login. */
   async reconnect(): Promise<void> {
-    await using other = await MysqlDatabase.open(this.address, this.flavor);
+    await using other = await MysqlDatabase.open(this.address, this.flavor, this.clock);
     [this.#connection, other.#connection] = [other.#connection, this.#connection];
   }
 
@@ -103,8 +109,24 @@ export class MysqlDatabase implements AsyncDisposable {
   }
 
   async query(sql: string, values: readonly string[] = []): Promise<readonly Row[]> {
-    const [rows] = await this.#connection.promise().query<RowDataPacket[]>({ sql, values: [...values] });
+    const [rows] = await rejectIfSilent(
+      this.#connection.promise().query<RowDataPacket[]>({ sql, values: [...values] }),
+      this.#silenceProbe(),
+    );
     return rows;
+  }
+
+  #silenceProbe(): SilenceProbe | undefined {
+    const [clock, connection] = [this.clock, this.#connection];
+    const isExecuting = async (): Promise<boolean> => {
+      await using other = await MysqlDatabase.open(this.address, this.flavor);
+      const query = `SELECT 1 FROM information_schema.PROCESSLIST
+        WHERE ID = ? AND COMMAND <> 'Sleep' AND STATE NOT IN ('Sending to client', 'Writing to net')`;
+      return (await other.query(query, [String(connection.threadId)])).length > 0;
+    };
+    return (
+      clock && { system: productNamesByFlavor[this.flavor], clock, isExecuting, close: () => connection.destroy() }
+    );
   }
 
   async variable(name: string): Promise<string> {
@@ -217,9 +239,17 @@ export class MysqlDatabase implements AsyncDisposable {
     // The stream of a query does not notice that its connection has ended.
     const fail = (error: Error): void => void stream.destroy(error);
     this.#connection.on("error", fail);
+    const probe = this.#silenceProbe();
+    const rows: AsyncIterator<Row, void> = stream[Symbol.asyncIterator]();
     try {
-      for await (const row of stream) yield row as Row;
+      for (;;) {
+        // A timer for each row would slow the snapshot down.
+        const { value } = await (stream.readableLength > 0 ? rows.next() : rejectIfSilent(rows.next(), probe));
+        if (value === undefined) return;
+        yield value;
+      }
     } finally {
+      stream.destroy();
       this.#connection.off("error", fail);
     }
   }

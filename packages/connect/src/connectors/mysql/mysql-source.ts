@@ -1,5 +1,7 @@
 /** The connectors `mysql` and `mariadb`: rows of their databases and all their changes, in Debezium's envelope. */
+
 import { type SourceContext, source } from "../../connector/index.ts";
+import { readAgainIfPositionLost } from "../debezium/lost-position.ts";
 import { checkSnapshotRequest, validateMysqlSettings } from "./checks.ts";
 import { MysqlDatabase } from "./database.ts";
 import { readSnapshotAndBinlog } from "./reading/snapshot-and-binlog.ts";
@@ -25,8 +27,9 @@ export const createBinlogSource = (flavor: MysqlServerFlavor, version: string) =
       await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor);
       return await checkSnapshotRequest(database, context, request);
     },
-    async *read(context: SourceContext<typeof mysqlSettingDefinitions>) {
-      await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor);
-      yield* readSnapshotAndBinlog(context, database, version);
-    },
+    read: (given: SourceContext<typeof mysqlSettingDefinitions>) =>
+      readAgainIfPositionLost(given, async function* (context) {
+        await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
+        yield* readSnapshotAndBinlog(context, database, version);
+      }),
   });

@@ -8,6 +8,7 @@ import {
   propagateSourceTypeSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
+  snapshotOnLostPositionSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
@@ -98,6 +99,7 @@ export const mysqlSettingDefinitions = {
     doc: "Columns for the key instead of the primary key, as database.table:column,column;database.table:column.",
   },
   "snapshot.mode": snapshotModeSetting,
+  "snapshot.on.lost.position": snapshotOnLostPositionSetting,
   "snapshot.locking.mode": {
     type: "string",
     default: "minimal",

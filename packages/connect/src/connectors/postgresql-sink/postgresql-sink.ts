@@ -1,5 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to the rows in topics. */
+
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord } from "../../connector/index.ts";
@@ -9,9 +10,11 @@ import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
+import { createPostgresSilenceProbe } from "../postgresql/connections/silence-probe.ts";
 import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
+import { rejectIfSilent } from "../silent-connection.ts";
 import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
@@ -33,7 +36,7 @@ const definitions = {
   "table.name.format": {
     type: "string",
     default: "",
-    doc: "The table of a record, with ${topic}, ${schema} and ${table}. If empty: that of the source database, or the topic.",
+    doc: "The table of a record, with ${topic}, ${flatTopic} (with _ for each dot), ${schema} and ${table}. If empty: that of the source database, or the topic.",
   },
   "tables.merge": mergeTablesSetting,
   "schema.evolution": {
@@ -135,6 +138,7 @@ export const postgresqlSink = rowSink(
     async open(context): Promise<FingerprintingSink> {
       const { config, name } = context;
       const sql = await connect(context);
+      const probe = createPostgresSilenceProbe(sql, () => connect(context), context.clock);
       const report = problemReporterOf(context).raise;
       const offsets = new SinkOffsetsTable(name, context as typeof context & SinkTopicAccess, report);
       const format = config["table.name.format"] || "${schema}.${table}";
@@ -161,8 +165,9 @@ export const postgresqlSink = rowSink(
       const isReplica = config["session.replication.role"].toLowerCase() === "replica";
       return {
         needsFingerprints: true,
-        write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
-        offsets: (partitions) => offsets.read(sql, partitions),
+        write: (records) =>
+          rejectIfSilent(write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }), probe),
+        offsets: (partitions) => rejectIfSilent(offsets.read(sql, partitions), probe),
         onRevoked: (partitions) => offsets.forget(partitions),
         close: () => sql.end({ timeout: 0 }),
       };
@@ -240,7 +245,7 @@ class Tables {
     const source = this.#sourceOf.get(topic);
     if (this.#format === "") return source ?? tableIn(topic);
     const { schema, table } = source ?? tableIn(topic);
-    const words: Readonly<Record<string, string>> = { topic, schema, table };
+    const words: Readonly<Record<string, string>> = { topic, schema, table, flatTopic: topic.replaceAll(".", "_") };
     const text = this.#format.replaceAll(/\$\{(\w+)\}/g, (all, word: string) => words[word] ?? all);
     return tableIn(text, 2);
   }

@@ -137,7 +137,10 @@ function tableErrorsOf(tables: readonly PostgresTableInfo[], publisher: Publicat
   const needsPublishing = (table: PostgresTableInfo): boolean =>
     publication?.of(table) === undefined && (isListed || !table.isOwned);
   return [
-    ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
+    // The status says that a connector waits for its first table.
+    ...(tables.length === 0 && mode === "initial_only"
+      ? [{ setting: tablesSetting, message: "no table matches" }]
+      : []),
     ...errors((table) =>
       table.isReadable && !mode.startsWith("initial") ? undefined : missingReadPrivilegeProblem(table, user),
     ),

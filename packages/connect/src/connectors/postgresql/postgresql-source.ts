@@ -1,6 +1,8 @@
 /** The connector `postgresql`: rows of a PostgreSQL database and all their changes, in Debezium's envelope. */
+
 import { type ConnectorContext, type SourceContext, source } from "../../connector/index.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { readAgainIfPositionLost } from "../debezium/lost-position.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
@@ -30,11 +32,12 @@ export const postgresqlSource = (version: string) =>
       await using database = await PostgresDatabase.open(await addressIn(context), context.name);
       return await validatePostgresSettings(database, context.config);
     },
-    async *read(context: SourceContext<typeof postgresSettingDefinitions>) {
-      const address = await addressIn(context);
-      await using database = await PostgresDatabase.open(address, context.name);
-      yield* new PostgresSourceRun(context, { database, address, version }).run();
-    },
+    read: (given: SourceContext<typeof postgresSettingDefinitions>) =>
+      readAgainIfPositionLost(given, async function* (context) {
+        const address = await addressIn(context);
+        await using database = await PostgresDatabase.open(address, context.name, context.clock);
+        yield* new PostgresSourceRun(context, { database, address, version }).run();
+      }),
     async checkSnapshotRequest(context, request) {
       const { config } = context;
       const name = request.table;

@@ -8,6 +8,7 @@ import {
   propagateSourceTypeSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
+  snapshotOnLostPositionSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
@@ -152,6 +153,7 @@ export const postgresSettingDefinitions = {
     doc: "The plug-in that decodes the log.",
   },
   "snapshot.mode": snapshotModeSetting,
+  "snapshot.on.lost.position": snapshotOnLostPositionSetting,
   "snapshot.on.alter": {
     type: "boolean",
     default: false,

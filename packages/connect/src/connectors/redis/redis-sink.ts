@@ -27,6 +27,7 @@ import {
 } from "../row-names/row-writes.ts";
 import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { refuseStackOverflow } from "../serialize-or-refuse.ts";
+import { silenceMsMax } from "../silent-connection.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
@@ -102,7 +103,7 @@ function reportIfUnresponsive<Result>(redis: Redis, context: Context, writing: P
   let { bytesRead } = redis.stream;
   const check = (): void => {
     if (redis.commandQueue.length > 0 && redis.stream.bytesRead === bytesRead)
-      context.retrying("Redis does not respond. The sink waits for it. If the server was replaced, restart the task.");
+      context.retrying(`Redis does not respond. The sink waits for it, and reconnects after ${silenceMsMax / 1000} s.`);
     bytesRead = redis.stream.bytesRead;
     timer = context.clock.setTimer(responseMsMax, check);
   };
@@ -117,6 +118,7 @@ async function connect({ config, logger, signal }: Context): Promise<Redis> {
   const redis = new Redis(config.url, {
     // A command fails at once while the server is away, and the worker writes the batch again.
     maxRetriesPerRequest: 0,
+    socketTimeout: silenceMsMax,
     lazyConnect: true,
     enableOfflineQueue: false,
     ...(ca === undefined ? {} : { tls: { ca } }),

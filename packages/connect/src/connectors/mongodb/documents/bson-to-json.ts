@@ -91,6 +91,8 @@ export const asBsonDocument = (bytes: Buffer): BsonValue => ({ type: bsonType.do
 
 export const isBsonDocument = (value: BsonValue | undefined): value is BsonValue => value?.type === bsonType.document;
 
+export const isBsonArray = ({ type }: BsonValue): boolean => type === bsonType.array;
+
 export const decodeBsonString = (bytes: Buffer): string => textOf(bytes, 4, 3 + bytes.readInt32LE());
 
 /** With a fraction or an exponent, so that it is not read as an integer. */

@@ -1,4 +1,5 @@
 /** Makes Debezium's records of MongoDB's change events and of the documents of a snapshot. */
+
 import { BoundedMap, messageOf } from "@samsa/env";
 import type { Schema, SchemaField, SourceRecord } from "../../../connector/index.ts";
 import { memoize } from "../../../connector/memoize.ts";
@@ -18,6 +19,7 @@ import {
   readBsonFields,
 } from "../documents/bson-to-json.ts";
 import { rowKeyOfDocumentId } from "../documents/document-ids.ts";
+import { excludedPathsOf, withoutFields } from "./excluded-fields.ts";
 import type { OplogTime } from "./position.ts";
 import type { ChangeStreamEvent } from "./replica-set.ts";
 import type { MongoNamespace, MongoSourceSettings } from "./settings.ts";
@@ -157,7 +159,9 @@ export class MongoRecordBuilder {
       key = id === undefined ? undefined : { schema: schemas.key, value: { id } };
       return { topic, key, value: { schema: schemas.value, value: this.#envelope(change, id) } };
     } catch (error) {
-      const value = { value: (change.after ?? change.key)?.bytes ?? null };
+      // The bytes would expose excluded fields among the dead letters.
+      const hasExcluded = excludedPathsOf(this.#options.config["field.exclude.list"], change.namespace).length > 0;
+      const value = { value: hasExcluded ? null : ((change.after ?? change.key)?.bytes ?? null) };
       return { topic, key, value, refused: `The document cannot be written as JSON. ${messageOf(error)}` };
     }
   }
@@ -168,17 +172,22 @@ export class MongoRecordBuilder {
     return this.#isRow ? rowKeyOfDocumentId(this.#ids.write(id)) : this.#ids.write(id);
   }
 
-  #json(value: BsonValue | undefined): string | null {
-    return isBsonDocument(value) ? this.#documents.write(value) : null;
+  /** `namespace`: that of a document, whose excluded fields are removed. */
+  #json(value: BsonValue | undefined, namespace?: MongoNamespace): string | null {
+    const paths = namespace ? excludedPathsOf(this.#options.config["field.exclude.list"], namespace) : [];
+    return isBsonDocument(value) ? this.#documents.write(withoutFields(value, paths)) : null;
   }
 
   #envelope(change: Change, id: string | undefined): object {
     const { op, event, namespace } = change;
-    const [before, after] = [this.#json(event?.get("fullDocumentBeforeChange")), this.#json(change.after)];
+    const [before, after] = [
+      this.#json(event?.get("fullDocumentBeforeChange"), namespace),
+      this.#json(change.after, namespace),
+    ];
     const nowMs = this.#options.nowMs();
     const source = this.#source(change);
     if (!this.#isRow) {
-      const updateDescription = this.#updateDescription(event?.get("updateDescription"));
+      const updateDescription = this.#updateDescription(event?.get("updateDescription"), namespace);
       return { before, after, updateDescription, source, op, ts_ms: nowMs, transaction: null };
     }
     return {
@@ -213,7 +222,7 @@ export class MongoRecordBuilder {
     };
   }
 
-  #updateDescription(description: BsonValue | undefined): object | null {
+  #updateDescription(description: BsonValue | undefined, namespace: MongoNamespace): object | null {
     if (!isBsonDocument(description)) return null;
     const fields = new Map(readBsonFields(description.bytes));
     const listOf = (name: string): unknown[] | null => {
@@ -224,7 +233,7 @@ export class MongoRecordBuilder {
     const truncated = listOf("truncatedArrays") as { readonly field: string; readonly newSize: number }[] | null;
     return {
       removedFields: listOf("removedFields"),
-      updatedFields: this.#json(fields.get("updatedFields")),
+      updatedFields: this.#json(fields.get("updatedFields"), namespace),
       truncatedArrays: truncated?.map(({ field, newSize }) => ({ field, size: newSize })) ?? null,
     };
   }

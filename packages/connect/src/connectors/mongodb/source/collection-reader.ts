@@ -22,6 +22,7 @@ import { type ProblemReporter, problemReporterOf } from "../../../problems/probl
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import { PositionLost } from "../../debezium/lost-position.ts";
 import { sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
@@ -46,6 +47,7 @@ import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
   formatMongoNamespace,
+  isAtlas,
   type MongoNamespace,
   type mongoSourceSettings,
   usesPostImages,
@@ -209,9 +211,10 @@ export class CollectionReader {
     const { clock, signal } = this.#context;
     let isVerified = false;
     while (!signal.aborted) {
-      for await (const { events, position } of this.#server.changes(this.#position)) {
+      for await (const { events, position, isDrained } of this.#server.changes(this.#position)) {
         reportSourceAlive(this.#context);
         for (const event of events) yield* this.#apply(event);
+        this.#context.report({ behindRecords: isDrained && isVerified ? 0 : null });
         const isIdle = events.length === 0 && position !== undefined;
         if (isIdle && compareOplogTimes(position.time, this.#position.time) > 0) this.#position = position;
         const isDue = clock.monotonicMs() - this.#yieldedMs >= idleOffsetIntervalMs;
@@ -350,6 +353,7 @@ export class CollectionReader {
 
   async *#snapshot(namespace: MongoNamespace, uuid: string | undefined): Batches {
     const name = formatMongoNamespace(namespace);
+    this.#context.report({ behindRecords: null });
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
     yield* this.#flush();
     this.#setKnown(name, { uuid, isUnfinished: true });
@@ -384,13 +388,15 @@ export class CollectionReader {
 
   #capturedNamespace(event: ChangeStreamEvent, field: "ns" | "to"): MongoNamespace | undefined {
     const value = event.get(field);
-    const { db, coll } = isBsonDocument(value) ? this.#driver.BSON.deserialize(value.bytes) : {};
+    const { db: given = "", coll } = isBsonDocument(value) ? this.#driver.BSON.deserialize(value.bytes) : {};
+    // After a pause, Atlas Flex can put the id of the tenant before the name.
+    const db = isAtlas(this.#context.config) ? given.replace(/^[\da-f]{24}_/, "") : given;
     return typeof coll === "string" && this.#isCaptured({ db, coll }) ? { db, coll } : undefined;
   }
 
   #lost(cause: string): ConfigurationRefused {
     const { name } = this.#context;
-    return new ConfigurationRefused(
+    return new PositionLost(
       `${cause} Changes may be missing. To read all documents again: samsa connect stop ${name}; samsa connect offsets ${name} --reset; samsa connect resume ${name}`,
     );
   }

@@ -1,5 +1,7 @@
 /** The connector `mongodb`: documents of a MongoDB replica set and all their changes, in Debezium's envelope. */
+
 import { ConfigurationRefused, type SourceConnector, source } from "../../../connector/index.ts";
+import { readAgainIfPositionLost } from "../../debezium/lost-position.ts";
 import { checkMongoSource, mongoTopologyError } from "./checks.ts";
 import { CollectionReader } from "./collection-reader.ts";
 import { connectToMongoSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
@@ -13,10 +15,11 @@ export const mongodbSource = (version: string): SourceConnector<typeof mongoSour
       await using connection = await connectToMongoSource(config, signal);
       return await checkMongoSource(connection, config);
     },
-    async *read(context) {
-      await using connection = await connectToMongoSource(context.config, context.signal);
-      const error = await mongoTopologyError(connection);
-      if (error !== undefined) throw new ConfigurationRefused(error);
-      yield* new CollectionReader(context, connection, version).read();
-    },
+    read: (given) =>
+      readAgainIfPositionLost(given, async function* (context) {
+        await using connection = await connectToMongoSource(context.config, context.signal);
+        const error = await mongoTopologyError(connection);
+        if (error !== undefined) throw new ConfigurationRefused(error);
+        yield* new CollectionReader(context, connection, version).read();
+      }),
   });

@@ -19,6 +19,7 @@ import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
   changeStreamDatabaseName,
+  isAtlas,
   type MongoNamespace,
   type MongoSourceSettings,
   usesPostImages,
@@ -37,9 +38,14 @@ export interface ChangeStreamBatch {
   readonly events: readonly ChangeStreamEvent[];
   /** After the events. Undefined before the server has searched, and if a large event continues in the next batch. */
   readonly position: OplogPosition | undefined;
+  /** The server had no further events. */
+  readonly isDrained: boolean;
 }
 
 const awaitMs = 1000;
+const splitStage = "$changeStreamSplitLargeEvent";
+/** A response ends before 16 MiB, so a small one has all events that the server had. */
+const drainedBytesMax = 1024 * 1024;
 const rawBatches = { fieldsAsRaw: { firstBatch: true, nextBatch: true }, promoteLongs: false, useBigInt64: false };
 const documentOperations = ["insert", "update", "replace", "delete"];
 /** The server marks the inserts of `cloneCollectionAsCapped` as a migration, and would hide them. */
@@ -55,6 +61,7 @@ export const isChangeStreamHistoryLost = (error: unknown): boolean =>
 export class MongoReplicaSet {
   readonly #connection: MongoConnection;
   readonly #config: MongoSourceSettings;
+  #canSplit = true;
 
   constructor(connection: MongoConnection, config: MongoSourceSettings) {
     this.#connection = connection;
@@ -119,6 +126,11 @@ export class MongoReplicaSet {
     try {
       yield* this.#changes(position, token !== undefined && wholeEventTokenData(token) !== token._data);
     } catch (error) {
+      // Some versions of Atlas refuse the stage. Only events over 16 MiB need it.
+      if (this.#canSplit && isAtlas(this.#config) && messageOf(error).includes(splitStage)) {
+        this.#canSplit = false;
+        return yield* this.changes(position);
+      }
       // The event's document has grown, so the server has found a fragment instead of the token.
       if (token === undefined || !messageOf(error).includes(firstFragmentTokenData(token))) throw error;
       yield* this.#changes(position, true);
@@ -140,7 +152,11 @@ export class MongoReplicaSet {
       fullDocumentBeforeChange: usesPreImages(this.#config) ? "whenAvailable" : "off",
       ...allEvents,
     };
-    const pipeline = [{ $changeStream: stream }, ...this.#filter(time), { $changeStreamSplitLargeEvent: {} }];
+    const pipeline = [
+      { $changeStream: stream },
+      ...this.#filter(time),
+      ...(this.#canSplit ? [{ [splitStage]: {} }] : []),
+    ];
     const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
     let event = new Map<string, BsonValue>();
     for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, {
@@ -155,8 +171,10 @@ export class MongoReplicaSet {
         if (!isRepeated(event)) events.push(event);
         event = new Map();
       }
+      const bytes = documents.reduce((sum, { length }) => sum + length, 0);
       yield {
         events,
+        isDrained: !isFirst && documents.length < this.#config["max.batch.size"] && bytes < drainedBytesMax,
         position: isFirst || token === undefined || event.size > 0 ? undefined : resumeTokenToOplogPosition(token),
       };
     }
@@ -165,7 +183,9 @@ export class MongoReplicaSet {
   /** Saves the transfer of other collections' documents. The reader applies all lists itself. */
   #filter(start: OplogTime): Document[] {
     const patterns = this.#config["collection.include.list"];
-    if (patterns.length === 0 || !patterns.every((pattern) => portablePattern.test(pattern))) return [];
+    // The shared tiers of Atlas refuse expressions on the name of the database.
+    if (isAtlas(this.#config) || patterns.length === 0 || !patterns.every((pattern) => portablePattern.test(pattern)))
+      return [];
     const regex = `^(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
     const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "is" } };
     // The server must find the event of the resume token, even if its collection is no longer included.

@@ -1,4 +1,5 @@
 /** The settings of the connector `mongodb`, with Debezium's names. */
+
 import { ConfigurationRefused, type SettingRules, type Settings } from "../../../connector/index.ts";
 import {
   databasePasswordSetting,
@@ -6,11 +7,13 @@ import {
   maxBatchSizeSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
+  snapshotOnLostPositionSetting,
   tombstonesOnDeleteSetting,
 } from "../../debezium/common-settings.ts";
 import { tableNameMatcher } from "../../debezium/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
 import { connectToMongo, databaseOfMongoUrl, type MongoConnection, validateMongoUrl } from "../connection.ts";
+import { validateExcludedFields } from "./excluded-fields.ts";
 
 const connection = { optional: true, group: "Connection" } as const;
 const list = { type: "list", default: [], importance: "medium", group: "Collections" } as const;
@@ -54,6 +57,11 @@ export const mongoSourceSettings = {
     doc: "Regular expressions for DATABASE.COLLECTION to read.",
   },
   "collection.exclude.list": { ...list, doc: "Regular expressions for DATABASE.COLLECTION to skip." },
+  "field.exclude.list": {
+    ...list,
+    check: validateExcludedFields,
+    doc: "Fields that are not written, as DATABASE.COLLECTION.FIELD.NESTED. The database and the collection can be *.",
+  },
   "capture.scope": {
     type: "string",
     default: "deployment",
@@ -85,6 +93,7 @@ export const mongoSourceSettings = {
     doc: "Whether before and after are rows with the columns id and document, or only the document's JSON as in Debezium.",
   },
   "snapshot.mode": snapshotModeSetting,
+  "snapshot.on.lost.position": snapshotOnLostPositionSetting,
   "skipped.operations": skippedOperationsSetting,
   "tombstones.on.delete": tombstonesOnDeleteSetting,
   "max.batch.size": maxBatchSizeSetting,
@@ -105,8 +114,7 @@ export const mongoSourceRules: SettingRules = {
     "mongodb.ssl.invalid.hostname.allowed": "false",
   },
   refused: {
-    "field.exclude.list": "Documents are written with all their fields.",
-    "field.renames": "Documents are written with all their fields.",
+    "field.renames": "Fields keep their names.",
     "cursor.pipeline*": "All changes of a collection are written.",
     "snapshot.collection.filter.overrides*": "Snapshots read whole collections.",
     "mongodb.ssl.truststore*": "Write the CA into ssl.truststore.certificates, as PEM.",
@@ -134,6 +142,9 @@ export function connectToMongoSource(config: MongoSourceSettings, signal: AbortS
   };
   return connectToMongo(url, options, signal);
 }
+
+export const isAtlas = (config: MongoSourceSettings): boolean =>
+  /\.mongodb(?:gov)?\.net(?:[:/?,]|$)/i.test(config.url ?? config["mongodb.connection.string"] ?? "");
 
 /** Undefined if all databases are watched. */
 export function changeStreamDatabaseName(config: MongoSourceSettings): string | undefined {

@@ -5,6 +5,7 @@
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
+import { PositionLost } from "../../debezium/lost-position.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { hasGtidsMissingFrom, serverUuidsOfGtidSet } from "../gtids.ts";
 import { type BinlogIdentity, binlogFileNumber, resetOffsetsHint } from "../position.ts";
@@ -47,7 +48,7 @@ export async function verifyBinlogIdentity(
   // A replica has its own files, and its GTIDs name the server that wrote them.
   if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;
   if (await continuesGtids(database, file)) return current;
-  throw new ConfigurationRefused(replacedMessage("RESET MASTER"));
+  throw new PositionLost(replacedMessage("RESET MASTER"));
 }
 
 /** MySQL sends its whole binlog to a replica whose GTIDs it does not know. */
@@ -62,13 +63,13 @@ async function verifyOnMysql(
   const current = { serverId, uuid, file, createdMs: await createdMsOf(open, file) };
   const isOtherServer = stored !== undefined && stored.uuid !== uuid;
   if (isOtherServer && gtids === "")
-    throw new ConfigurationRefused(
+    throw new PositionLost(
       `The server ${uuid} has replaced ${stored.uuid}. Without GTIDs, a position is only valid on its own server. ${resetOffsetsHint}`,
     );
   const writers = serverUuidsOfGtidSet(gtids);
   const isUnrelated = writers.length > 0 && !serverUuidsOfGtidSet(executed).some((each) => writers.includes(each));
   if (isUnrelated || (stored?.uuid === uuid && (await isReplaced(open, stored, current))))
-    throw new ConfigurationRefused(replacedMessage("RESET BINARY LOGS or RESET MASTER"));
+    throw new PositionLost(replacedMessage("RESET BINARY LOGS or RESET MASTER"));
   // A replica can catch up, so this is retried.
   if (hasGtidsMissingFrom(gtids, executed))
     throw new Error(

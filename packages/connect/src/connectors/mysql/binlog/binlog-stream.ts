@@ -1,8 +1,11 @@
 /** The events of the binlog from a position on. The connection is paused while enough of them wait. */
+import type { Clock } from "@samsa/env";
 import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
+import { PositionLost } from "../../debezium/lost-position.ts";
+import { silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { mysqlConnectionOptions, sessionTimeoutVariablesSql } from "../database.ts";
 import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
@@ -30,6 +33,7 @@ export interface BinlogStreamOptions {
   readonly serverId: number;
   readonly characterSets: CharacterSets;
   readonly signal: AbortSignal;
+  readonly clock: Clock;
 }
 
 const waitingBytesMax = 4 * 1024 * 1024;
@@ -107,11 +111,16 @@ export class BinlogStream implements BinlogEventStream {
       if (this.#waiting.length > 0) continue;
       if (this.#failure !== undefined) throw readable(this.#failure.error);
       if (this.#payload !== undefined) await this.#decompress();
-      else
-        await new Promise<void>((resolve) => {
-          this.#wake = resolve;
-        });
+      else await this.#waitForEvent();
     }
+  }
+
+  async #waitForEvent(): Promise<void> {
+    const timer = this.#options.clock.setTimer(silenceMsMax, () => this.#fail(silentConnectionError("The server")));
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+    });
+    timer.cancel();
   }
 
   get hasWaiting(): boolean {
@@ -220,7 +229,7 @@ function readable(error: unknown): unknown {
   if (ConfigurationRefused.is(error)) return error;
   const reason = messageWithCauses(error);
   if (!lostPosition.test(reason)) return error;
-  return new ConfigurationRefused(
+  return new PositionLost(
     `The server no longer has the changes since the last one that was read: ${reason}. ${resetOffsetsHint}`,
   );
 }

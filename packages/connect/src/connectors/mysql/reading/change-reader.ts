@@ -34,6 +34,7 @@ import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOf
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { ignoredStatementFilter, isSnapshotEnabled } from "../settings.ts";
+import { BinlogLagReporter } from "./binlog-lag.ts";
 import { buildBinlogTableMapping } from "./binlog-table-mapping.ts";
 import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
@@ -56,6 +57,7 @@ export class BinlogChangeReader {
   /** Tables were dropped, renamed or granted since this was reset. */
   haveTablesChanged = false;
   readonly #reading: MysqlSourceRun;
+  readonly #lag: BinlogLagReporter;
   readonly #transactions: CommittedTransactionReader;
   readonly #server: SourceServerInfo;
   readonly #areStatementsIgnored: (table: TableName) => boolean;
@@ -74,6 +76,7 @@ export class BinlogChangeReader {
 
   constructor(reading: MysqlSourceRun, transactions: CommittedTransactionReader, server: SourceServerInfo) {
     this.#reading = reading;
+    this.#lag = new BinlogLagReporter(reading);
     this.#transactions = transactions;
     this.#server = server;
     this.#areStatementsIgnored = ignoredStatementFilter(reading.context.config);
@@ -154,6 +157,7 @@ export class BinlogChangeReader {
     }
     const within = transaction === undefined ? {} : betweenTransactions;
     reading.position = { ...reading.position, ...this.#transactions.position, ...within };
+    await this.#lag.report(transaction === undefined && !this.#transactions.hasWaiting);
     const { fill } = reading.records;
     // Also after events between transactions, which may have been waiting at the end of the last one.
     if (this.#transactions.hasWaiting && fill > 0 && fill < 0.5) return;

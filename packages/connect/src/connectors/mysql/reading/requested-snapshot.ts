@@ -35,7 +35,11 @@ export async function* writeRequestedSnapshot(
     (each) => fullTableName(each) === name && reading.isRead(each),
   );
   // The run's own connection reads the catalog for the changes.
-  await using database = await MysqlDatabase.open(reading.database.address, reading.database.flavor);
+  await using database = await MysqlDatabase.open(
+    reading.database.address,
+    reading.database.flavor,
+    reading.database.clock,
+  );
   let start: SnapshotBinlogPosition | undefined;
   try {
     start = table && (await beginUpToDateSnapshot(reading, database, async () => [table]));

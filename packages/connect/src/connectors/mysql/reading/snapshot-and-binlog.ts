@@ -6,6 +6,7 @@
 
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
+import { lacksRdsRetention, rdsRetentionWarning } from "../amazon-rds.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
 import { CommittedTransactionReader } from "../binlog/committed-transactions.ts";
@@ -65,6 +66,7 @@ export async function* readSnapshotAndBinlog(
     reading.position = { ...reading.position, gtids: "" };
   if (context.config["include.schema.changes"])
     context.logger.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
+  if (stored === undefined && (await lacksRdsRetention(database))) context.logger.warn(rdsRetentionWarning);
   if (stored?.isForeign && isOffsetWrittenByDebezium(offset)) await reportDifferentDebeziumKeys(reading);
   let isFirst = true;
   for await (const batch of readRowsAndChanges(reading, start)) {
@@ -208,10 +210,10 @@ async function* updateTables(
 }
 
 async function streamOpener({ context, database }: MysqlSourceRun): Promise<BinlogStreamOpener> {
-  const { config, name, signal } = context;
+  const { config, name, signal, clock } = context;
   const serverId = config["database.server.id"] ?? serverIdOf(name);
   const { address, flavor } = database;
-  const options = { address, flavor, serverId, characterSets: await readCharacterSets(database), signal };
+  const options = { address, flavor, serverId, characterSets: await readCharacterSets(database), signal, clock };
   return (from) => new BinlogStream(from, options);
 }
 

@@ -134,8 +134,8 @@ async function beginBetweenXaCommits(
 }
 
 /** Its end releases the lock. START TRANSACTION would release the locks of its own session too early. */
-function openLocker({ address, flavor }: MysqlDatabase): Promise<MysqlDatabase> {
-  return MysqlDatabase.open(address, flavor);
+function openLocker({ address, flavor, clock }: MysqlDatabase): Promise<MysqlDatabase> {
+  return MysqlDatabase.open(address, flavor, clock);
 }
 
 /**

@@ -1,7 +1,10 @@
 /** SQL connections of one connector. */
+import type { Clock } from "@samsa/env";
 import type { Sql } from "postgres";
+import { rejectEachIfSilent, rejectIfSilent, type SilenceProbe } from "../../silent-connection.ts";
 import { type PostgresAddress, sourceConnectionOptions } from "./address.ts";
 import { CopyRowParser, type CopyTextRow } from "./copy-rows.ts";
+import { createPostgresSilenceProbe } from "./silence-probe.ts";
 
 /** One for the stream's queries, one for statements that wait for other transactions. */
 const connectionsMax = 2;
@@ -14,20 +17,32 @@ export interface BatchLimits {
 export class PostgresDatabase {
   readonly #sql: Sql;
   readonly #connection: Pick<Sql, "unsafe">;
+  readonly #probe: SilenceProbe | undefined;
 
-  private constructor(sql: Sql, connection: Pick<Sql, "unsafe">) {
+  private constructor(sql: Sql, connection: Pick<Sql, "unsafe">, probe: SilenceProbe | undefined) {
+    this.#probe = probe;
     this.#sql = sql;
     this.#connection = connection;
   }
 
-  static async open(address: PostgresAddress, applicationName: string): Promise<PostgresDatabase> {
+  /** With `clock`, requests fail if the connection goes silent. */
+  static async open(address: PostgresAddress, applicationName: string, clock?: Clock): Promise<PostgresDatabase> {
     const sql = await connect(address, applicationName);
-    return new PostgresDatabase(sql, sql);
+    return new PostgresDatabase(
+      sql,
+      sql,
+      clock && createPostgresSilenceProbe(sql, () => connect(address, applicationName), clock),
+    );
   }
 
   /** All queries run in one transaction, which sees the state at the time of its first query. */
-  static async beginReading(address: PostgresAddress, applicationName: string): Promise<PostgresDatabase> {
-    const sql = await connect(address, applicationName);
+  static async beginReading(
+    address: PostgresAddress,
+    applicationName: string,
+    clock?: Clock,
+  ): Promise<PostgresDatabase> {
+    const database = await PostgresDatabase.open(address, applicationName, clock);
+    const sql = database.#sql;
     try {
       const connection = await sql.reserve();
       // PostgreSQL 17 has added this timeout, and older servers refuse its name when a session starts.
@@ -35,7 +50,7 @@ export class PostgresDatabase {
         "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'",
       );
       await connection.unsafe("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-      return new PostgresDatabase(sql, connection);
+      return new PostgresDatabase(sql, connection, database.#probe);
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -44,33 +59,37 @@ export class PostgresDatabase {
 
   /** Numbers of 64 bits come as text. */
   async query<Row extends object>(text: string, parameters: readonly string[] = []): Promise<Row[]> {
-    return [...(await this.#connection.unsafe<Row[]>(text, [...parameters]))];
+    return [...(await this.#watch(this.#connection.unsafe<Row[]>(text, [...parameters])))];
   }
 
   /** All queries of `read` see the same state. */
   async atOneMoment<Result>(read: (database: PostgresDatabase) => Promise<Result>): Promise<Result> {
-    const { result } = await this.#sql.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY", async (transaction) => ({
-      result: await read(new PostgresDatabase(this.#sql, transaction)),
-    }));
+    const { result } = await this.#watch(
+      this.#sql.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY", async (transaction) => ({
+        result: await read(new PostgresDatabase(this.#sql, transaction, undefined)),
+      })),
+    );
     return result;
   }
 
   /** The values as PostgreSQL writes them. `lockTimeoutMs`: 0 waits without a limit. */
   async textRows(text: string, parameters: readonly string[], lockTimeoutMs: number): Promise<CopyTextRow[]> {
-    const rows = await this.#sql.begin(async (transaction) => {
-      await transaction.unsafe(`SET LOCAL lock_timeout = ${lockTimeoutMs}`);
-      return await transaction.unsafe(text, [...parameters]).raw();
-    });
+    const rows = await this.#watch(
+      this.#sql.begin(async (transaction) => {
+        await transaction.unsafe(`SET LOCAL lock_timeout = ${lockTimeoutMs}`);
+        return await transaction.unsafe(text, [...parameters]).raw();
+      }),
+    );
     return rows.map((row) => (row as (Buffer | null)[]).map((value) => value?.toString("utf8") ?? null));
   }
 
   /** The rows of a query. Unlike a cursor, COPY lets the reader stop after any row, however large the next ones are. */
   async *copy(query: string, { rowsMax, bytesMax }: BatchLimits): AsyncGenerator<CopyTextRow[]> {
-    const stream = await this.#connection.unsafe(`COPY (${query}) TO STDOUT`).readable();
+    const stream = await this.#watch(this.#connection.unsafe(`COPY (${query}) TO STDOUT`).readable());
     const parser = new CopyRowParser();
     let rows: CopyTextRow[] = [];
     let bytes = 0;
-    for await (const chunk of stream as unknown as AsyncIterable<Buffer>) {
+    for await (const chunk of rejectEachIfSilent(stream as unknown as AsyncIterable<Buffer>, this.#probe)) {
       for (const { row, sizeInBytes } of parser.take(chunk)) {
         rows.push(row);
         bytes += sizeInBytes;
@@ -81,6 +100,10 @@ export class PostgresDatabase {
       }
     }
     if (rows.length > 0) yield rows;
+  }
+
+  #watch<Result>(request: Promise<Result>): Promise<Result> {
+    return rejectIfSilent(request, this.#probe);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

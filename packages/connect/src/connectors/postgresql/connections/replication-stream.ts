@@ -5,8 +5,10 @@
  * bytes wait for the reader, plus what one socket read brings; PostgreSQL gets a status before `wal_sender_timeout`
  * ends, also while the reader is busy.
  */
+
 import type { Clock, Timer } from "@samsa/env";
 import type { Sql } from "postgres";
+import { silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import { formatLsn } from "../lsn.ts";
 import { type PgoutputMessage, postgresEpochUs, readPgoutputMessage } from "../pgoutput.ts";
@@ -61,6 +63,8 @@ export class ReplicationStream {
   /** How far PostgreSQL has decoded its log, as last reported. */
   serverLsn: bigint;
   #timer: Timer | undefined;
+  /** Counted in intervals of the timer, so that a suspended worker does not blame the server. */
+  #silentMs = 0;
 
   private constructor(sql: Sql, stream: ByteStream, clock: Clock, confirmedLsn: bigint) {
     this.#sql = sql;
@@ -69,6 +73,7 @@ export class ReplicationStream {
     this.#confirmedLsn = confirmedLsn;
     this.serverLsn = confirmedLsn;
     stream.on("data", (bytes: Buffer) => {
+      this.#silentMs = 0;
       // Later messages would move the position past the one that has failed.
       if (this.#failure !== undefined) return;
       try {
@@ -176,7 +181,10 @@ export class ReplicationStream {
 
   #statusLater(): void {
     this.#timer = this.#clock.setTimer(statusIntervalMs, () => {
-      this.#sendStatus();
+      // The stream may be paused while messages wait for the reader.
+      this.#silentMs = this.#held.length > 0 ? 0 : this.#silentMs + statusIntervalMs;
+      if (this.#silentMs >= silenceMsMax) this.#fail(silentConnectionError("PostgreSQL"));
+      this.#sendStatus({ isReplyRequested: this.#silentMs >= silenceMsMax / 4 });
       this.#statusLater();
     });
   }

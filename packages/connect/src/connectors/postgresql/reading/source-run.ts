@@ -248,7 +248,7 @@ export class PostgresSourceRun {
     const { stream, changes, loading, shapes } = running;
     const { config, name } = this.#context;
     const { database, address } = this.#options;
-    await using transaction = await PostgresDatabase.beginReading(address, name);
+    await using transaction = await PostgresDatabase.beginReading(address, name, this.#context.clock);
     if (this.#stream === undefined) return false;
     this.#snapshotConnection = transaction;
     const snapshot = await TableSnapshot.begin(transaction);

@@ -105,6 +105,12 @@ export interface TableDiscoveryOptions {
   readonly user: string;
 }
 
+const noTablesProblem = createProblem(
+  "source-waiting",
+  "",
+  "No table matches the include and exclude lists yet. The entries of table.include.list are SCHEMA.TABLE.",
+);
+
 export class TableDiscovery {
   /** The tables whose topics were empty when their current snapshots were requested. */
   readonly firstCopies = new Set<string>();
@@ -312,7 +318,7 @@ export class TableDiscovery {
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     this.#hasRun = true;
     this.#truncated.clear();
-    problems.setCurrent(current);
+    problems.setCurrent(marks.size + current.length === 0 ? [noTablesProblem] : current);
     for (const name of requests.keys()) if (!marks.has(name)) problems.raise(droppedSnapshotRequestProblem(name));
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     for (const problem of sharedTopicProblems(prefix, marks.keys())) problems.raise(problem);

@@ -1,9 +1,10 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 
 import { createProblem, type Problem } from "@samsa/health/problems";
-import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
+import type { SourceContext } from "../../../connector/index.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { differentDebeziumKeysProblem } from "../../debezium/earlier-rows.ts";
+import { PositionLost } from "../../debezium/lost-position.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
@@ -60,21 +61,19 @@ export async function resolveStoredPosition(
   const state = await slot.state();
   if (state === undefined && config["slot.drop.on.stop"]) return undefined;
   if (identity !== undefined && (offset.samsa_database ?? identity) !== identity) {
-    throw new ConfigurationRefused(`the stored position belongs to another server or database. ${resnapshotHint}`);
+    throw new PositionLost(`the stored position belongs to another server or database. ${resnapshotHint}`);
   }
   if (state === undefined) {
-    throw new ConfigurationRefused(
-      `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`,
-    );
+    throw new PositionLost(`the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`);
   }
   if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > position.lsn)) {
-    throw new ConfigurationRefused(
+    throw new PositionLost(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
   }
   const [end] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
   if (position.lsn > parseLsn(end?.lsn ?? "")) {
-    throw new ConfigurationRefused(
+    throw new PositionLost(
       `the stored position is past the end of the write-ahead log, so the database was replaced or restored. ${resnapshotHint}`,
     );
   }
