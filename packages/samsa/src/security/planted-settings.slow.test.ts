@@ -50,9 +50,9 @@ async function plant(context: TestContext, seed: number): Promise<void> {
     access: { allowedPath, openObjectStore: createObjectStoreOpener(createRealWorld({ logger }), allowedPath, {}) },
   });
   const { worker, kafka } = opened;
-  // With an unknown setting the worker does not connect to what a configuration names.
+  // With a refused setting the worker does not connect to what a configuration names.
   for (const { name } of worker.plugins.connectors) {
-    const config = { "connector.class": name, unknown: "" };
+    const config = { "connector.class": name, "unknown.filter": "" };
     for (const setting of Object.keys((await worker.validate(config)).configuration.definitions)) {
       if (setting === "connector.class") continue;
       const { configuration, errors } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });

@@ -15,10 +15,11 @@ export function NewestRows({ topic, isLatest }: { readonly topic: string; readon
   if (rows.length === 0) return null;
   const names = [...new Set(rows.flatMap((row) => row.map(({ name }) => name)))];
   return (
-    <section className="newest-rows">
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
+    <section className="newest-rows" aria-label="Newest rows" tabIndex={0}>
       <h2>Newest rows</h2>
       <p className="quiet small">They are read from the topic, so the table may not have them yet.</p>
-      <table aria-label="Newest rows">
+      <table>
         <thead>
           <tr>
             {names.map((name) => (

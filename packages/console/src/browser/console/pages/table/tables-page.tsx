@@ -153,6 +153,7 @@ export function TablePage() {
         )}
       </PageHeading>
       <DataFlowNeighbours kind="table" name={topic} />
+      {table !== undefined && <NewestRows topic={topic} isLatest={table.isLatest} />}
       <WithTables>
         {() =>
           table === undefined ? (
@@ -164,7 +165,6 @@ export function TablePage() {
           )
         }
       </WithTables>
-      {table !== undefined && <NewestRows topic={topic} isLatest={table.isLatest} />}
       {open === "rebuild" && table !== undefined && (
         <ConfirmChangeDialog
           title={`Rebuild the table ${table.name}?`}
