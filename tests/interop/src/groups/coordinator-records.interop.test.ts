@@ -60,6 +60,9 @@ function byKey(dump: string): Map<string, string[]> {
   return values;
 }
 
+/** Kafka 4.3 stores the offsets of a transaction without a topic id. Samsa stores it, as Kafka 4.4 does. */
+const withTopicIds = (dump: string): string => dump.replace(/("commitTimestamp":\d+)}}$/gm, '$1,"topicId":"ID"}}');
+
 async function history(kind: BrokerKind): Promise<Record<string, Map<string, string[]>>> {
   const setup = await setUpNode({ formatBy: kind, properties });
   setups.push(setup);
@@ -76,7 +79,8 @@ async function history(kind: BrokerKind): Promise<Record<string, Map<string, str
     const file = join(setup.logDirectory, `${name}-0`, "00000000000000000000.log");
     // dump-log.interop.test.ts compares this command with Kafka's own tool.
     const [command, args] = samsaCommand(["dump-log", "--files", file, decoder, "--skip-record-metadata"]);
-    written[name] = byKey((await run(command, args)).stdout.toString());
+    const dump = (await run(command, args)).stdout.toString();
+    written[name] = byKey(kind === "apache-kafka" ? withTopicIds(dump) : dump);
   }
   return written;
 }
