@@ -15,7 +15,7 @@ interface ClusterMutant {
   readonly seeds: number;
 }
 
-const quorum = ["packages/raft/src/quorum/random-faults.ts", "liveThrough"] as const;
+const quorum = ["packages/raft/src/quorum/random-faults.ts", "runQuorumWithRandomFaults"] as const;
 const refusedClients = ["tests/simulation/src/refusals/clients-scenario.ts", "runRefusedClients"] as const;
 const refusedGroups = ["tests/simulation/src/refusals/groups-scenario.ts", "runRefusedGroups"] as const;
 const cluster = ["tests/simulation/src/cluster/cluster-scenario.ts", "runClusterScenario"] as const;

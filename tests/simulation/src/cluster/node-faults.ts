@@ -49,7 +49,7 @@ export async function injectFault(faults: NodeFaults, count: number): Promise<vo
 async function one(faults: NodeFaults): Promise<void> {
   const { random } = faults.world;
   const [first = 1, ...others] = shuffled(faults.nodes, random);
-  switch (random.integer(9)) {
+  switch (random.integer(10)) {
     case 0:
     case 1: {
       const away = [first, ...others].slice(0, 1 + random.integer(faults.awayMax));
@@ -77,6 +77,11 @@ async function one(faults: NodeFaults): Promise<void> {
       return faults.heal();
     case 6:
       return faults.reassign();
+    case 7:
+      // Clients still reach the node, so its logs diverge from those of the next leaders.
+      for (const other of others) faults.cut(first, other, false);
+      await sleep(faults, awayMsMax + random.integer(5000));
+      return faults.heal();
     default:
       return crashTogether(faults, [first, ...others]);
   }
