@@ -152,9 +152,10 @@ export async function readConnectorConfiguration(
   });
   errors.push(...others.errors);
   const hide = createSecretMasker(given.texts, definitions, resolved.used);
-  // The names of transforms and predicates may come from a secret, and are a part of their settings' names.
+  // The names of transforms, predicates and topic groups may come from a secret, and are a part of their settings' names.
+  const named = { ...chain.definitions, ...newTopics.definitions };
   const shown = (setting: string): string =>
-    Object.hasOwn(chain.definitions, setting) && !Object.hasOwn(written, setting) ? hide(setting) : setting;
+    Object.hasOwn(named, setting) && !Object.hasOwn(written, setting) ? hide(setting) : setting;
   return {
     plugin,
     connector,
