@@ -469,12 +469,12 @@ test("samsa groups validates a subscription regex by the broker's rules", async 
   assert.match(invalid.stderr, /^The regular expression `a\(` is invalid: /);
 });
 
-test("--replica-assignment excludes a topic from the balancer, if that is enabled", async () => {
+test("--replica-assignment adds its topic to the placed ones, if the balancer is enabled", async () => {
   const place = (topic: string) => samsa("topics", "create", topic, "--replica-assignment", "1,1");
-  const key = "samsa.balancer.excluded.topics";
+  const key = "samsa.balancer.placed.topics";
   assert.equal((await place("unbalanced")).stderr, "");
   await samsa("configs", "alter", "--broker-defaults", "samsa.balancer.enable=true", `${key}=own`);
-  assert.match((await place("placed")).stderr, /^Added placed to samsa.balancer.excluded.topics/);
+  assert.match((await place("placed")).stderr, /^Added placed to samsa.balancer.placed.topics/);
   await samsa("topics", "create", "movable");
   assert.match((await samsa("configs", "describe", "--broker-defaults")).output, /own,placed\s/);
 });

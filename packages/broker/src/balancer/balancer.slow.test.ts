@@ -48,6 +48,30 @@ test("the balancer moves no excluded topic, and nothing while brokers' retention
 
 const enabled = { "samsa.balancer.enable": "true", "samsa.balancer.interval.ms": "200" };
 
+test("the balancer does not balance a placed topic, but replaces its lost replicas", () => {
+  const cluster = new TestCluster({ 1: brokerAndControllerRoles, 2: ["broker"], 3: ["broker"] });
+  const world = cluster.simulation.world("client");
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
+  const { topics, configs } = kafka.admin();
+  const areAllOn = (brokers: string) =>
+    [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].every(
+      ({ replicas }) => replicas.join() === brokers,
+    );
+  const set = { ...enabled, "samsa.balancer.placed.topics": "t", "samsa.balancer.heal.after.ms": "1000" };
+  return cluster.settle(async () => {
+    await cluster.start();
+    await topics.create([{ name: "t", assignments: Array.from({ length: 6 }, () => [1, 2]) }]);
+    await configs.alter([{ type: "broker", name: "", set }]);
+    await sleep(world.clock, 5000);
+    assert(areAllOn("1,2"));
+    cluster.losePower(2);
+    await cluster.until(() => areAllOn("1,3"));
+    await kafka.close();
+    cluster.kill(1);
+    cluster.kill(3);
+  });
+});
+
 for (const replicas of [[1], [1, 2]])
   test(`records with acks=1 survive the balancer's move of a leader with the replicas ${replicas}`, () => {
     const cluster = new TestCluster({ 1: ["broker"], 2: brokerAndControllerRoles });

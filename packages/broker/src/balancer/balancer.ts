@@ -159,11 +159,12 @@ export class Balancer {
 
   #partitionStates(reassignments: ReadonlyMap<string, OngoingReassignment>): UnmeasuredPartition[] {
     const { topics, configurations } = this.#image();
-    const { excludedTopics } = this.#settings;
+    const { excludedTopics, placedTopics } = this.#settings;
     return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
       const overrides = configurations.properties(configResourceType.topic, topic);
       const isTable = isTableTopic(topic, overrides, this.#config);
       const isExcluded = excludedTopics.includes(topic) || (overrides.get(unfinishedRestoreKey) ?? "") !== "";
+      const mobility = placedTopics.includes(topic) ? ("placed" as const) : ("movable" as const);
       return Array.from(partitions, ([partition, { replicas, isr, leader, addingReplicas, removingReplicas }]) => {
         const isMoving =
           reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
@@ -175,7 +176,7 @@ export class Balancer {
           hasLeader: leader !== noLeader,
           isTiered: isRemoteStorageEnabled(overrides),
           isTable,
-          mobility: isExcluded || isMoving ? ("fixed" as const) : ("movable" as const),
+          mobility: isExcluded || isMoving ? ("fixed" as const) : mobility,
         };
       });
     });

@@ -4,7 +4,7 @@ import { resultOrKafkaError } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { describeBalancer } from "./describe-load.ts";
 
-const excludedKey = "samsa.balancer.excluded.topics";
+const placedKey = "samsa.balancer.placed.topics";
 
 /** A refusal is only a message, because users who may create topics often may not configure the cluster. */
 export async function keepPlacement(
@@ -14,14 +14,14 @@ export async function keepPlacement(
 ): Promise<void> {
   const balancer = await resultOrKafkaError(describeBalancer(admin));
   if (KafkaError.is(balancer) || !balancer.isEnabled) return;
-  const added = topics.map(({ name }) => name).filter((name) => !balancer.excludedTopics.includes(name));
+  const added = topics.map(({ name }) => name).filter((name) => !balancer.placedTopics.includes(name));
   if (added.length === 0) return;
-  const set = { [excludedKey]: [...balancer.excludedTopics, ...added].join() };
+  const set = { [placedKey]: [...balancer.placedTopics, ...added].join() };
   const [outcome] = await admin.configs.alter([{ type: "broker", name: "", set }]);
   const names = added.join(", ");
   terminal.writeMessage(
     outcome?.error === undefined
-      ? `Added ${names} to ${excludedKey}, so the balancer neither moves nor replaces these replicas.`
-      : `The balancer may move the replicas of ${names}, because ${excludedKey} could not be changed: ${outcome.error.message}`,
+      ? `Added ${names} to ${placedKey}, so the balancer only replaces lost replicas.`
+      : `The balancer may move the replicas of ${names}, because ${placedKey} could not be changed: ${outcome.error.message}`,
   );
 }

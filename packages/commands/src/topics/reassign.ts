@@ -234,7 +234,7 @@ async function protectFromBalancer({ terminal, admin, options }: Run, { brokers 
   }
   if (emptied.length === 0 && (options.brokers ?? options.removeBroker ?? options.reassignmentJsonFile) !== undefined)
     terminal.writeMessage(
-      "The balancer may move these replicas again, unless samsa.balancer.excluded.topics names their topics.",
+      "The balancer may move these replicas again, unless samsa.balancer.placed.topics names their topics.",
     );
 }
 

@@ -37,8 +37,8 @@ export interface PartitionLoad {
   /** The largest recent size. Balancing uses it, because `bytes` drops whenever retention deletes a segment. */
   readonly peakBytes: number;
   readonly bytesPerSecond: number;
-  /** `fixed`: no plan changes it, but it counts as load. `new`: only its lost replicas are replaced. */
-  readonly mobility: "movable" | "new" | "fixed";
+  /** `fixed`: no plan changes it, but it counts as load. `new`, `placed`: only its lost replicas are replaced. */
+  readonly mobility: "movable" | "new" | "placed" | "fixed";
 }
 
 export interface ClusterLoad {

@@ -43,8 +43,20 @@ const excludedTopics = {
   defaultValue: "",
   description: "The names of topics that the balancer never changes, separated by commas.",
 };
+const placedTopics = {
+  key: "samsa.balancer.placed.topics",
+  defaultValue: "",
+  description: "The names of topics of which the balancer only replaces lost replicas, separated by commas.",
+};
 
-export const balancerKeys: readonly BalancerKey[] = [enable, interval, healAfter, throttle, excludedTopics];
+export const balancerKeys: readonly BalancerKey[] = [
+  enable,
+  interval,
+  healAfter,
+  throttle,
+  excludedTopics,
+  placedTopics,
+];
 
 export interface BalancerSettings {
   readonly isEnabled: boolean;
@@ -53,6 +65,7 @@ export interface BalancerSettings {
   readonly healAfterMs: number;
   readonly throttleBytesPerSecond: number;
   readonly excludedTopics: readonly string[];
+  readonly placedTopics: readonly string[];
 }
 
 /** An invalid value, which Apache Kafka's nodes accept, counts as the default. */
@@ -61,15 +74,18 @@ export function readBalancerSettings(clusterWide: ReadonlyMap<string, string>): 
     const value = clusterWide.get(key);
     return value === undefined || balancerValueError(key, value) !== undefined ? String(defaultValue) : value.trim();
   };
+  const names = (key: BalancerKey): string[] =>
+    text(key)
+      .split(/\s*,\s*/)
+      .filter((name) => name !== "");
   const healAfterMs = Number(text(healAfter));
   return {
     isEnabled: text(enable).toLowerCase() === "true",
     intervalMs: Number(text(interval)),
     healAfterMs: healAfterMs < 0 ? Number.POSITIVE_INFINITY : healAfterMs,
     throttleBytesPerSecond: Number(text(throttle)),
-    excludedTopics: text(excludedTopics)
-      .split(/\s*,\s*/)
-      .filter((name) => name !== ""),
+    excludedTopics: names(excludedTopics),
+    placedTopics: names(placedTopics),
   };
 }
 
