@@ -25,6 +25,7 @@ const changes: readonly (readonly [change: string, from: string, to: string, bre
   ["a new optional parameter", "stop()", "stop(ms?: number)"],
   ["a renamed parameter", "options:", "given:"],
   ["a further accepted value", '"b"', '"b" | "c"'],
+  ["an option of a further type", "port?: number", "port?: number | string"],
   ["an option that becomes optional", "mode:", "mode?:"],
   ["a removed export", "export ", "", /export index start is gone/],
   ["a renamed field", "place", "location", /^type index Node place is gone$/],
@@ -33,6 +34,7 @@ const changes: readonly (readonly [change: string, from: string, to: string, bre
   ["a new required option", "port?", "host: string; port?", /host is required now/],
   ["an option that becomes required", "port?", "port", /port is required now/],
   ["a new required parameter", "stop()", "stop(ms: number)", /stop \(1\) is required now/],
+  ["a result of a further type", "place: string", "place: string | number", /place can also be number now/],
   ["a result that may be missing", "place: string", "place: string | undefined", /never missing/],
 ];
 
@@ -42,16 +44,20 @@ for (const [change, from, to, breaks] of changes)
     assert.match(findBreaks(reportOf(released), reportOf(released.replace(from, to))).join("\n"), breaks ?? /^$/);
   });
 
-test("a new flag is no break, but a removed flag and a changed default are", async () => {
+test("a new flag is no break, but a removed flag and a new or changed default are", async () => {
   const withFlag = async (defaultValue?: string): Promise<Report> => {
     const [report, program] = [new Report(), await buildCommandLine(() => false)];
-    addCommand(report, defaultValue ? program.option("--rate <n>", "", defaultValue) : program);
+    addCommand(
+      report,
+      defaultValue === undefined ? program : program.option("--rate <n>", "", defaultValue || undefined),
+    );
     return report;
   };
   const [without, slow, fast] = [await withFlag(), await withFlag("1"), await withFlag("2")];
   assert.deepEqual(findBreaks(without, slow), []);
   assert.deepEqual(findBreaks(slow, without), ["command samsa --rate is gone"]);
   assert.deepEqual(findBreaks(slow, fast), ['command samsa --rate has changed from default "1" to default "2"']);
+  assert.deepEqual(findBreaks(await withFlag(""), slow), ['command samsa --rate has default "1" now']);
 });
 
 test("a new member of a connector's context is a break unless it is optional", () => {

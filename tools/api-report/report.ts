@@ -7,6 +7,8 @@
 export const input = "(input)";
 /** Users must supply this item. */
 export const required = "(required)";
+/** Users get this item, and need not expect null or undefined. */
+export const neverMissing = "(never missing)";
 
 export class Report {
   readonly items = new Map<string, Set<string>>();
@@ -35,6 +37,9 @@ const mocked = /^type connect (ConnectorContext|SinkContext|SourceContext|Machin
 
 const parentOf = (name: string): string => name.slice(0, name.lastIndexOf(" "));
 
+/** Programs that compute with a result fail if it can now be of another primitive type. */
+const primitive = /^(string|number|bigint|boolean)$/;
+
 /** An item may gain facts, such as a further member of a union, but may lose none and must not become required. */
 export function findBreaks({ items: released }: Report, { items: current }: Report): string[] {
   const breaks: string[] = [];
@@ -49,11 +54,15 @@ export function findBreaks({ items: released }: Report, { items: current }: Repo
     const gained = [...now].filter((fact) => !facts.has(fact)).sort();
     if (lost.length > 0)
       breaks.push(`${name} has changed from ${lost.join(", ")} to ${gained.join(", ") || "nothing"}`);
+    else if (facts.has(neverMissing) && gained.some((fact) => primitive.test(fact)))
+      breaks.push(`${name} can also be ${gained.join(", ")} now`);
+    else if (name.startsWith("command ") && gained.some((fact) => fact.startsWith("default ")))
+      breaks.push(`${name} has ${gained.join(", ")} now`);
   }
   for (const [name, facts] of current) {
     const isNewInput =
       facts.has(required) && !released.get(name)?.has(required) && released.get(parentOf(name))?.has(input);
-    const isNewInMock = mocked.test(name) && facts.has("(never missing)") && !released.has(name);
+    const isNewInMock = mocked.test(name) && facts.has(neverMissing) && !released.has(name);
     if (isNewInput || (isNewInMock && released.has(parentOf(name)))) breaks.push(`${name} is required now`);
   }
   return breaks;

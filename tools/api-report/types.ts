@@ -3,13 +3,10 @@
  * A required field may be added to a result but not to an argument, so the direction of each use is followed.
  */
 import { parseSync } from "rolldown/utils";
-import { input, type Report, required } from "./report.ts";
+import { input, neverMissing, type Report, required } from "./report.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the parser has no types that fit its trees of types
 type Tree = any;
-
-/** Users get this item, and need not expect null or undefined. */
-const neverMissing = "(never missing)";
 
 /** Only Samsa creates these objects and users pass them on, so they may get further members. */
 const passedOn = /^(World|Clock|FileSystem|(Connector|Source|Sink)Context)$/;
