@@ -8,6 +8,11 @@ import { hash } from "node:crypto";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
+if (process.argv.length > 3 || process.argv[2]?.startsWith("-")) {
+  console.error("npm run release [-- DIRECTORY]   checks and packs a release, by default into release/");
+  process.exit(2);
+}
+
 const root = join(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const { version } = JSON.parse(read("package.json")) as { version: string };

@@ -18,8 +18,11 @@ const read = (path: string) => (existsSync(join(root, path)) ? readFileSync(join
 
 const { version } = JSON.parse(read("package.json")) as { version: string };
 const withVersion = (path: string, copies: RegExp) => ({ [path]: read(path).replace(copies, version) });
+const inCommands = /(?<=\bsamsa[-:])\d+\.\d+\.\d+(?:-[\w.]+?)?(?=\.tgz|\s)/g;
 
 const pages = {
+  ...withVersion("README.md", inCommands),
+  ...withVersion("docs/operate/production.md", inCommands),
   ...withVersion("packages/env/src/version.ts", /(?<= = ").*(?=")/),
   ...withVersion("deploy/helm/Chart.yaml", /(?<=^(?:version|appVersion): ).*/gm),
   "docs/reference/settings.md": settingsPage(),
