@@ -1,7 +1,9 @@
 /** Finds the test files that a change can affect. */
-import { execFileSync } from "node:child_process";
-import { globSync, readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { glob } from "../glob.ts";
+import { UsageError } from "./arguments.ts";
 import { packageOf, root, testFiles } from "./tiers.ts";
 
 interface Manifest {
@@ -10,11 +12,18 @@ interface Manifest {
   readonly devDependencies?: Record<string, string>;
 }
 
+/** Every test runs with these files. */
+const affectsAll = /^(package(-lock)?\.json$|bin\/|tools\/(run\.mjs|pinned-node))/;
+
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
 /** The files that have changed since the branch left `base`, committed or not. */
 export function changedFiles(base: string): string[] {
-  const git = (...args: string[]) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).split("\0");
+  const git = (...args: string[]) => {
+    const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: root, encoding: "utf8" });
+    if (status === 0) return stdout.split("\0");
+    throw new UsageError(`git cannot compare with ${base}: ${error?.message ?? stderr.split("\n")[0]}`);
+  };
   return [
     ...git("diff", "-z", "--name-only", "--no-renames", "--merge-base", base, "--"),
     ...git("ls-files", "-z", "--others", "--exclude-standard"),
@@ -22,28 +31,30 @@ export function changedFiles(base: string): string[] {
 }
 
 /**
- * A test file affects itself, and a page the tests that name it. Another file affects its package and all dependents,
- * or everything if it is in no package.
+ * A test file affects itself, and another file of a package that package and all dependents. A page, or a file outside
+ * the packages, affects the tests that name it or its top folder.
  */
 export function affectedTests(changed: readonly string[]): readonly string[] {
+  if (changed.some((file) => affectsAll.test(file))) return testFiles;
   const manifests = new Map(
-    globSync("{packages/*,tests/*,bench}/package.json", { cwd: root }).map((file) => [
-      packageOf(file.replaceAll("\\", "/")),
+    glob("{packages/*,tests/*,bench}/package.json", { cwd: root }).map((file) => [
+      packageOf(file),
       JSON.parse(read(file)) as Manifest,
     ]),
   );
-  const affected = new Set(changed.filter((file) => !/\.(md|test\.ts)$/.test(file)).map(packageOf));
+  const others = changed.filter((file) => !file.endsWith(".test.ts"));
+  const affected = new Set(others.filter((file) => !file.endsWith(".md")).map(packageOf));
   for (const folder of affected) {
     const name = manifests.get(folder)?.name;
-    if (name === undefined) return testFiles;
     for (const [other, { dependencies, devDependencies }] of manifests)
-      if (name in { ...dependencies, ...devDependencies }) affected.add(other);
+      if (name !== undefined && name in { ...dependencies, ...devDependencies }) affected.add(other);
   }
   // The tools import packages without a manifest of their own.
   if (affected.size > 0) affected.add("tools");
-  const pages = changed.filter((file) => file.endsWith(".md")).map((file) => basename(file));
-  return testFiles.filter(
-    (file) =>
-      changed.includes(file) || affected.has(packageOf(file)) || pages.some((page) => read(file).includes(page)),
-  );
+  const names = others.flatMap((file) => {
+    if (!manifests.has(packageOf(file))) return [basename(file), `${packageOf(file)}/`];
+    return file.endsWith(".md") ? [basename(file)] : [];
+  });
+  const hasName = (text: string) => names.some((name) => text.includes(name));
+  return testFiles.filter((file) => changed.includes(file) || affected.has(packageOf(file)) || hasName(read(file)));
 }

@@ -1,10 +1,10 @@
 /** No test file is left out, and a change selects the tests that it can affect. */
 import assert from "node:assert/strict";
-import { globSync } from "node:fs";
 import { test } from "node:test";
 import { browserSuites } from "../../tests/browser/src/suites.ts";
 import { fileOf } from "../../tests/interop/src/suite-steps.ts";
 import { suites } from "../../tests/interop/src/suites.ts";
+import { glob } from "../glob.ts";
 import { affectedTests } from "./changed.ts";
 import { testSteps } from "./test-steps.ts";
 import { packageOf, root, testFiles, tierOf } from "./tiers.ts";
@@ -14,10 +14,10 @@ test("each test file belongs to a tier whose runner starts it", () => {
     ...testSteps(testFiles).flatMap(({ node, environment }) => environment?.SAMSA_TEST_FILES?.split(",") ?? node),
     ...[...suites, ...browserSuites].map(fileOf),
   ]);
-  const files = globSync("**/*.test.{ts,tsx,mts}", { cwd: root, exclude: ["**/node_modules/**", "dist/**"] });
+  const files = glob("**/*.test.{ts,tsx,mts}", { cwd: root, exclude: ["**/node_modules/**", "dist/**"] });
   assert(files.length > 900);
   assert.deepEqual(
-    files.filter((file) => !started.has(file.replaceAll("\\", "/"))),
+    files.filter((file) => !started.has(file)),
     [],
   );
 });
@@ -53,4 +53,13 @@ test("a changed page affects the tests that read it", () => {
   const affected = affectedTests(["README.md"]);
   assert(affected.some((file) => file.includes("first-screen")));
   assert(affected.length < testFiles.length / 10);
+});
+
+test("a changed page affects the test that reads all pages", () => {
+  assert(affectedTests(["docs/develop/sql.md"]).includes("tests/interop/src/manual/pages.test.ts"));
+});
+
+test("a picture, the API report and a scratch file affect few tests", () => {
+  for (const file of ["docs/pictures/topic.png", "api/current.txt", "orders.test.mjs"])
+    assert(affectedTests([file]).length < testFiles.length / 10, file);
 });

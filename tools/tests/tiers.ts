@@ -1,6 +1,6 @@
 /** The test files of the repository. The name of a file determines its tier. */
-import { globSync } from "node:fs";
 import { join } from "node:path";
+import { glob } from "../glob.ts";
 
 export const root: string = join(import.meta.dirname, "..", "..");
 
@@ -8,12 +8,10 @@ const suffixes = ["slow", "interop", "browser"] as const;
 type Tier = "quick" | (typeof suffixes)[number];
 
 /** Paths from the root, with forward slashes. */
-export const testFiles: readonly string[] = globSync(
+export const testFiles: readonly string[] = glob(
   ["{packages,tests}/*/{src,generator,tools}/**/*.test.ts", "{bench/src,tools}/**/*.test.ts"],
   { cwd: root, exclude: ["**/node_modules/**"] },
-)
-  .map((file) => file.replaceAll("\\", "/"))
-  .sort();
+).sort();
 
 export function tierOf(file: string): Tier {
   const suffix = /\.([^./]+)\.test\.ts$/.exec(file)?.[1];
