@@ -4,21 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
+import { glob } from "./glob.ts";
 import { findImportCycles } from "./import-circles.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -49,7 +40,7 @@ function importTable(): Map<string, Set<string>> {
   return rows;
 }
 
-const packageFolders = globSync("packages/*/package.json", { cwd: root }).map((path) => path.split("/")[1] ?? "");
+const packageFolders = glob("packages/*/package.json", { cwd: root }).map((path) => path.split("/")[1] ?? "");
 
 test("each package's dependencies match its row of the import table", () => {
   const table = importTable();
@@ -85,7 +76,7 @@ test("the npm package depends on exactly the native modules that its bundles do 
 });
 
 test("dependencies.md lists exactly the dependencies of all packages", () => {
-  const files = globSync(["package.json", "{packages,tests}/*/package.json", "bench/package.json"], { cwd: root });
+  const files = glob(["package.json", "{packages,tests}/*/package.json", "bench/package.json"], { cwd: root });
   const used = files.map(packageJson).flatMap((each) => Object.keys({ ...each.dependencies, ...each.devDependencies }));
   const page = readFileSync(join(root, "docs/internals/dependencies.md"), "utf8");
   const listed = [...page.matchAll(/^\| (`.*?) \|/gm)].flatMap(
@@ -129,7 +120,7 @@ test("exports have no wildcards, and their files exist", () => {
 });
 
 test("every source file starts with a comment on its purpose", () => {
-  const without = globSync(
+  const without = glob(
     ["packages/*/src/**/*.ts", "packages/*/generator/*.ts", "tests/*/src/**/*.ts", "bench/src/**/*.ts", "tools/*.ts"],
     {
       cwd: root,
@@ -156,7 +147,7 @@ test("the folders of a package import only from folders in lower layers", (conte
 });
 
 test("private members use #names; only constructors use the private keyword", () => {
-  const marked = globSync("{packages,tests,bench,tools}/**/*.ts", {
+  const marked = glob("{packages,tests,bench,tools}/**/*.ts", {
     cwd: root,
     exclude: ["**/node_modules/**"],
   }).flatMap((path) =>
@@ -217,7 +208,7 @@ test("property tests generate values up to their maximum length", () => {
     [],
   );
   assert.equal(lengthsNeverReached("{ maxLength: 11 } { minLength: 1, maxLength: 13 } { maxLength: most }").length, 3);
-  const found = globSync(["packages/*/{src,tools,generator}/**/*.ts", "{tests,bench}/**/src/**/*.ts"], { cwd: root })
+  const found = glob(["packages/*/{src,tools,generator}/**/*.ts", "{tests,bench}/**/src/**/*.ts"], { cwd: root })
     .filter((path) => !path.includes("node_modules"))
     .map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }))
     // Schemas have a `maxLength`, too, which is not meant.
@@ -240,7 +231,7 @@ function anchorsOf(page: string): Set<string> {
 
 test("links in the docs are valid", () => {
   const dead: string[] = [];
-  for (const file of globSync(
+  for (const file of glob(
     [
       "*.md",
       "docs/**/*.md",
@@ -268,12 +259,12 @@ test("links in the docs are valid", () => {
 });
 
 test("paths in code spans of the docs exist", () => {
-  const pages = globSync(["*.md", "docs/**/*.md", "{packages,tests}/*/*.md", "bench/*.md"], { cwd: root });
+  const pages = glob(["*.md", "docs/**/*.md", "{packages,tests}/*/*.md", "bench/*.md"], { cwd: root });
   const paths = pages.flatMap((page) => {
     const text = readFileSync(join(root, page), "utf8").replaceAll(/^```[\s\S]*?^```/gm, "");
     return [...text.matchAll(/`((?:packages|tests|tools|bench|docs)\/[^`\s]+)`/g)].map(([, path]) => ({ page, path }));
   });
-  const isThere = (cwd: string, path: string) => globSync(path.replaceAll(/<\w+>/g, "*"), { cwd }).length > 0;
+  const isThere = (cwd: string, path: string) => glob(path.replaceAll(/<\w+>/g, "*"), { cwd }).length > 0;
   // The map of a package also names paths below that package.
   const missing = paths.filter(({ page, path = "" }) => !isThere(root, path) && !isThere(join(root, page, ".."), path));
   assert.deepEqual(missing, []);
@@ -282,7 +273,7 @@ test("paths in code spans of the docs exist", () => {
 
 test("references from sources to pages and headings of the docs are valid", () => {
   const missing: string[] = [];
-  for (const file of globSync(
+  for (const file of glob(
     ["{packages,tests}/*/{src,generator,tools}/**/*.{ts,mjs}", "{bench/src,tools}/**/*.{ts,mjs}"],
     { cwd: root },
   )) {
@@ -299,7 +290,7 @@ test("references from sources to pages and headings of the docs are valid", () =
 
 test("the README of a package lists each file and folder of its src, and only these", () => {
   const wrong: string[] = [];
-  for (const folder of globSync(["packages/*", "tests/*", "bench"], { cwd: root })) {
+  for (const folder of glob(["packages/*", "tests/*", "bench"], { cwd: root })) {
     const cwd = join(root, folder);
     const text = readFileSync(join(cwd, "README.md"), "utf8").replaceAll(/```[\s\S]*?```/g, "");
     const named = new Set([...text.matchAll(/([\w.-]+\.(?:ts|mjs))\b/g)].map(([, name]) => name ?? ""));
@@ -308,7 +299,7 @@ test("the README of a package lists each file and folder of its src, and only th
       const isNamed = entry.isDirectory() ? text.includes(`${entry.name}/`) : named.has(entry.name);
       if (!isNamed) wrong.push(`${folder}/README.md does not name src/${entry.name}`);
     }
-    const there = globSync("{src,generator,tools}/**/*.{ts,mjs}", { cwd }).map((path) => path.split("/").at(-1));
+    const there = glob("{src,generator,tools}/**/*.{ts,mjs}", { cwd }).map((path) => path.split("/").at(-1));
     for (const name of named) if (!there.includes(name)) wrong.push(`${folder}/README.md names ${name}`);
   }
   assert.deepEqual(wrong, []);
@@ -345,7 +336,7 @@ test("exports have explicit types, because declarations are generated for each f
 test("the source text that each injected bug replaces exists exactly once", () => {
   const wrong: string[] = [];
   let count = 0;
-  for (const path of globSync("tests/crash/src/*mutants*.ts", { cwd: root })) {
+  for (const path of glob("tests/crash/src/*mutants*.ts", { cwd: root })) {
     const text = readFileSync(join(root, path), "utf8");
     const folders = new Map(
       [...text.matchAll(/^const (\w+) = "([^"]+)";$/gm)].map(([, name, folder]) => [name, folder]),

@@ -1,6 +1,7 @@
 /** Finds folders that import each other in circles at runtime: folders import downwards only, as packages do. */
-import { globSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { glob } from "./glob.ts";
 
 type Imports = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -21,12 +22,12 @@ export function findImportCycles(src: string): string[][] {
 
 function importsBetweenFolders(src: string): Imports {
   const imports = new Map<string, Set<string>>();
-  for (const path of globSync("**/*.{ts,tsx}", { cwd: src })) {
+  for (const path of glob("**/*.{ts,tsx}", { cwd: src })) {
     if (!path.includes("/") || path.endsWith(".test.ts") || /\/test-[^/]*\.ts$/.test(path)) continue;
     const folder = topOf(path);
     for (const { groups } of readFileSync(join(src, path), "utf8").matchAll(statement)) {
       const { type, names = "", from, later = "" } = groups ?? {};
-      const imported = relative(src, join(src, dirname(path), from ?? later));
+      const imported = posix.join(posix.dirname(path), from ?? later);
       if (type !== undefined || isOfTypes(names) || !imported.includes("/") || imported.startsWith("..")) continue;
       if (topOf(imported) !== folder) imports.set(folder, (imports.get(folder) ?? new Set()).add(topOf(imported)));
     }

@@ -32,13 +32,17 @@ jobs:
 
   all-tiers:
     runs-on: ubuntu-latest
+    # The suites install packages of Debian 12 as root, and create namespaces.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@v6
         with:
-          node-version: 24
-          cache: npm
+          go-version-file: tests/interop/clients/go/go.mod
+          cache: false
       - uses: mamba-org/setup-micromamba@v2
-      # The suites install programs and create network namespaces.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/run
+      - run: .ci/run

@@ -1,7 +1,7 @@
 /** Generates the tables for checking the arguments of the package's functions, from its published declarations. */
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import type { FunctionShape } from "../../packages/client/src/internals.ts";
 import { declarationsOf, library } from "../../packages/samsa/tools/declarations.mjs";
 import { Declarations, type Declared } from "./read-declarations.ts";
@@ -110,7 +110,7 @@ function hasChecks({ parameters }: FunctionShape): boolean {
 
 /** Returns how a file in a folder refers to another one in its imports; both are paths from the root. */
 function nameFrom(folder: string, file: string): string {
-  const name = relative(folder, file);
+  const name = relative(folder, file).replaceAll(sep, "/");
   return name.startsWith(".") ? name : `./${name}`;
 }
 

@@ -56,7 +56,8 @@ test("the check of error messages detects a hint that recommends an unknown opti
 });
 
 test("the error messages of servers and commands recommend only options and settings that exist", () => {
-  const refused = globSync("{servers,connect,commands}/src/**/*.ts", { cwd: packages }).flatMap((file) => {
+  const refused = globSync("{servers,connect,commands}/src/**/*.ts", { cwd: packages }).flatMap((path) => {
+    const file = path.replaceAll("\\", "/");
     const commands = printers.find(([files]) => files.test(file))?.[1];
     if (commands === undefined || /\.test\.ts$|\/testing\//.test(file)) return [];
     const lines = readFileSync(join(packages, file), "utf8").split("\n");

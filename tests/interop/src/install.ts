@@ -77,6 +77,11 @@ let packageListsFresh = false;
 /** Installs the Debian packages if the command is missing. */
 function debian(command: string, packages: readonly string[]): void {
   if (has(command)) return;
+  aptInstall(packages);
+  if (!has(command)) throw new Error(`${command} is still missing after installing ${packages.join(" ")}`);
+}
+
+function aptInstall(packages: readonly string[]): void {
   const asRoot = process.getuid?.() === 0 ? [] : ["sudo", "-n"];
   const apt = (...args: string[]) => {
     const [head, ...tail] = [...asRoot, "apt-get", ...args];
@@ -85,7 +90,6 @@ function debian(command: string, packages: readonly string[]): void {
   if (!packageListsFresh) apt("update", "-q");
   packageListsFresh = true;
   apt("install", "-y", "-q", "--no-install-recommends", ...packages);
-  if (!has(command)) throw new Error(`${command} is still missing after installing ${packages.join(" ")}`);
 }
 
 /** Runs `install` unless the stamp in `directory` holds `key`. */
@@ -212,7 +216,7 @@ function installPython(python: string, requirementsFile: string): void {
   const requirements = join(sourceDirectory, requirementsFile);
   once(directory, readFileSync(requirements, "utf8"), () => {
     if (spawnSync("python3", ["-m", "venv", directory]).status !== 0) {
-      debian("python3-venv-is-missing", ["python3-venv"]);
+      aptInstall(["python3-venv"]);
       sh("python3", ["-m", "venv", directory]);
     }
     sh(python, ["-m", "pip", "install", "-q", "-r", requirements]);

@@ -11,20 +11,27 @@ const program = `
   if (process.argv[1] === "stays") setInterval(() => {}, 1000);
 `;
 
+/** Windows has no shell that would remove the directory. */
+const withShell = { skip: process.platform === "win32" };
+
 for (const end of ["stays", "ends"]) {
-  test(`a process that ${end === "stays" ? "is killed" : "exits normally"} leaves no temporary directory behind`, async () => {
-    const child = spawn(process.execPath, ["--input-type=module", "-e", program, end], {
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    let path = "";
-    for await (const chunk of child.stdout) {
-      path += chunk;
-      if (end === "stays" && path.endsWith("\n")) child.kill("SIGKILL");
-    }
-    path = path.trim();
-    assert.match(path, /samsa-/);
-    while (existsSync(path)) await new Promise((resolve) => setImmediate(resolve));
-  });
+  test(
+    `a process that ${end === "stays" ? "is killed" : "exits normally"} leaves no temporary directory behind`,
+    withShell,
+    async () => {
+      const child = spawn(process.execPath, ["--input-type=module", "-e", program, end], {
+        stdio: ["ignore", "pipe", "inherit"],
+      });
+      let path = "";
+      for await (const chunk of child.stdout) {
+        path += chunk;
+        if (end === "stays" && path.endsWith("\n")) child.kill("SIGKILL");
+      }
+      path = path.trim();
+      assert.match(path, /samsa-/);
+      while (existsSync(path)) await new Promise((resolve) => setImmediate(resolve));
+    },
+  );
 }
 
 test("remove() deletes a node's temporary data directory at once", async () => {

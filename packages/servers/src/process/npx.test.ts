@@ -13,7 +13,9 @@ const program = `
   console.log("here");
 `;
 
-test("a process run by npx detects that its parent shell has exited", { timeout: 60_000 }, async () => {
+const withShell = { timeout: 60_000, skip: process.platform === "win32" };
+
+test("a process run by npx detects that its parent shell has exited", withShell, async () => {
   const shell = spawn("/bin/sh", ["-c", '"$0" --input-type=module -e "$1"; exit', process.execPath, program], {
     env: { ...process.env, npm_lifecycle_event: "npx" },
     stdio: ["ignore", "pipe", "inherit"],
