@@ -118,3 +118,10 @@ groups:
         annotations:
           summary: "The last backup is more than two days old."
           action: "Check the job that runs samsa backup."
+      - alert: SamsaStandbyBehind
+        expr: time() - max by (job) (samsa_standby_complete_timestamp_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The standby is more than a minute behind its source."
+          action: "samsa standby"

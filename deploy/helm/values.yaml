@@ -48,6 +48,15 @@ backup:
   # Such as [--exclude-topics, "logs-*"].
   extraArgs: []
 
+# A Deployment for `samsa standby follow`, which makes this cluster a standby.
+standby:
+  # The brokers of the source, such as old:9092. Empty for no follower.
+  from: ""
+  # A Secret with source.properties, which has the source's TLS and login. Its files are in /etc/samsa/source.
+  secretName: ""
+  # Such as [--topics, "orders,payments"].
+  extraArgs: []
+
 # An existing service account, for example with a role for a bucket.
 serviceAccountName: ""
 

@@ -70,6 +70,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "restore a backup or some of its topics; list and check backups",
     load: () => import("./backup/restore.ts"),
   },
+  standby: {
+    description: "follow another cluster with the same offsets, show how far it is behind, and take over",
+    load: () => import("./standby/standby.ts"),
+  },
   apply: {
     description: "make topics, ACLs and quotas match a YAML file, or export them",
     load: () => import("./apply/apply.ts"),

@@ -9,6 +9,7 @@ import { checkPartitions } from "./checks/partitions.ts";
 import { problemsOfQueue } from "./checks/queues.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
+import { checkStandby } from "./checks/standby.ts";
 import { checkConnectorsQueriesAndTables, checkHangingTransactions, checkProblems } from "./checks/workloads.ts";
 import { compareSeverities } from "./problems/problem.ts";
 import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
@@ -22,6 +23,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkReassignments,
   checkHangingTransactions,
   checkLastBackup,
+  checkStandby,
 ];
 
 /** Returns the findings, the most severe first; none for a healthy cluster. */

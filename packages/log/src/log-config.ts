@@ -16,6 +16,7 @@ export const defaultLogConfig: LogConfig = {
   retentionMs: 604800000,
   retentionResumeMs: 0,
   isBeingRestored: false,
+  isStandby: false,
   remoteStorageEnable: false,
   remoteLogCopyDisable: false,
   remoteCopyLagMs: 0,

@@ -23,8 +23,10 @@ export interface LogConfig {
   readonly retentionMs: number;
   /** Before this time, `retentionMs` deletes nothing. Infinite while the topic is being restored. */
   readonly retentionResumeMs: number;
-  /** `samsa restore` has not finished the topic, so clients can neither read nor write it. */
+  /** `samsa restore` or `samsa standby` fills the topic, so clients cannot write to it. */
   readonly isBeingRestored: boolean;
+  /** A restore that does not finish: clients can read the topic, and its start offset follows the source's. */
+  readonly isStandby: boolean;
   /** `remote.storage.enable` */
   readonly remoteStorageEnable: boolean;
   /** `remote.log.copy.disable`: what was copied is read on, but `retention.*` apply to the broker's files again. */

@@ -19,7 +19,7 @@ const partition = {
   traffic: { fetchRequests: 0, failedFetchRequests: 0, bytesOut: 0 },
   checkLeader: () => errorCode.NONE,
   checkReplica: () => errorCode.NONE,
-  checkRestored: () => errorCode.NONE,
+  checkReadable: () => errorCode.NONE,
   log: {
     highWatermark: 5,
     lastStableOffset: 5,

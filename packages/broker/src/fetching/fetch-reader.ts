@@ -55,7 +55,7 @@ export class FetchRequester {
       ? partition.checkLeader(currentLeaderEpoch)
       : partition.checkReplica(currentLeaderEpoch);
     if (error !== errorCode.NONE) return error;
-    if (this.#replicaId < 0) return partition.checkRestored();
+    if (this.#replicaId < 0) return partition.checkReadable();
     return partition.checkFollower(this.#replicaId, currentLeaderEpoch);
   }
 

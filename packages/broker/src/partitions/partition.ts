@@ -294,9 +294,14 @@ export class HostedPartition {
     return this.log.failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR;
   }
 
-  /** Returns the retriable error code that clients get until `samsa restore` has finished the topic, or 0. */
+  /** Returns the retriable error code that writers get until the topic is restored or promoted, or 0. */
   checkRestored(): number {
     return this.log.config.isBeingRestored ? errorCode.REPLICA_NOT_AVAILABLE : errorCode.NONE;
+  }
+
+  /** Like `checkRestored`, for consumers. They can read a standby topic. */
+  checkReadable(): number {
+    return this.log.config.isStandby ? errorCode.NONE : this.checkRestored();
   }
 
   #epochError(currentLeaderEpoch: number): number {

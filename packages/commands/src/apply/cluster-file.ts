@@ -3,7 +3,12 @@ import { isIP } from "node:net";
 import type { Acl, Quota } from "@samsa/client/internals";
 import { invalidTopicNameReason } from "@samsa/metadata";
 import { normalizeHostAddress } from "@samsa/metadata/acls";
-import { configKeysOfScope, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import {
+  configKeysOfScope,
+  standbySourceKey,
+  standbyStateKey,
+  unfinishedRestoreKey,
+} from "@samsa/metadata/configuration";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
 import { aclClusterResourceName, aclOperationsByResourceType } from "@samsa/protocol/acl-codes";
 import { type YamlLineError, YamlReader, type YamlValue } from "./yaml-reader.ts";
@@ -92,6 +97,8 @@ function readTopic(reader: YamlReader, value: YamlValue): DeclaredTopic[] {
     if (parser === undefined) reader.unknown(setting, "topic setting", key, [...definition.keys()]);
     else if (key === unfinishedRestoreKey)
       reader.fail(setting, `${key} cannot be set in this file: only samsa restore changes it`);
+    else if (key === standbySourceKey || key === standbyStateKey)
+      reader.fail(setting, `${key} cannot be set in this file: only samsa standby changes it`);
     else if (reader.isKeyword(setting, absentKeyword)) configs.set(key, null);
     else {
       const isList = parser.type === "LIST" && reader.list(setting).length > 0;

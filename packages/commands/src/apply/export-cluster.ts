@@ -1,7 +1,12 @@
 /** Writes the topics, ACLs and quotas of a cluster as a file for `samsa apply`. */
 import { type Admin, KafkaError } from "@samsa/client";
 import type { Acl } from "@samsa/client/internals";
-import { retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import {
+  retentionResumeKey,
+  standbySourceKey,
+  standbyStateKey,
+  unfinishedRestoreKey,
+} from "@samsa/metadata/configuration";
 import { Document, Scalar, visit } from "yaml";
 import {
   absentKeyword,
@@ -15,7 +20,7 @@ import {
 /** Brokers and servers create them by themselves. */
 const serversOwnTopics = /^(?:__|_samsa-|_schemas$|connect-(?:configs|offsets|status)$)/;
 const temporaryKeys: ReadonlySet<string> = new Set([
-  ...[retentionResumeKey, unfinishedRestoreKey],
+  ...[retentionResumeKey, unfinishedRestoreKey, standbySourceKey, standbyStateKey],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
 ]);
 

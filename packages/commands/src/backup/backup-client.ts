@@ -1,7 +1,18 @@
 /** The requests of backups and restores that the admin client does not have. */
 import { type Admin, type Kafka, KafkaError, type TopicPartition } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
-import { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import {
+  type FollowerReport,
+  followerReportKeyPrefix,
+  followerReportsOf,
+  lastBackupKey,
+  retentionResumeKey,
+  type StandbyTopic,
+  standbySourceKey,
+  standbyStateKey,
+  standbyTopicOf,
+  unfinishedRestoreKey,
+} from "@samsa/metadata/configuration";
 import { configResourceType, type Encodable, errorCode, type MessageCodec } from "@samsa/protocol";
 import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
 import { type ExportMetadataResponse, exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
@@ -19,6 +30,9 @@ export interface ExportedClusterMetadata
   readonly lastBackupTimestamp: string | undefined;
   /** The ids of the backups from which topics are being restored, by topic. */
   readonly unfinishedRestores: ReadonlyMap<string, string>;
+  /** By name, including the promoted ones. */
+  readonly standbyTopics: ReadonlyMap<string, StandbyTopic>;
+  readonly followerReports: readonly FollowerReport[];
 }
 
 interface Api<Request, Response> {
@@ -31,12 +45,12 @@ interface ErrorResponse {
   readonly errorMessage?: string | null;
 }
 
-const exportApi = { request: exportMetadataRequest, response: exportMetadataResponse };
+export const exportApi = { request: exportMetadataRequest, response: exportMetadataResponse };
 /** Their content is saved as offsets of groups and as records, or only makes sense in its own cluster. */
-const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
+export const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
 const coordinatorTopics = /^__(?:consumer_offsets|transaction_state)$/;
-const notPortableKeys: ReadonlySet<string> = new Set([
-  ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey],
+export const notPortableKeys: ReadonlySet<string> = new Set([
+  ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey, standbySourceKey, standbyStateKey],
   // These belong to a running reassignment.
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
   ...["leader.replication.throttled.rate", "follower.replication.throttled.rate", "samsa.balancer.batch"],
@@ -69,7 +83,7 @@ export class BackupClient {
     for (const broker of brokers)
       if (!(await this.cluster.connection({ broker }, this.deadline())).offers(exportApi))
         throw new StartError(
-          `Broker ${broker} runs Apache Kafka or an earlier Samsa. Backups need this version of Samsa on all brokers.`,
+          `Broker ${broker} runs Apache Kafka or an earlier Samsa. Backups and standby topics need this version of Samsa on all brokers.`,
         );
     return brokers;
   }
@@ -161,7 +175,9 @@ function metadataOf({
 }: ExportMetadataResponse): ExportedClusterMetadata {
   const settingsOf = (entries: readonly { name: string; value: string }[] = []): ConfigValues =>
     Object.fromEntries(
-      entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]),
+      entries
+        .filter(({ name }) => !notPortableKeys.has(name) && !name.startsWith(followerReportKeyPrefix))
+        .map(({ name, value }) => [name, value]),
     );
   const byResource = (type: keyof typeof configResourceType) =>
     Map.groupBy(
@@ -171,9 +187,18 @@ function metadataOf({
   const topicDefaults = settingsOf(response.topicDefaults);
   const ofTopics = byResource("topic");
   const unfinished = configs.filter(({ name, value }) => name === unfinishedRestoreKey && value !== "");
+  const propertiesOf = (entries: typeof configs = []) => new Map(entries.map(({ name, value }) => [name, value]));
+  const followerReports = followerReportsOf(propertiesOf(byResource("broker").get("")));
+  const standbyTopics = new Map<string, StandbyTopic>();
+  for (const [name, entries] of ofTopics) {
+    const standby = standbyTopicOf(propertiesOf(entries), followerReports);
+    if (standby !== undefined) standbyTopics.set(name, standby);
+  }
   return {
     clusterId,
     hasRemoteStorage,
+    standbyTopics,
+    followerReports,
     topicDefaults,
     nextProducerId: Number(response.nextProducerId),
     coordinatorTopics: response.topics.filter(({ name }) => coordinatorTopics.test(name)),

@@ -116,15 +116,10 @@ export async function restoreSecurityMetadata(
   );
   const keptNames = [...new Set(kept.map(({ name }) => name))];
   if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${formatTruncatedList(keptNames)}.`);
-  for (const some of splitIntoChunks(credentials.filter(({ name }) => !present.has(name))))
-    await client.send("restoring users", "any", restoreMetadataApi, {
-      credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
-        ...credential,
-        salt: Buffer.from(salt, "base64"),
-        storedKey: Buffer.from(storedKey, "base64"),
-        serverKey: Buffer.from(serverKey, "base64"),
-      })),
-    });
+  await addCredentials(
+    client,
+    credentials.filter(({ name }) => !present.has(name)),
+  );
   const presentQuotas = await admin.quotas.describe();
   const changes = quotas.map(({ entity, values }) => {
     const own = presentQuotas.find((each) => isDeepStrictEqual(each.entity, entity))?.values;
@@ -135,6 +130,18 @@ export async function restoreSecurityMetadata(
   });
   for (const some of splitIntoChunks(changes)) requireAllSucceeded(await admin.quotas.alter(some));
   for (const some of splitIntoChunks(acls)) requireAllSucceeded(await admin.acls.create(some));
+}
+
+export async function addCredentials(client: BackupClient, credentials: BackupManifest["credentials"]): Promise<void> {
+  for (const some of splitIntoChunks(credentials))
+    await client.send("restoring users", "any", restoreMetadataApi, {
+      credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
+        ...credential,
+        salt: Buffer.from(salt, "base64"),
+        storedKey: Buffer.from(storedKey, "base64"),
+        serverKey: Buffer.from(serverKey, "base64"),
+      })),
+    });
 }
 
 export function splitIntoChunks<Item>(items: readonly Item[]): Item[][] {

@@ -5,6 +5,7 @@
  * the cluster has or gets one of the producer ids, so that its batches cannot count as duplicates.
  */
 import { KafkaError } from "@samsa/client";
+import { remappedProducerIdBase } from "@samsa/metadata/configuration";
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
 import { buildControlBatch, buildRecordBatch, iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
@@ -30,10 +31,8 @@ export interface PartitionToRestore extends PartitionBackup {
   readonly connectorsToPause: readonly string[];
 }
 
-/** Added to producer ids that are in use in the cluster. No cluster counts that far. */
-export const remappedProducerIdBase = 2 ** 52;
 export const restoreRecordsApi = { request: restoreRecordsRequest, response: restoreRecordsResponse };
-const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
+export const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
 
 /** Resolves with the end of the log, and the number of transactions that were open, and are aborted. */
 export async function restorePartition(
@@ -108,7 +107,8 @@ async function sendBatches(
   });
 }
 
-function prepareBatch(batch: Buffer, usedProducerIds: number, open: Map<number, number>): void {
+/** Moves a producer id below `usedProducerIds`, and tracks the open transactions in `open`. */
+export function prepareBatch(batch: Buffer, usedProducerIds: number, open?: Map<number, number>): void {
   const savedId = recordBatch.producerId(batch, 0);
   if (savedId < 0) return;
   const producerId = savedId < usedProducerIds ? savedId + remappedProducerIdBase : savedId;
@@ -116,7 +116,7 @@ function prepareBatch(batch: Buffer, usedProducerIds: number, open: Map<number, 
     recordBatch.setProducerId(batch, 0, producerId);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
   }
-  if (!recordBatch.isTransactional(batch, 0)) return;
+  if (open === undefined || !recordBatch.isTransactional(batch, 0)) return;
   if (!recordBatch.isControl(batch, 0)) open.set(producerId, recordBatch.producerEpoch(batch, 0));
   // Compaction can leave a control batch without its marker.
   else if (recordBatch.recordCount(batch, 0) > 0) open.delete(producerId);

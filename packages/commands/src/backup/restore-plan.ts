@@ -1,6 +1,6 @@
 /** Decides what a restore writes, and refuses it before the first write if the cluster or the backup does not allow it. */
 import type { TopicToCreate } from "@samsa/client/internals";
-import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { remappedProducerIdBase, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
@@ -14,8 +14,8 @@ import {
   type ConfigValues,
   type GroupBackup,
   type TopicBackup,
+  type TopicMetadata,
 } from "./manifest.ts";
-import { remappedProducerIdBase } from "./restore-partition.ts";
 
 export interface RestoreSelection {
   readonly topics?: readonly string[];
@@ -40,13 +40,13 @@ export interface RestorePlan {
   readonly warnings: readonly string[];
 }
 
-const schemasTopic = "_schemas";
+export const schemasTopic = "_schemas";
 /** With other defaults, the new cluster would delete, refuse or change records. */
 const pinnedKeys = [
   ...["cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms"],
   ...["max.message.bytes", "message.timestamp.type", "min.insync.replicas"],
 ];
-const remoteStorageKey = /^(?:remote|local\.retention)\./;
+export const remoteStorageKey = /^(?:remote|local\.retention)\./;
 
 export async function planRestore(
   client: BackupClient,
@@ -76,7 +76,9 @@ export async function planRestore(
     warnings.push(`The backup was taken without these topics: ${formatTruncatedList(excludedTopics)}.`);
   const topics = saved.map((topic) => ({
     saved: topic,
-    creation: creationOf(topic, manifest, target, brokers.length),
+    creation: creationOf(topic, manifest.topicDefaults, target, brokers.length, {
+      [unfinishedRestoreKey]: manifest.id,
+    }),
   }));
   const warnOf = (text: string, isAffected: (topic: TopicRestorePlan) => boolean): void => {
     const names = topics.filter(isAffected).map(({ creation }) => creation.name);
@@ -136,17 +138,19 @@ function refuseExisting(names: readonly string[], selection: RestoreSelection): 
   );
 }
 
-function creationOf(
-  { name, partitionCount, replicationFactor, configs: own }: TopicBackup,
-  { id, topicDefaults }: BackupManifest,
+/** `closing`: the settings that keep clients from writing to the topic. */
+export function creationOf(
+  { name, partitionCount, replicationFactor, configs: own }: Omit<TopicMetadata, "id" | "isCompacted">,
+  topicDefaults: ConfigValues,
   target: ExportedClusterMetadata,
   brokerCount: number,
+  closing: ConfigValues,
 ): TopicRestorePlan["creation"] {
   const pinned = Object.entries(topicDefaults).filter(
     ([key, value]) => pinnedKeys.includes(key) && value !== target.topicDefaults[key],
   );
   const kept = Object.entries(own).filter(([key]) => target.hasRemoteStorage || !remoteStorageKey.test(key));
-  const configs = Object.fromEntries([...pinned, ...kept, [unfinishedRestoreKey, id]]);
+  const configs = { ...Object.fromEntries([...pinned, ...kept]), ...closing };
   return { name, partitions: partitionCount, replicationFactor: Math.min(replicationFactor, brokerCount), configs };
 }
 

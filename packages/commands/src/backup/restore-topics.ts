@@ -7,6 +7,7 @@
 import { KafkaError } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
+import type { ConfigValues } from "./manifest.ts";
 import { restoreMetadataApi, splitIntoChunks } from "./restore-metadata.ts";
 import { type RestorePlan, splitIntoCreateTopicsRequests } from "./restore-plan.ts";
 
@@ -49,15 +50,19 @@ export async function openRestoredTopicsToClients(
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
   const paused: string[] = [];
   const topicsToOpen = topics.map(({ creation: { name, configs: own } }) => {
-    const settings = { ...target.topicDefaults, ...own };
-    const retentionMs = settings["cleanup.policy"]?.includes("delete") ? Number(settings["retention.ms"]) : -1;
-    const resumeMs = nowMs + Math.min(retentionMs, retentionPauseMsMax);
+    const { retentionMs, resumeMs } = retentionPauseOf({ ...target.topicDefaults, ...own }, nowMs);
     const isPaused = retentionMs >= 0 && (oldestTimestamps.get(name) ?? nowMs) + retentionMs < resumeMs;
     if (isPaused) paused.push(name);
     return { topicId: ids.get(name) ?? "", retentionResumeMs: isPaused ? resumeMs : 0 };
   });
   await client.send("opening the restored topics", "any", restoreMetadataApi, { topicsToOpen });
   return paused;
+}
+
+/** `retentionMs` is negative if the topic's records do not expire. */
+export function retentionPauseOf(settings: ConfigValues, nowMs: number): { retentionMs: number; resumeMs: number } {
+  const retentionMs = settings["cleanup.policy"]?.includes("delete") ? Number(settings["retention.ms"]) : -1;
+  return { retentionMs, resumeMs: nowMs + Math.min(retentionMs, retentionPauseMsMax) };
 }
 
 /** The restore is finished and cannot be repeated, so a broker that does not respond only causes a warning. */
@@ -80,7 +85,7 @@ function hasTopics({ topics }: ExportedClusterMetadata, ids: ReadonlyMap<string,
   return topics.filter(({ name, id }) => ids.get(name) === id).length === ids.size;
 }
 
-async function untilAllBrokersHave(
+export async function untilAllBrokersHave(
   client: BackupClient,
   has: (metadata: ExportedClusterMetadata) => boolean,
 ): Promise<void> {

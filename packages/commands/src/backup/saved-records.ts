@@ -1,7 +1,7 @@
 /** Reads the records of a backup: for the checks before a restore, and for the topics of the registry and of Connect. */
 import { isAbortMarker, iterateStoredBatches, readRecords, recordBatch } from "@samsa/protocol/records";
 import type { BackupLocation } from "./backup-location.ts";
-import type { TopicBackup } from "./manifest.ts";
+import type { TopicBackup, TopicMetadata } from "./manifest.ts";
 
 interface TextRecord {
   readonly key: string;
@@ -12,11 +12,15 @@ const readOptions = { decompressedBytesMax: 256 * 1024 * 1024 };
 /** The keys of Kafka Connect's topic with configurations. */
 const connectKey = /^(?:(?:connector|target-state|tasks?|commit|restart-connector|logger-cluster)-|session-key$)/;
 
-/** Yields the committed records of the topic's first partition. */
-async function* committedRecords(location: BackupLocation, topic: TopicBackup): AsyncGenerator<TextRecord> {
+/** Yields the batches of the topic's first partition. */
+async function* savedBatches(location: BackupLocation, topic: TopicBackup): AsyncGenerator<Buffer> {
+  for (const object of topic.partitions[0]?.objects ?? []) yield await location.readRecords(object, topic.name);
+}
+
+async function* committedRecords(log: AsyncIterable<Buffer>): AsyncGenerator<TextRecord> {
   const open = new Map<number, TextRecord[]>();
-  for (const object of topic.partitions[0]?.objects ?? []) {
-    for (const { bytes, isLegacy } of iterateStoredBatches(await location.readRecords(object, topic.name))) {
+  for await (const batches of log) {
+    for (const { bytes, isLegacy } of iterateStoredBatches(batches)) {
       if (isLegacy) continue;
       const producerId = recordBatch.producerId(bytes, 0);
       const records = readRecords(bytes, 0, readOptions);
@@ -38,20 +42,24 @@ export async function readLatestBackupValuesByKey(
   topic: TopicBackup,
 ): Promise<Map<string, string>> {
   const latest = new Map<string, string>();
-  for await (const { key, value } of committedRecords(location, topic)) {
+  for await (const { key, value } of committedRecords(savedBatches(location, topic))) {
     latest.delete(key);
     if (value !== null) latest.set(key, value);
   }
   return latest;
 }
 
+export function readRunningConnectorNames(location: BackupLocation, topic: TopicBackup): Promise<string[]> {
+  return runningConnectorNames(topic, savedBatches(location, topic));
+}
+
 /** The connectors that were running. Connect's topic is recognised by its records, because it can have any name. */
-export async function readRunningConnectorNames(location: BackupLocation, topic: TopicBackup): Promise<string[]> {
+export async function runningConnectorNames(topic: TopicMetadata, log: AsyncIterable<Buffer>): Promise<string[]> {
   if (!topic.isCompacted || topic.partitionCount > 1) return [];
   const connectors = new Set<string>();
   const halted = new Set<string>();
   let isConnect = /connect.*config/i.test(topic.name);
-  for await (const { key, value } of committedRecords(location, topic)) {
+  for await (const { key, value } of committedRecords(log)) {
     isConnect ||= connectKey.test(key);
     if (!isConnect) return [];
     const [, kind, name = ""] = /^(connector|target-state)-(.+)$/s.exec(key) ?? [];

@@ -29,6 +29,9 @@ const clusterFindingCodes = [
   "journal-stalled",
   "backup-old",
   "restore-unfinished",
+  "standby-following",
+  "standby-behind",
+  "standby-stopped",
   "check-failed",
 ] as const;
 

@@ -5,7 +5,7 @@
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
 import { Deadline, findQueueNames, type QueueState, readQueueState } from "@samsa/client/internals";
-import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { standbySourceKey, standbyStateKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type {
   ClusterState,
   FailedRequest,
@@ -23,6 +23,7 @@ export interface ReadClusterStateOptions {
 const defaultNodeTimeoutMs = 5000;
 const topicKeys = [
   ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", unfinishedRestoreKey],
+  ...[standbySourceKey, standbyStateKey],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
 ];
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */
@@ -36,7 +37,12 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
   const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues] = await Promise.all([
     reader.brokerConfigs(up),
     reader.logDirectories(up),
-    reader.hangingTransactions(replicas.partitions.filter(({ leader }) => up.includes(leader))),
+    // The source's coordinators end the transactions of standby topics.
+    reader.hangingTransactions(
+      replicas.partitions.filter(
+        ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
+      ),
+    ),
     reader.clusterConfigs(),
     reader.queues(replicas.partitions, up),
   ]);

@@ -10,6 +10,7 @@ import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
+import { followerReportKeyPrefix } from "./keys/standby-keys.ts";
 import { brokerConfigSynonyms, topicConfigSynonyms } from "./synonyms.ts";
 import { effectiveTopicConfigValue } from "./topic-config.ts";
 
@@ -179,7 +180,7 @@ function described(
   synonyms: readonly DescribedSynonym[],
   readOnly: boolean,
 ): DescribedConfig {
-  const sensitive = isSensitive(key) && name !== lastBackupKey;
+  const sensitive = isSensitive(key) && name !== lastBackupKey && !name.startsWith(followerReportKeyPrefix);
   return {
     name,
     value: sensitive ? null : value,

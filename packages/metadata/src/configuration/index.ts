@@ -37,7 +37,7 @@ export {
   dynamicBrokerConfigError,
   dynamicConfigErrorsByKey,
 } from "./dynamic-broker-config.ts";
-export { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
+export { lastBackupKey, remappedProducerIdBase, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { parseDurationMs } from "./keys/duration.ts";
@@ -47,6 +47,17 @@ export {
   parseQuorumVoters,
   type QuorumVoterAddress,
 } from "./keys/quorum-addresses.ts";
+export {
+  completeMsOfAll,
+  type FollowerReport,
+  followerReportKeyPrefix,
+  followerReportsOf,
+  type StandbyTopic,
+  type StandbyTopicState,
+  standbySourceKey,
+  standbyStateKey,
+  standbyTopicOf,
+} from "./keys/standby-keys.ts";
 export { type BrokerListeners, type ListenerEndpoint, readListeners, type SecurityProtocol } from "./listeners.ts";
 export { allowedUrlKeys } from "./logins/allowed-locations.ts";
 export { formatLoginModule, type LoginModule, parseJaasConfig, parseJaasFile } from "./logins/jaas.ts";

@@ -44,6 +44,7 @@ test("the default topic config equals Kafka's", () => {
     scrubEnable: true,
     retentionResumeMs: 0,
     isBeingRestored: false,
+    isStandby: false,
   });
 });
 

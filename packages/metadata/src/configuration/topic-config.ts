@@ -8,6 +8,7 @@ import type { BrokerConfig } from "./broker-config.ts";
 import { retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 import { configKeysOfScope } from "./keys/config-definition.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
+import { standbySourceKey } from "./keys/standby-keys.ts";
 
 /**
  * The effective value of a topic key: the override, else the broker's value, else Kafka's default. An override that an
@@ -44,7 +45,8 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
   const copyLag = (name: string, localRetention: number) => (number(name) < 0 ? localRetention : number(name));
   const cleanupPolicy = effective("cleanup.policy");
   assert(cleanupPolicy !== null && typeof cleanupPolicy === "object");
-  const isBeingRestored = effective(unfinishedRestoreKey) !== "";
+  const isStandby = effective(standbySourceKey) !== "";
+  const isBeingRestored = isStandby || effective(unfinishedRestoreKey) !== "";
   // Without a cleanup policy nothing is deleted by time or size, and nothing is compacted.
   return {
     segmentBytes: asNumber("segment.bytes", effective("internal.segment.bytes") ?? effective("segment.bytes")),
@@ -54,10 +56,11 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     indexIntervalBytes: number("index.interval.bytes"),
     maxMessageBytes: number("max.message.bytes"),
     maxDecompressedMessageBytes: number("max.decompressed.message.bytes"),
-    retentionBytes: unlimited("retention.bytes"),
+    retentionBytes: isStandby ? Number.POSITIVE_INFINITY : unlimited("retention.bytes"),
     retentionMs: unlimited("retention.ms"),
     retentionResumeMs: isBeingRestored ? Number.POSITIVE_INFINITY : number(retentionResumeKey),
     isBeingRestored,
+    isStandby,
     remoteStorageEnable: effective("remote.storage.enable") === true,
     remoteLogCopyDisable: effective("remote.log.copy.disable") === true,
     remoteCopyLagMs: copyLag("remote.copy.lag.ms", localRetentionMs),
@@ -65,7 +68,7 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     localRetentionBytes,
     localRetentionMs,
     // The backup may be deleted after the restore, and any replica may be elected after a power failure.
-    flushMessages: isBeingRestored ? 1 : unlimited("flush.messages"),
+    flushMessages: isBeingRestored && !isStandby ? 1 : unlimited("flush.messages"),
     flushMs: unlimited("flush.ms"),
     fileDeleteDelayMs: unlimited("file.delete.delay.ms"),
     cleanupCompact: cleanupPolicy.includes("compact"),

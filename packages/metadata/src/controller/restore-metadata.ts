@@ -1,7 +1,8 @@
 /**
  * RestoreMetadata (Samsa's own): the parts of a backup that Kafka's APIs cannot write. It adds SCRAM credentials without
  * their passwords, and raises the next producer id above those of the restored batches. It also deletes and opens the
- * topics of an unfinished restore, because a broker that hangs may forward such a request during a later attempt.
+ * topics of an unfinished restore, because a broker that hangs may forward such a request during a later attempt. A
+ * promotion opens standby topics with it.
  *
  * Invariants: an existing credential is never replaced; a topic that is open to clients is never changed or deleted.
  */
@@ -9,6 +10,7 @@ import { configResourceType, errorCode } from "@samsa/protocol";
 import type { RestoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import type { RestoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { retentionResumeKey, unfinishedRestoreKey } from "../configuration/keys/backup-keys.ts";
+import { standbySourceKey } from "../configuration/keys/standby-keys.ts";
 import { configRecord } from "../image/configurations-image.ts";
 import {
   type ApiError,
@@ -68,19 +70,21 @@ function topicRecords(
   { topicsToOpen, topicIdsToDelete }: RestoreMetadataRequest,
 ): MetadataRecord[] | string {
   const type = configResourceType.topic;
-  const isOpen = (name: string) => !image.configurations.properties(type, name).get(unfinishedRestoreKey);
+  const has = (name: string, key: string) => Boolean(image.configurations.properties(type, name).get(key));
   const records: MetadataRecord[] = [];
   for (const { topicId, retentionResumeMs } of topicsToOpen) {
     const name = image.topics.topicById(topicId)?.name;
     if (name === undefined) return "A topic was deleted or replaced during the restore, perhaps by a second restore.";
-    if (isOpen(name)) continue;
+    const closingKeys = [unfinishedRestoreKey, standbySourceKey].filter((key) => has(name, key));
+    if (closingKeys.length === 0) continue;
     if (retentionResumeMs > 0) records.push(configRecord(type, name, retentionResumeKey, String(retentionResumeMs)));
-    records.push(configRecord(type, name, unfinishedRestoreKey, null));
+    for (const key of closingKeys) records.push(configRecord(type, name, key, null));
   }
   for (const topicId of new Set(topicIdsToDelete)) {
     const name = image.topics.topicById(topicId)?.name;
     if (name === undefined) continue;
-    if (isOpen(name)) return `Another restore has finished meanwhile, and ${name} is open to clients.`;
+    if (!has(name, unfinishedRestoreKey))
+      return `Another restore has finished meanwhile, and ${name} is open to clients.`;
     if (!config.deleteTopicEnable)
       return "Topic deletion is disabled. Set delete.topic.enable=true on the controllers, then repeat the restore.";
     records.push({ type: "RemoveTopicRecord", version: 0, message: { topicId } });

@@ -29,6 +29,7 @@ const faults: Readonly<Record<string, readonly [metric: string, healthy: string,
   WorkloadFailed: ['samsa_problems{severity="critical"}', "_x70", "1x70"],
   WorkloadProblem: ['samsa_problems{severity="warning"}', "_x68 1x2", "1x70"],
   BackupOld: ["samsa_backup_last_timestamp_seconds", "1x70", "-200000x70"],
+  StandbyBehind: ["samsa_standby_complete_timestamp_seconds", "0+60x70", "0x70"],
 };
 
 function ruleTest(failing: string | undefined) {
@@ -62,7 +63,11 @@ test("promtool fires each Prometheus alert only for its own fault, and no alert 
 
 test("systemd-analyze reports no problem in Samsa's unit file", async () => {
   // It exits with 0 for unknown keys.
-  const { stdout, stderr } = await run("systemd-analyze", ["verify", join(deploy, "samsa.service")]);
+  const { stdout, stderr } = await run("systemd-analyze", [
+    "verify",
+    join(deploy, "samsa.service"),
+    join(deploy, "samsa-standby.service"),
+  ]);
   assert.deepEqual(
     `${stdout}${stderr}`.split("\n").filter((line) => line.includes("samsa")),
     [],

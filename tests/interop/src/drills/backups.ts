@@ -1,20 +1,10 @@
 /** The drills of docs/operate/backups.md. */
 import assert from "node:assert/strict";
-import { freePorts } from "../targets.ts";
-import { type Drill, drill } from "./drill.ts";
+import { drill, startCluster } from "./drill.ts";
 import { assertKeys, readKeys } from "./steady-producer.ts";
 
 const location = "s3://lake/shop";
 const inBucket = { "./safe": location, LOCATION: location };
-
-async function startCluster(drill: Drill, name: string) {
-  const [port] = await freePorts(2);
-  const node = await drill.startNode(["start", "--port", String(port), "--override", `log.dirs=${name}`]);
-  const brokers = `127.0.0.1:${port}`;
-  const samsa = (args: readonly string[], options?: Parameters<Drill["samsa"]>[1]) =>
-    drill.samsa([...args, "--bootstrap-server", brokers], options);
-  return { node, brokers, samsa };
-}
 
 drill("backups", "a deleted topic is restored under another name while its producer keeps running", async (drill) => {
   const { brokers, samsa } = await startCluster(drill, "data");

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type Daemon, type RunOptions, run, startDaemon } from "../processes.ts";
-import { samsaCommand } from "../targets.ts";
+import { freePorts, samsaCommand } from "../targets.ts";
 import { FailingBucket } from "./failing-bucket.ts";
 import { SteadyProducer } from "./steady-producer.ts";
 
@@ -18,6 +18,16 @@ export function drill(page: string, title: string, body: (drill: Drill) => Promi
     await using running = new Drill(page, await FailingBucket.start());
     await body(running);
   });
+}
+
+/** One node without TLS, with its data in the folder `name`. */
+export async function startCluster(drill: Drill, name: string) {
+  const [port] = await freePorts(2);
+  const node = await drill.startNode(["start", "--port", String(port), "--override", `log.dirs=${name}`]);
+  const brokers = `127.0.0.1:${port}`;
+  const samsa = (args: readonly string[], options?: Parameters<Drill["samsa"]>[1]) =>
+    drill.samsa([...args, "--bootstrap-server", brokers], options);
+  return { node, brokers, samsa };
 }
 
 export class Drill implements AsyncDisposable {

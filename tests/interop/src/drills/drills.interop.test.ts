@@ -3,3 +3,4 @@ import "./backups.ts";
 import "./clusters.ts";
 import "./diskless.ts";
 import "./tiered-storage.ts";
+import "./standby.ts";

@@ -167,12 +167,13 @@ test("each panel of the dashboard has data, and the alerts use only metrics that
   const missing: string[] = [];
   for (const name of new Set(read("alerts.yml").match(/\b(kafka|samsa)_\w+/g)))
     if ((await valuesOf(name)).length === 0) missing.push(name);
-  // These nodes have no TLS, remote storage, problem or backup.
+  // These nodes have no TLS, remote storage, problem, backup or standby topic.
   assert.deepEqual(missing, [
     "samsa_certificate_expiry_timestamp_seconds",
     "kafka_server_brokertopicmetrics_remotecopylagsegments",
     "samsa_problems",
     "samsa_backup_last_timestamp_seconds",
+    "samsa_standby_complete_timestamp_seconds",
   ]);
 });
 

@@ -4,6 +4,7 @@
  */
 import type { TopicPartition, TransactionMarker } from "@samsa/coordinator";
 import type { Clock } from "@samsa/env";
+import { remappedProducerIdBase } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
@@ -39,6 +40,9 @@ export class TransactionMarkerAppender {
     }
     const leaderError = partition.checkLeader(-1);
     if (leaderError !== errorCode.NONE) return leaderError;
+    // A marker would take the offset of a copied record. This cluster's producers have written nothing there.
+    if (partition.log.config.isStandby)
+      return marker.producerId < remappedProducerIdBase ? errorCode.NONE : partition.checkRestored();
     if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
     admission.transactionEnds(marker.producerId);
     const { transactionVersion } = marker;

@@ -102,7 +102,7 @@ class OffsetLookup {
   }
 
   #leaderError(partition: HostedPartition, currentLeaderEpoch: number): number {
-    const error = partition.checkLeader(currentLeaderEpoch) || (this.#fromConsumer ? partition.checkRestored() : 0);
+    const error = partition.checkLeader(currentLeaderEpoch) || (this.#fromConsumer ? partition.checkReadable() : 0);
     const debugging = this.#request.replicaId === debuggingReplicaId && error === errorCode.NOT_LEADER_OR_FOLLOWER;
     return debugging ? errorCode.NONE : error;
   }

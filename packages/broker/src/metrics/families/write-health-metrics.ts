@@ -1,7 +1,13 @@
 /** What ends a node's work unless somebody acts in time: disks, certificates, and voters that fall behind. */
 
 import type { DiskHealth } from "@samsa/client/connections";
-import { lastBackupKey } from "@samsa/metadata/configuration";
+import {
+  completeMsOfAll,
+  followerReportsOf,
+  lastBackupKey,
+  type StandbyTopic,
+  standbyTopicOf,
+} from "@samsa/metadata/configuration";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import {
@@ -27,6 +33,22 @@ const ofDisk: readonly MetricFamily<DiskHealth>[] = [
 
 const ofCertificate: readonly MetricFamily<number>[] = [
   defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
+];
+
+const ofStandby: readonly MetricFamily<readonly StandbyTopic[]>[] = [
+  defineGauge(
+    "samsa_standby_complete_timestamp_seconds",
+    "The time up to which the followed standby topics are complete; 0 during the first copy",
+    (topics) => {
+      const followed = topics.filter(({ stopped }) => stopped === undefined);
+      return followed.length === 0 ? undefined : (completeMsOfAll(followed) ?? 0) / 1000;
+    },
+  ),
+  defineGauge(
+    "samsa_standby_stopped_topics",
+    "Standby topics that no longer follow their source",
+    (topics) => topics.filter(({ stopped }) => stopped !== undefined).length,
+  ),
 ];
 
 const ofBackup: readonly MetricFamily<number>[] = [
@@ -63,6 +85,12 @@ export function* writeHealthMetrics(
     partitions.visible.configurations.properties(configResourceType.broker, "").get(lastBackupKey),
   );
   yield* text.write(ofBackup, backupMs > 0 ? [{ labels: "", subject: backupMs }] : []);
+  const { configurations, topics } = partitions.visible;
+  const reports = followerReportsOf(configurations.properties(configResourceType.broker, ""));
+  const standby = [...topics.byName.keys()]
+    .flatMap((name) => standbyTopicOf(configurations.properties(configResourceType.topic, name), reports) ?? [])
+    .filter(({ source }) => source !== undefined);
+  yield* text.write(ofStandby, standby.length > 0 ? [{ labels: "", subject: standby }] : []);
   const nowMs = world.clock.nowMs();
   const voters = (raft.describeQuorum()?.voters ?? []).map(({ replicaId, logEndOffset, lastCaughtUpTimestampMs }) => ({
     labels: formatMetricLabels({ voter: replicaId }),

@@ -6,3 +6,5 @@ export const lastBackupKey = "samsa.backup.last.timestamp";
 export const unfinishedRestoreKey = "samsa.restore.unfinished";
 /** A topic setting: the time before which `retention.ms` deletes nothing. */
 export const retentionResumeKey = "samsa.retention.resume.timestamp";
+/** Added to copied producer ids that the cluster may also give out. No cluster counts that far. */
+export const remappedProducerIdBase = 2 ** 52;

@@ -7,6 +7,7 @@
  */
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
 import { retentionResumeKey, unfinishedRestoreKey } from "./backup-keys.ts";
+import { standbySourceKey, standbyStateKey } from "./standby-keys.ts";
 
 interface SamsaTopicKey extends Pick<ConfigKeyFacts, "type" | "valid"> {
   readonly name: `samsa.${string}`;
@@ -56,7 +57,20 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
     type: "LONG",
     default: "0",
     documentation:
-      "The time in milliseconds since 1970 before which `retention.ms` deletes nothing. `samsa restore` sets it.",
+      "The time in milliseconds since 1970 before which `retention.ms` deletes nothing. `samsa restore` and `samsa standby promote` set it.",
+  },
+  {
+    name: standbySourceKey,
+    type: "STRING",
+    default: "",
+    documentation:
+      "The ids of the cluster and the topic that `samsa standby follow` copies. Clients can write to the topic only while this is empty.",
+  },
+  {
+    name: standbyStateKey,
+    type: "STRING",
+    default: "",
+    documentation: "Whether a standby topic is complete, stopped or promoted. `samsa standby` sets and shows it.",
   },
 ];
 

@@ -1,0 +1,160 @@
+/**
+ * Copies the records of a round, with one fetch at a time for each leader of the source.
+ *
+ * Invariants: a partition that fails does not stop the others; the memory does not depend on the backlog.
+ */
+import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
+import { formatTopicPartition, type TopicInfo } from "@samsa/client/internals";
+import type { FollowedTopic, TopicStop } from "./copy-topics.ts";
+import { fetchBatches } from "./fetch-batches.ts";
+import { type Link, problemOf } from "./link.ts";
+import { BrokenCopyError, type LogRange, PartitionCopy, type PartitionMemory } from "./partition-copy.ts";
+
+export interface CopiedRecords {
+  /** The partitions whose offsets could be read in both clusters. */
+  readonly partitions: readonly PartitionCopy[];
+  readonly stopped: Map<string, TopicStop>;
+  readonly problems: string[];
+  bytes: number;
+}
+
+/** For each leader of the source. */
+const fetchBytes = 8 * 1024 * 1024;
+/** A round with a backlog ends after this time, so that the other partitions get their new records. */
+const copyMsMax = 2000;
+/** Each comparison holds two batches. */
+const checksAtOnce = 32;
+
+export class RecordCopier {
+  readonly #link: Link;
+  /** By the copy's topic id and the partition. */
+  #memories = new Map<string, PartitionMemory>();
+
+  constructor(link: Link) {
+    this.#link = link;
+  }
+
+  async copy(topics: readonly FollowedTopic[]): Promise<CopiedRecords> {
+    const problems: string[] = [];
+    const partitions = await this.#readOffsets(topics, problems);
+    const result: CopiedRecords = { partitions, problems, stopped: new Map(), bytes: 0 };
+    const byLeader = Map.groupBy(partitions, ({ source }) => source.leader);
+    await Promise.all(Array.from(byLeader, ([leader, led]) => this.#copyFrom(leader, led, result)));
+    return result;
+  }
+
+  async #readOffsets(topics: readonly FollowedTopic[], problems: string[]): Promise<PartitionCopy[]> {
+    const link = this.#link;
+    const metadata = await link.standby.cluster.uncachedMetadata(
+      topics.map(({ name }) => name),
+      link.standby.deadline(),
+    );
+    // The standby comes first, because another follower may append to it.
+    const copies = topics.flatMap(({ name }) => metadata.topics.get(name) ?? []);
+    const owns = await readRanges(link.standbyAdmin, copies, "standby");
+    const sources = await readRanges(
+      link.sourceAdmin,
+      topics.map(({ source }) => source),
+      "source",
+    );
+    const memories = new Map<string, PartitionMemory>();
+    const partitions = topics.flatMap((topic) =>
+      topic.source.partitions.flatMap(({ partition }) => {
+        const key = `${topic.copy.id} ${partition}`;
+        const { completeMs, createdMs = 0 } = topic.state;
+        const memory = this.#memories.get(key) ?? {
+          checkedEnd: -1,
+          leaderEpoch: -1,
+          lastFetchedEpoch: -1,
+          contactMs: createdMs,
+          riskyEnd: 0,
+        };
+        memory.contactMs = Math.max(memory.contactMs, completeMs ?? 0);
+        memories.set(key, memory);
+        const name = formatTopicPartition({ topic: topic.name, partition });
+        const absent = `${name} is being created.`;
+        const [source = absent, own = absent] = [sources.get(name), owns.get(name)];
+        if (typeof source !== "string" && typeof own !== "string")
+          return [new PartitionCopy(link, topic, partition, { source, own }, memory)];
+        problems.push(typeof source === "string" ? source : String(own));
+        return [];
+      }),
+    );
+    this.#memories = memories;
+    return partitions;
+  }
+
+  async #copyFrom(leader: number, partitions: readonly PartitionCopy[], result: CopiedRecords): Promise<void> {
+    const { clock, source } = this.#link;
+    const failed = new Set<PartitionCopy>();
+    const isUsable = (copy: PartitionCopy) => !failed.has(copy) && !result.stopped.has(copy.topic.name);
+    const attempt = (copy: PartitionCopy, work: Promise<unknown>): Promise<unknown> =>
+      work.catch((error: unknown) => {
+        failed.add(copy);
+        const isStoppedForGood = error instanceof BrokenCopyError;
+        if (isStoppedForGood || (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED"))
+          result.stopped.set(copy.topic.name, { stopped: problemOf(error), isStoppedForGood });
+        else result.problems.push(problemOf(error));
+      });
+    for (let first = 0; first < partitions.length; first += checksAtOnce)
+      await Promise.all(partitions.slice(first, first + checksAtOnce).map((copy) => attempt(copy, copy.check())));
+    const endMs = clock.monotonicMs() + copyMsMax;
+    // Small backlogs come first, so that a large one does not delay them.
+    let queue = partitions.toSorted((a, b) => a.recordsBehind - b.recordsBehind);
+    do {
+      queue = queue.filter((copy) => isUsable(copy) && copy.recordsBehind > 0);
+      if (queue.length === 0) break;
+      const fetched = await fetchBatches(
+        source,
+        leader,
+        queue.map(({ position }) => position),
+        fetchBytes,
+      ).catch(problemOf);
+      if (typeof fetched === "string") return void result.problems.push(fetched);
+      const served = new Set<PartitionCopy>();
+      const appends = queue.map((copy, index) => {
+        const appending = copy.append(fetched[index] as (typeof fetched)[number]).then((bytes) => {
+          result.bytes += bytes;
+          if (bytes > 0) served.add(copy);
+        });
+        return attempt(copy, appending);
+      });
+      await Promise.all(appends);
+      // The source throttles the follower, or loads records from remote storage.
+      if (served.size === 0) break;
+      // Only the first partition of a fetch gets a batch above the limit.
+      queue = [...queue.filter((copy) => !served.has(copy)), ...served];
+    } while (clock.monotonicMs() < endMs);
+    await Promise.all(partitions.filter(isUsable).map((copy) => attempt(copy, copy.moveStart())));
+  }
+}
+
+/** Resolves with the offsets of each partition, or the reason why they are unknown, by the partition's name. */
+async function readRanges(
+  admin: Admin,
+  topics: readonly TopicInfo[],
+  cluster: string,
+): Promise<Map<string, LogRange | string>> {
+  const ranges = new Map<string, LogRange | string>();
+  const online: (TopicPartition & { readonly leader: number })[] = [];
+  for (const { name: topic, partitions } of topics)
+    for (const { partition, leader } of partitions)
+      if (leader >= 0) online.push({ topic, partition, leader });
+      else
+        ranges.set(
+          formatTopicPartition({ topic, partition }),
+          `${topic}-${partition} has no leader in the ${cluster}.`,
+        );
+  if (online.length === 0) return ranges;
+  const [starts, ends] = await Promise.all([
+    admin.records.offsets(online, "earliest"),
+    admin.records.offsets(online, "latest"),
+  ]);
+  for (const [index, partition] of online.entries()) {
+    const { offset: start = 0, error: startError } = starts[index] ?? {};
+    const { offset: end = 0, leaderEpoch = -1, error = startError } = ends[index] ?? {};
+    const range = { leader: partition.leader, leaderEpoch, start: Math.min(start, end), end };
+    ranges.set(formatTopicPartition(partition), error === undefined ? range : `In the ${cluster}: ${problemOf(error)}`);
+  }
+  return ranges;
+}

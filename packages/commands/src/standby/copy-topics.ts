@@ -1,0 +1,185 @@
+/**
+ * Pairs the source's topics with their copies. It creates missing topics and partitions, and copies settings.
+ *
+ * Invariant: no topic is deleted, and only standby topics of this source are changed.
+ */
+import type { KafkaError } from "@samsa/client";
+import type { TopicInfo } from "@samsa/client/internals";
+import { configKeysOfScope, type StandbyTopic, standbySourceKey, standbyStateKey } from "@samsa/metadata/configuration";
+import { zeroUuid } from "@samsa/protocol";
+import { brokersOwnTopics, type ExportedClusterMetadata, notPortableKeys } from "../backup/backup-client.ts";
+import type { ConfigValues, TopicMetadata } from "../backup/manifest.ts";
+import {
+  creationOf,
+  formatTruncatedList,
+  remoteStorageKey,
+  schemasTopic,
+  splitIntoCreateTopicsRequests,
+  type TopicRestorePlan,
+} from "../backup/restore-plan.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { isRefusal, type Link, problemOf } from "./link.ts";
+
+export interface FollowedTopic {
+  readonly name: string;
+  readonly source: TopicInfo;
+  readonly copy: TopicMetadata;
+  readonly state: StandbyTopic;
+  /** `delete.retention.ms`; infinite unless the topic is compacted. */
+  readonly tombstoneMs: number;
+}
+
+export interface TopicStop {
+  readonly stopped: string;
+  readonly isStoppedForGood: boolean;
+}
+
+export interface PairedTopics {
+  readonly target: ExportedClusterMetadata;
+  readonly followed: FollowedTopic[];
+  readonly stopped: Map<string, TopicStop>;
+  /** The source's topics without a copy. */
+  readonly missing: TopicInfo[];
+  /** The names that other topics have in the standby. */
+  readonly taken: string[];
+  readonly hasPromoted: boolean;
+  /** The source then hides some groups without an error. */
+  readonly isCoordinatorOffline: boolean;
+}
+
+export async function pairTopics(link: Link): Promise<PairedTopics> {
+  // The standby comes first, or a topic that another follower has just created would count as deleted.
+  const target = await link.standby.exportMetadata("any");
+  const { clusterId, topics, errors } = await link.source.cluster.uncachedMetadata(null, link.source.deadline());
+  const copies = new Map(target.topics.map((topic) => [topic.name, topic]));
+  const isOfSource = (name: string) => target.standbyTopics.get(name)?.source?.startsWith(`${clusterId}/`) === true;
+  const names = [...new Set([...topics.keys(), ...[...copies.keys()].filter(isOfSource)])].filter(
+    (name) => !brokersOwnTopics.test(name) && topics.get(name)?.isInternal !== true && !errors.has(name),
+  );
+  const paired = { followed: [] as FollowedTopic[], missing: [] as TopicInfo[], taken: [] as string[] };
+  const stopped = new Map<string, TopicStop>();
+  const stop = (name: string, text: string, isStoppedForGood = false) =>
+    stopped.set(name, { stopped: text, isStoppedForGood });
+  let hasPromoted = false;
+  for (const name of select(link, names)) {
+    const [source, copy, state] = [topics.get(name), copies.get(name), target.standbyTopics.get(name)];
+    const sourceId = state?.source?.split("/").at(-1);
+    if (source === undefined) stop(name, `${name} was deleted in the source, or is hidden from the follower.`);
+    else if (copy === undefined) paired.missing.push(source);
+    else if (state !== undefined && state.source === undefined) hasPromoted = true;
+    else if (state === undefined || !isOfSource(name)) paired.taken.push(name);
+    // Old clusters get topic ids with an upgrade.
+    else if (sourceId !== source.id && sourceId !== zeroUuid && source.id !== zeroUuid)
+      stop(name, `${name} was deleted and created again in the source.`);
+    else if (state.isStoppedForGood) stop(name, state.stopped ?? "", true);
+    else {
+      const retentionMs = Number(copy.configs["delete.retention.ms"] ?? target.topicDefaults["delete.retention.ms"]);
+      paired.followed.push({ name, source, copy, state, tombstoneMs: copy.isCompacted ? retentionMs : Infinity });
+    }
+  }
+  const isCoordinatorOffline = topics.get("__consumer_offsets")?.partitions.some(({ leader }) => leader < 0) === true;
+  return { ...paired, target, stopped, hasPromoted, isCoordinatorOffline };
+}
+
+/** A name or pattern that matches nothing is no error, because its topics may be created later. */
+function select({ selection, warnOnce }: Link, names: readonly string[]): Iterable<string> {
+  if (selection.length === 0) return names;
+  const topics = names.map((name) => ({ name }));
+  return new Set(
+    selection.flatMap((text) => {
+      try {
+        return selectRequestedTopics(topics, [text]).map(({ name }) => name);
+      } catch (error) {
+        if (text !== schemasTopic) warnOnce(`In the source: ${problemOf(error)}`);
+        return [];
+      }
+    }),
+  );
+}
+
+/** Resolves with the reasons why topics or partitions could not be created. */
+export async function createCopies(link: Link, { missing, followed, target }: PairedTopics): Promise<string[]> {
+  const { admin } = link.standby;
+  const grown = followed.filter(({ source, copy }) => source.partitions.length > copy.partitionCount);
+  const counts = grown.map(({ name, source }) => ({ name, partitions: source.partitions.length }));
+  const outcomes: { readonly error?: KafkaError | undefined }[] = [];
+  if (counts.length > 0) outcomes.push(...(await admin.topics.addPartitions(counts)));
+  if (missing.length > 0) {
+    const { clusterId } = await link.source.cluster.uncachedMetadata([], link.source.deadline());
+    const creations = await creationsOf(link, missing, target, ({ id }) => ({
+      [standbySourceKey]: `${clusterId}/${id}`,
+      [standbyStateKey]: JSON.stringify({ createdMs: link.nowMs() }),
+    }));
+    for (const some of splitIntoCreateTopicsRequests(creations)) outcomes.push(...(await admin.topics.create(some)));
+  }
+  // Another follower was faster.
+  const failed = outcomes.filter(
+    ({ error }) => error && !/^(?:TOPIC_ALREADY_EXISTS|INVALID_PARTITIONS)$/.test(error.code),
+  );
+  return failed.map(({ error }) => problemOf(error));
+}
+
+export async function copyTopicSettings(link: Link, { followed, target }: PairedTopics): Promise<void> {
+  const sources = followed.map(({ source }) => source);
+  const creations = await creationsOf(link, sources, target);
+  // A topic may have been promoted meanwhile.
+  const { topics, standbyTopics } = await link.standby.exportMetadata("any");
+  const present = new Map(topics.map(({ name, configs }) => [name, configs]));
+  const changes = creations.flatMap(({ name, configs }) => {
+    const own = present.get(name) ?? {};
+    const set = Object.entries(configs).filter(([key, value]) => own[key] !== value);
+    // The standby may use remote storage where the source does not.
+    const remove = Object.keys(own).filter((key) => !Object.hasOwn(configs, key) && !remoteStorageKey.test(key));
+    if (set.length + remove.length === 0 || standbyTopics.get(name)?.source === undefined) return [];
+    return [{ type: "topic", name, set: Object.fromEntries(set), remove } as const];
+  });
+  for (const { error } of await link.standby.admin.configs.alter(changes))
+    if (error !== undefined) link.warnOnce(problemOf(error));
+}
+
+/** `closing` is for new topics. Only they are returned even if the source does not show their settings. */
+async function creationsOf(
+  link: Link,
+  topics: readonly TopicInfo[],
+  target: ExportedClusterMetadata,
+  closing?: (topic: TopicInfo) => ConfigValues,
+): Promise<TopicRestorePlan["creation"][]> {
+  const brokerCount = (await link.standby.brokers()).length;
+  const described = await link.source.admin.configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
+  const unknown = new Set<string>();
+  const hidden: string[] = [];
+  const creations = topics.flatMap((topic, index) => {
+    const { name, partitions } = topic;
+    const { error, configs: entries = [] } = described[index] ?? {};
+    const own: Record<string, string> = {};
+    const defaults: Record<string, string> = {};
+    if (error !== undefined) {
+      if (closing === undefined || !isRefusal(error)) return [];
+      hidden.push(name);
+      own["retention.ms"] = "-1";
+    }
+    for (const { name: key, value, source } of entries) {
+      if (value === null || notPortableKeys.has(key)) continue;
+      const parsed = configKeysOfScope("topic").get(key)?.parse(value);
+      const isOwn = source === "DYNAMIC_TOPIC_CONFIG";
+      if (parsed !== undefined && parsed.error === undefined) (isOwn ? own : defaults)[key] = value;
+      else if (isOwn) unknown.add(`${key}=${value}`);
+    }
+    // Partitions have more replicas while they are reassigned.
+    const replicationFactor = Math.max(
+      1,
+      partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
+    );
+    if (closing !== undefined && replicationFactor > brokerCount)
+      link.warnOnce(`The standby has too few brokers, so copies get replication factor ${brokerCount}.`);
+    const saved = { name, partitionCount: partitions.length, replicationFactor, configs: own };
+    return [creationOf(saved, defaults, target, brokerCount, closing?.(topic) ?? {})];
+  });
+  for (const setting of unknown)
+    link.warnOnce(`The topic setting ${setting} is skipped, because Samsa does not accept it.`);
+  if (hidden.length > 0)
+    link.warnOnce(
+      `The source does not show the settings of these topics, so their copies get retention.ms=-1: ${formatTruncatedList(hidden)}.`,
+    );
+  return creations;
+}

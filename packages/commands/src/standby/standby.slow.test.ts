@@ -1,0 +1,402 @@
+/** `samsa standby` between two simulated clusters. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
+import { type Admin, Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { requireAllSucceeded } from "../backup/backup-client.ts";
+import { callCommand } from "../testing/call-command.ts";
+import { SimulatedCommands } from "../testing/simulated-commands.ts";
+
+type Settings = Readonly<Record<string, string>>;
+
+class Pair {
+  readonly standby: SimulatedCommands;
+  readonly source: SimulatedCluster;
+  readonly from: Kafka;
+  readonly to: Kafka;
+  readonly lines: string[] = [];
+
+  constructor(standby: SimulatedCommands, source: SimulatedCluster) {
+    this.standby = standby;
+    this.source = source;
+    this.from = new Kafka({ brokers: source.bootstrapServers, world: this.#world, logger: silentLogger });
+    this.to = standby.kafka;
+  }
+
+  get #world() {
+    return this.standby.simulation.world("client");
+  }
+
+  /** Returns the function that stops the follower. */
+  follow(...more: string[]): () => Promise<void> {
+    const { promise: interrupted, resolve } = Promise.withResolvers<void>();
+    const onLine = (line: string) => void this.lines.push(line);
+    const options = { brokers: this.standby.bootstrapServers.join(), world: this.#world, interrupted, onLine };
+    const ended = callCommand(options, ["standby", "follow", "--from", this.source.bootstrapServers.join(), ...more]);
+    void ended.then(({ stderr, code }) => code === 0 || this.lines.push(`FAILED ${stderr}`));
+    return async () => {
+      resolve();
+      const { code, stderr } = await ended;
+      assert.equal(code, 0, stderr);
+    };
+  }
+
+  async promote(...more: string[]): Promise<string> {
+    const { output, stderr } = await this.standby.samsa(
+      "standby",
+      "promote",
+      "--from",
+      this.source.bootstrapServers.join(),
+      ...more,
+    );
+    return output + stderr;
+  }
+
+  async create(name: string, configs: Settings = {}, partitions = 1): Promise<void> {
+    const replicationFactor = this.source.ids.length;
+    requireAllSucceeded(await this.from.admin().topics.create([{ name, partitions, configs, replicationFactor }]));
+  }
+
+  async write(topic: string, values: readonly string[], kafka = this.from): Promise<void> {
+    const producer = kafka.producer();
+    for (const value of values) await producer.send(topic, { key: value, value, partition: 0 });
+    await producer.close();
+  }
+
+  async until(read: () => unknown, expected: unknown): Promise<void> {
+    for (let tries = 0; ; tries++) {
+      const actual = await Promise.resolve(read()).catch(String);
+      if (JSON.stringify(actual) === JSON.stringify(expected)) return;
+      if (tries === 120) assert.fail(`${JSON.stringify({ actual, expected })}\n${this.lines.join("\n")}`);
+      await this.standby.pause(500);
+    }
+  }
+
+  async equal(topic: string): Promise<void> {
+    await this.until(() => read(this.to, topic), await read(this.from, topic));
+  }
+
+  printed(pattern: RegExp): Promise<void> {
+    return this.until(() => pattern.test(this.lines.join("\n")), true);
+  }
+
+  async states(): Promise<string[]> {
+    const { topics } = JSON.parse((await this.standby.samsa("standby", "--json")).output);
+    return topics.map(({ name, state }: Settings) => `${name} ${state}`);
+  }
+}
+
+function withPair(nodes: number, work: (pair: Pair) => Promise<void>, more: Settings = {}): Promise<void> {
+  const settings: Record<string, string> = { "group.initial.rebalance.delay.ms": "0", ...more };
+  for (const topic of ["offsets.topic", "transaction.state.log", "share.coordinator.state.topic"]) {
+    settings[`${topic}.num.partitions`] = "1";
+    settings[`${topic}.replication.factor`] = String(nodes);
+    if (topic !== "offsets.topic") settings[`${topic}.min.isr`] = "1";
+  }
+  return SimulatedCommands.run({ nodes, settings }, async (standby) => {
+    const roles = Object.fromEntries(standby.ids.map((id) => [id + 10, ["broker", "controller"] as const]));
+    const source = new SimulatedCluster(standby.simulation, { nodes: roles, settings });
+    await source.start();
+    await work(new Pair(standby, source));
+  });
+}
+
+/** The committed records, as `partition@offset=value`. */
+async function read(kafka: Kafka, topic: string): Promise<string[]> {
+  requireAllSucceeded(await kafka.admin().topics.describe([topic]));
+  const records: string[] = [];
+  const consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end", isolation: "read_committed" });
+  for await (const { partition, offset, value } of consumer) records.push(`${partition}@${offset}=${value}`);
+  return records.sort();
+}
+
+async function commit(kafka: Kafka, group: string, topic: string, offset: number): Promise<void> {
+  requireAllSucceeded(await kafka.admin().groups.alterOffsets(group, [{ topic, partition: 0, offset }]));
+}
+
+async function offsetsOf(kafka: Kafka, group: string): Promise<number[]> {
+  return (await kafka.admin({ brokerTimeoutMs: 500 }).groups.offsets(group)).map(({ offset }) => offset);
+}
+
+async function rangeOf(kafka: Kafka, topic: string): Promise<unknown[]> {
+  const find = async (at: "earliest" | "latest") =>
+    (await kafka.admin().records.offsets([{ topic, partition: 0 }], at))[0]?.offset;
+  return [await find("earliest"), await find("latest")];
+}
+
+async function settingOf(admin: Admin, name: string, key: string): Promise<unknown> {
+  return (await admin.configs.describe([{ type: "topic", name }], { keys: [key] }))[0]?.configs?.[0]?.value;
+}
+
+test("two followers copy transactions through kills of leaders on both sides, and a planned promotion loses nothing", () =>
+  withPair(3, async (pair) => {
+    const { from, to, source, standby } = pair;
+    await pair.create("orders", { "min.insync.replicas": "2" }, 3);
+    const stops = [pair.follow(), pair.follow()];
+    const producer = from.producer({ transactionalId: "shop" });
+    for (let step = 0; step < 24; step++) {
+      const cluster = step % 8 < 4 ? source : standby;
+      if (step % 4 === 1) cluster.kill(cluster.ids[Math.floor(step / 8)] ?? 0);
+      if (step % 4 === 3) await cluster.start();
+      if (step % 4 === 3) await pair.until(() => cluster.isWhole, true);
+      const aborted = new Error("aborted");
+      await producer
+        .transaction(async (transaction) => {
+          for (const partition of [0, 1, 2]) await transaction.send("orders", { value: String(step), partition });
+          if (step % 5 === 0) throw aborted;
+        })
+        .catch((error) => assert.equal(error, aborted));
+      await standby.pause(700);
+    }
+    await commit(from, "billing", "orders", 7);
+    await pair.equal("orders");
+    await pair.until(() => offsetsOf(to, "billing"), [7]);
+    await standby.findings("min-insync-replicas-1", "standby-following");
+    await pair.write("orders", ["last"]);
+    assert.match(await pair.promote(), /Promoted: orders.\nNothing is lost/);
+    assert.deepEqual(await read(to, "orders"), await read(from, "orders"));
+    // Both clusters count producer ids from 0.
+    const copied = (await read(to, "orders")).length;
+    for (let count = 0; count < 4; count++) await pair.write("orders", ["new"], to);
+    await commit(to, "billing", "orders", 9);
+    await pair.write("orders", ["late"]);
+    await pair.printed(/All topics are promoted/);
+    assert.equal((await read(to, "orders")).length, copied + 4);
+    assert.deepEqual(await offsetsOf(to, "billing"), [9]);
+    assert.match(await pair.promote(), /already promoted/);
+    await standby.findings("min-insync-replicas-1");
+    for (const stop of stops) await stop();
+  }));
+
+test("a standby topic refuses records and markers, and follows partitions, settings, quotas and share groups", () =>
+  withPair(1, async (pair) => {
+    const [from, to] = [pair.from.admin(), pair.to.admin()];
+    await pair.create("orders", { "segment.ms": "600000" });
+    await pair.create("other");
+    await pair.write("orders", ["a", "b"]);
+    await from.quotas.alter([{ entity: { user: "ann" }, set: { producer_byte_rate: 5000 } }]);
+    await from.shareGroups.alterOffsets("workers", [{ topic: "orders", partition: 0, offset: 1 }]);
+    await from.configs.alter([{ type: "group", name: "workers", set: { "share.auto.offset.reset": "earliest" } }]);
+    const stop = pair.follow("--topics", "ord.*");
+    await pair.equal("orders");
+    const producer = pair.to.producer({ transactionalId: "early", deliveryTimeoutMs: 3000 });
+    await assert.rejects(producer.transaction((transaction) => transaction.send("orders", { value: "x" })));
+    const marker = { topic: "orders", partition: 0, producerEpoch: 0, coordinatorEpoch: 0 };
+    await to.transactions.abort({ ...marker, producerId: 5 });
+    await assert.rejects(to.transactions.abort({ ...marker, producerId: 2 ** 52 }, { timeoutMs: 1000 }));
+    assert.deepEqual(await rangeOf(pair.to, "orders"), [0, 2]);
+    await pair.until(async () => (await to.shareGroups.offsets("workers"))[0]?.startOffset, 1);
+    await pair.until(async () => (await to.quotas.describe()).length, 1);
+    await pair.until(() => to.configs.list("group"), ["workers"]);
+    await from.topics.addPartitions([{ name: "orders", partitions: 2 }]);
+    await from.configs.alter([
+      { type: "topic", name: "orders", set: { "retention.ms": "-1" }, remove: ["segment.ms"] },
+    ]);
+    await from.quotas.alter([{ entity: { user: "ann" }, remove: ["producer_byte_rate"] }]);
+    await pair.until(() => settingOf(to, "orders", "retention.ms"), "-1");
+    assert.equal(await settingOf(to, "orders", "segment.ms"), "604800000");
+    await pair.until(() => to.quotas.describe(), []);
+    assert.equal((await to.topics.describe(["orders"]))[0]?.partitions?.length, 2);
+    assert.deepEqual(await pair.states(), ["orders following"]);
+    await stop();
+  }));
+
+test("the start offset follows in idle and emptied partitions, and offsets that were never copied are named", () =>
+  withPair(1, async (pair) => {
+    const remove = (offset: number) => pair.from.admin().records.delete([{ topic: "orders", partition: 0, offset }]);
+    await pair.create("orders");
+    await pair.write("orders", ["a", "b", "c"]);
+    let stop = pair.follow();
+    await pair.equal("orders");
+    await remove(2);
+    await pair.until(() => rangeOf(pair.to, "orders"), [2, 3]);
+    await stop();
+    await pair.write("orders", ["d", "e"]);
+    await remove(5);
+    stop = pair.follow();
+    await pair.printed(/orders-0: the source deleted offsets 3 to 4 before they were copied/);
+    pair.standby.kill(1);
+    await pair.standby.start();
+    await pair.until(() => rangeOf(pair.to, "orders"), [5, 5]);
+    await pair.write("orders", ["f"]);
+    await pair.until(() => read(pair.to, "orders"), ["0@5=f"]);
+    await stop();
+  }));
+
+for (const isAway of [false, true])
+  test(`a source that lost records and regrew stops only that topic, if the follower ${isAway ? "was stopped" : "runs"}`, () =>
+    withPair(1, async (pair) => {
+      const { source, standby } = pair;
+      const { simulation } = standby;
+      for (const name of ["deleted", "healthy", "orders", "recreated"]) await pair.create(name);
+      await pair.write("orders", ["a", "b"]);
+      let stop = pair.follow();
+      await pair.equal("orders");
+      if (isAway) await stop();
+      // The follower must not see the short log.
+      else simulation.network.partition("client", simulatedHostName(1));
+      await standby.pause(3000);
+      source.kill(11);
+      const { files } = simulation.restart(simulatedHostName(11));
+      files.openNow("/data/orders-0/00000000000000000000.log", "write").truncateNow(0);
+      simulation.crash(simulatedHostName(11), { unsynced: "kept" });
+      await source.start();
+      await pair.write("orders", ["x", "y", "z"]);
+      await pair.from.admin().topics.delete(["deleted", "recreated"]);
+      await pair.create("recreated");
+      await pair.write("healthy", ["a"]);
+      if (isAway) stop = pair.follow();
+      else simulation.network.heal("client", simulatedHostName(1));
+      await pair.until(
+        () => pair.states(),
+        ["deleted stopped", "healthy following", "orders stopped", "recreated stopped"],
+      );
+      await pair.equal("healthy");
+      assert.deepEqual(await read(pair.to, "orders"), ["0@0=a", "0@1=b"]);
+      assert.match(await pair.promote(), /Nothing is promoted.*orders-0 has diverged/s);
+      assert.match((await standby.samsa("health")).output, /no longer follow their source: deleted, orders/);
+      await pair.to.admin().topics.delete(["orders"]);
+      await pair.equal("orders");
+      await stop();
+    }));
+
+test("a compacted topic stops if the source removed a tombstone while the follower was away, and others continue", () =>
+  withPair(
+    1,
+    async (pair) => {
+      const configs = { "cleanup.policy": "compact", "delete.retention.ms": "10000", "segment.ms": "1000" };
+      for (const name of ["kept", "users"]) {
+        await pair.create(name, { ...configs, "min.cleanable.dirty.ratio": "0" });
+        await pair.write(name, ["ann"]);
+      }
+      let stop = pair.follow();
+      await pair.until(() => pair.states(), ["kept following", "users following"]);
+      await stop();
+      await pair.from.producer().send("users", { key: "ann", value: null });
+      for (let step = 0; step < 15; step++) {
+        await pair.standby.pause(3000);
+        await pair.write("users", ["bob"]);
+      }
+      await pair.write("kept", ["bob"]);
+      stop = pair.follow();
+      await pair.printed(/users-0 may have missed deletions.*Deleting the copy starts it again/);
+      await pair.equal("kept");
+      await pair.to.admin().topics.delete(["users"]);
+      await pair.until(() => pair.states(), ["kept following", "users following"]);
+      await stop();
+    },
+    { "log.cleaner.backoff.ms": "1000" },
+  ));
+
+test("an offline partition holds back group offsets but no other records, and a group with members in the standby holds back nothing", () =>
+  withPair(3, async (pair) => {
+    const { from, to, source } = pair;
+    await pair.create("input");
+    await from.admin().topics.create([{ name: "output", assignments: [[13]] }]);
+    await pair.write("input", ["a"]);
+    await commit(from, "job", "input", 0);
+    const stop = pair.follow();
+    await pair.until(() => offsetsOf(to, "job"), [0]);
+    source.kill(13);
+    await pair.write("input", ["b"]);
+    await commit(from, "job", "input", 2);
+    await pair.equal("input");
+    await pair.printed(/output-0 has no leader in the source/);
+    assert.deepEqual(await offsetsOf(to, "job"), [0]);
+    const reader = to.consumer({ topics: "input", group: "reader", from: "earliest" });
+    await reader[Symbol.asyncIterator]().next();
+    await commit(from, "reader", "input", 2);
+    await source.start();
+    await pair.until(() => offsetsOf(to, "job"), [2]);
+    await pair.printed(/members in the standby: reader/);
+    assert.match(await pair.promote(), /Nothing is promoted. Stop the groups that have members in the standby: reader/);
+    await stop();
+  }));
+
+test("a planned promotion refuses while the source has clients, is unreachable or has a topic without a copy", () =>
+  withPair(1, async (pair) => {
+    for (const name of ["orders", "payments", "taken"]) await pair.create(name);
+    await pair.to.admin().topics.create([{ name: "taken" }]);
+    assert.match(await pair.promote(), /Nothing is promoted.*other topics with their names: taken/);
+    let isWriting = true;
+    const writing = (async () => {
+      for (; isWriting; await pair.standby.pause(300)) await pair.write("payments", ["a"]);
+    })();
+    assert.match(await pair.promote("--topics", "orders,payments"), /still write to the source: payments-0/);
+    await pair.write("orders", ["a"]);
+    await commit(pair.from, "billing", "orders", 0);
+    const consumer = pair.from.consumer({ topics: "orders", group: "billing" });
+    await consumer[Symbol.asyncIterator]().next();
+    assert.match(await pair.promote("--topics", "orders"), /members in the source: billing/);
+    await consumer.close();
+    assert.match(await pair.promote("--topics", "oders"), /did you mean orders/);
+    assert.match(await pair.promote("--topics", "orders"), /Promoted: orders\./);
+    isWriting = false;
+    await writing;
+    pair.source.kill(11);
+    assert.match(await pair.promote("--topics", "payments"), /Nothing is promoted.*--force/s);
+    assert.deepEqual(await pair.states(), ["orders promoted", "payments copying"]);
+    const own = await pair.standby.samsa("standby", "follow", "--from", pair.standby.bootstrapServers.join());
+    assert.match(own.stderr, /name the same cluster/);
+  }));
+
+test("a forced promotion states its time, aborts open transactions, and pauses connectors and retention", () =>
+  withPair(1, async (pair) => {
+    const { from, to, standby } = pair;
+    await pair.create("orders");
+    await pair.create("connect-configs", { "cleanup.policy": "compact" });
+    await from
+      .producer()
+      .send("connect-configs", { key: "connector-sink", value: '{"properties":{"connector.class":"x"}}' });
+    await pair.write("orders", ["a"]);
+    const stop = pair.follow();
+    const open = from.producer({ transactionalId: "shop" }).transaction(async (transaction) => {
+      await transaction.send("orders", { value: "open" });
+      await new Promise(() => {});
+    });
+    open.catch(() => {});
+    await pair.until(() => rangeOf(to, "orders"), [0, 2]);
+    await pair.until(() => pair.states(), ["connect-configs following", "orders following"]);
+    const lostMs = to.cluster.world.clock.nowMs();
+    pair.source.kill(11);
+    await pair.until(async () => (await standby.samsa("health", "--json")).output.includes("standby-behind"), true);
+    const result = JSON.parse((await standby.samsa("standby", "promote", "--force", "--json")).output);
+    assert(result.completeTimestamp <= lostMs && result.completeTimestamp > lostMs - 3000, JSON.stringify(result));
+    assert.deepEqual(
+      [result.abortedTransactions, result.pausedConnectors, result.pausedRetention],
+      [["orders-0"], ["sink"], ["orders"]],
+    );
+    await pair.write("orders", ["b"], to);
+    assert.deepEqual(await read(to, "orders"), ["0@0=a", "0@3=b"]);
+    assert.match((await read(to, "connect-configs")).join(), /PAUSED/);
+    await stop();
+  }));
+
+test("an emptied source follows its promoted standby, although producer ids of both clusters meet in the copy", () =>
+  withPair(1, async (pair) => {
+    const { from, to, source, standby } = pair;
+    const transact = async (kafka: Kafka, value: string, isAborted = false): Promise<void> => {
+      const producer = kafka.producer({ transactionalId: "shop" });
+      const sending = producer.transaction(async (transaction) => {
+        await transaction.send("orders", { value });
+        if (isAborted) throw new Error("aborted");
+      });
+      await (isAborted ? assert.rejects(sending, /aborted/) : sending);
+      await producer.close();
+    };
+    await pair.create("orders");
+    await transact(from, "a");
+    // The coordinator's epoch is then higher than in the standby.
+    source.kill(11);
+    await source.start();
+    for (const value of ["b", "c", "d"]) await transact(from, value, value === "c");
+    assert.match(await pair.promote(), /Nothing is lost/);
+    for (const value of ["e", "f"]) await transact(to, value, value === "e");
+    await from.admin().topics.delete(["orders"]);
+    const back = { brokers: source.bootstrapServers.join(), world: from.cluster.world };
+    const { code, stderr } = await callCommand(back, ["standby", "promote", "--from", standby.bootstrapServers.join()]);
+    assert.equal(code, 0, stderr);
+    await transact(from, "g");
+    assert.deepEqual(await read(from, "orders"), ["0@0=a", "0@10=f", "0@12=g", "0@2=b", "0@6=d"]);
+  }));
