@@ -6,13 +6,15 @@
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 
 export const kafkaVersion = "4.3.1";
 /** For features that 4.3.1 does not have yet. */
 export const newerKafkaVersion = "4.4.0";
+/** The last release of Kafka 3, from which many users move. */
+export const olderKafkaVersion = "3.9.1";
 const cacheDirectory = process.env.SAMSA_INTEROP_CACHE ?? join(homedir(), ".cache", "samsa-interop");
 /** The directory of an Apache Kafka release; its jars are in `libs`. */
 export const kafkaDirectory = (version: string): string => join(cacheDirectory, `kafka-${version}`);
@@ -164,6 +166,8 @@ function installTieredPlugIn(): void {
 function installKafka(version = kafkaVersion): void {
   const directory = kafkaDirectory(version);
   installJars(directory, ["kafka_2.13", "kafka-tools", "kafka-streams"], version);
+  // Kafka 3 brings a second binding of SLF4J, which would print nothing.
+  rmSync(join(directory, "libs", "slf4j-reload4j-1.7.36.jar"), { force: true });
   for (const [name, level] of [
     ["server", "INFO"],
     ["tool", "WARN"],
@@ -381,6 +385,7 @@ export type Prerequisite =
   | "buildah"
   | "kafka"
   | "newer-kafka"
+  | "older-kafka"
   | "kafka-connect"
   | "debezium"
   | "ip"
@@ -416,6 +421,7 @@ export function install(needs: readonly Prerequisite[]): void {
     const startedMs = Date.now();
     if (need === "kafka") installKafka();
     if (need === "newer-kafka") installKafka(newerKafkaVersion);
+    if (need === "older-kafka") installKafka(olderKafkaVersion);
     if (need === "kafka-connect") installKafkaConnect();
     if (need === "debezium") installDebezium();
     if (need === "mariadb") debian("mariadbd", ["mariadb-server"]);

@@ -323,6 +323,7 @@ export const suites: readonly Suite[] = [
   { name: "lost-directories", needs: ["kafka"], brokers: ["samsa"] },
   { name: "backups-under-load", needs: ["s3-server"], brokers: ["samsa"] },
   { name: "drills", needs: ["s3-server"], brokers: ["samsa"] },
+  { name: "standby", needs: ["kafka", "older-kafka", "kcat", "java-clients"], brokers: ["samsa"] },
   { name: "tiered-kills", needs: [], brokers: ["samsa"] },
   { name: "diskless-kills", needs: [], brokers: ["samsa"] },
   {

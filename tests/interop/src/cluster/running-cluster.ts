@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly properties?: Readonly<Record<string, string>>;
   /** Properties that differ between nodes. */
   readonly propertiesOf?: (id: number) => Readonly<Record<string, string>>;
+  /** The version of Apache Kafka. */
+  readonly kafkaVersion?: string;
   /** Additional options of `storage format`. */
   readonly formatArgs?: readonly string[];
   readonly logLevel?: NodeSetup["logLevel"];
@@ -84,8 +86,16 @@ export class RunningCluster {
         ...options.properties,
         ...options.propertiesOf?.(id),
       };
-      const { formatArgs = [], logLevel = "info" } = options;
-      setups.push(await setUpNode({ formatBy: kindOf(id), properties, formatArgs, logLevel }));
+      const { formatArgs = [], logLevel = "info", kafkaVersion } = options;
+      setups.push(
+        await setUpNode({
+          formatBy: kindOf(id),
+          properties,
+          formatArgs,
+          logLevel,
+          ...(kafkaVersion && { kafkaVersion }),
+        }),
+      );
     }
     const starts = setups.map((setup, at) => startBroker(kindOf(at + 1), setup));
     const brokers = await Promise.all(starts).catch(async (error) => {
