@@ -130,10 +130,6 @@ export class FileReader {
     return this.isMissing && this.id === undefined && this.position === 0;
   }
 
-  get isInFolder(): boolean {
-    return !(this.isMissing || this.isGone);
-  }
-
   get isRotated(): boolean {
     return this.filename !== this.origin;
   }
@@ -158,14 +154,6 @@ export class FileReader {
 
   get problem(): string | undefined {
     return this.#waiting;
-  }
-
-  /** Whether this is still the reading's file, with the bytes that were read. */
-  async staysIn(file: ListedFile): Promise<boolean> {
-    if (this.id !== undefined && this.id !== file.id) return false;
-    const at = await this.positionIn(file);
-    if (at !== undefined) this.moveTo(file, at);
-    return at !== undefined;
   }
 
   /** Returns undefined unless the file begins with the bytes that were read. */

@@ -12,6 +12,17 @@ import {
   stripRotationSuffix,
 } from "./rotated-names.ts";
 
+/** A file that begins with so many bytes of another one is its copy. */
+const comparedBytes = 4096;
+
+export async function beginsLike(files: FileSystem, file: ListedFile, original: ListedFile): Promise<boolean> {
+  const headOf = async (listed: ListedFile): Promise<Buffer> => {
+    const opened = await TailedFile.open(files, listed);
+    return opened.read(0, Math.min(file.size, comparedBytes)).finally(() => opened.close());
+  };
+  return (await headOf(file)).equals(await headOf(original));
+}
+
 /**
  * Returns the position after the content, or after `bytesMax` of it. Returns undefined if the file is unreadable, half compressed, or
  * compressed in another format than gzip.

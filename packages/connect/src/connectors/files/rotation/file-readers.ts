@@ -1,19 +1,19 @@
 /**
- * The files that a task reads. A reading follows its file to another name, and its offset is then stored under that.
+ * The files that a task reads. Each poll lists them, executes the plan for its offsets, and reads what is new.
  *
  * Invariant: the rest of a rotated file is read before the file that has its name now.
  */
 
 import { type Problem, problemIfAny } from "@samsa/health/problems";
+import { findFileByContent } from "../../../compat/file-offsets.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { isAssignedToTask } from "../../task-split.ts";
 import { resolveFileFormat } from "../file-formats.ts";
 import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
-import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
-import { FileChanged, fileStartPosition } from "../followed-file.ts";
-import { findUnreadRotation, isContentKnown } from "./file-contents.ts";
-import { findRenamedFile, findRotatedFiles, isFreshCopy, type RotatedFileMatch } from "./find-moves.ts";
+import { FileReader, type FileReaderOptions } from "../file-reader.ts";
+import { FileChanged, type FilePosition, fileStartPosition } from "../followed-file.ts";
+import { beginsLike, findUnreadRotation, isContentKnown } from "./file-contents.ts";
 import {
   duplicateCopyProblem,
   duplicateLinesProblem,
@@ -22,8 +22,9 @@ import {
   unfinishedFileProblem,
   unreadRestProblem,
 } from "./lost-lines.ts";
+import { type Match, type Plan, plan, type Question } from "./plan.ts";
 import { inReadingOrder } from "./reading-order.ts";
-import { hasSameNamingScheme, isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
+import { rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
@@ -49,6 +50,8 @@ export class RotatingFileReaders {
   /** The readings whose files were replaced by shorter ones, which may not be complete yet. */
   readonly #replaced = new Map<string, FileReader>();
   readonly #problems: Context["problems"];
+  /** What this poll has compared. The position is undefined if the file does not begin with the bytes that were read. */
+  readonly #compared = new Map<ListedFile, Map<FileReader, FilePosition | undefined>>();
   #noMatch: string | undefined;
   #nextSearchMs = 0;
   /** When the connector first looked for these files. Offsets store it. */
@@ -105,13 +108,9 @@ export class RotatingFileReaders {
 
   async *#poll(): Batches {
     try {
+      this.#compared.clear();
       const files = await this.#list();
-      const displaced = await this.#displaced(files);
-      const moved = displaced.length > 0 ? await this.#follow(displaced, files) : [];
-      await this.#addWithoutOriginals(files);
-      for (const reading of this.#readings.values()) reading.noteUnreadTime();
-      for (const reading of moved) yield reading.batchOf([]);
-      await this.#addNew(files);
+      yield* this.#execute(await this.#plan(files), files);
       await this.#findHalfWrittenFiles(files);
       yield* this.#read(files);
     } catch (error) {
@@ -152,45 +151,38 @@ export class RotatingFileReaders {
     return files;
   }
 
-  /** Returns the readings whose files have changed their names or their contents. */
-  async #displaced(files: Files): Promise<FileReader[]> {
-    const byId = new Map(Array.from(files.values(), (file) => [file.id, file]));
-    const displaced: FileReader[] = [];
-    const stayingIds = new Set<string | undefined>();
-    for (const reading of this.#readings.values()) {
-      if (reading.isUnused) continue;
-      const file = files.get(reading.filename);
-      // The task has stopped after it had stored this file's offset under the name of a link to it.
-      const isLinked = reading.isRotated && reading.id !== undefined && files.get(reading.origin)?.id === reading.id;
-      if (
-        isLinked &&
-        this.#readings.get(reading.origin)?.id === reading.id &&
-        file?.id === reading.id &&
-        !reading.wasSeen
-      ) {
-        this.#add(reading.filename, undefined);
-        continue;
-      }
-      // A missing file can return under another name. Without a creation time, only an open file keeps its id.
-      const returned = byId.get(reading.id);
-      const holder = returned && this.#readings.get(returned.filename);
-      const isUnclaimed =
-        returned?.createdMs !== undefined && (holder?.id !== returned.id || holder?.isMissing === true);
-      const isElsewhere = !reading.isMissing || isUnclaimed || (reading.isOpen && returned !== undefined);
-      // While the original name had no file, there may have been further rotations.
-      const isOriginBack = files.has(reading.origin) && this.#readings.get(reading.origin)?.isUnused === true;
-      const hadId = reading.id !== undefined;
-      if (file === undefined ? isElsewhere : isOriginBack || !(await reading.staysIn(file))) displaced.push(reading);
-      // Offsets without ids can belong to a link and to its target.
-      else if (!hadId && stayingIds.has(file?.id)) this.#add(reading.filename, undefined);
-      else if (file?.id !== undefined) stayingIds.add(file.id);
-    }
-    return displaced;
+  async #plan(files: Files, hasRelated = false): Promise<Plan<FileReader>> {
+    const { clock } = this.#context;
+    const planning = plan([...this.#readings.values()], {
+      files,
+      hasRelated,
+      isSearchDue: hasRelated || clock.monotonicMs() >= this.#nextSearchMs,
+      nowMs: clock.nowMs(),
+      sinceMs: this.#sinceMs,
+      includes: (filename) => this.#pattern.includes(filename),
+      isOwn: (filename) => this.#isOwn(filename),
+    });
+    let next = planning.next();
+    while (!next.done) next = planning.next(await this.#compare(next.value));
+    if (next.value.relatedTo.length === 0) return next.value;
+    this.#nextSearchMs = clock.monotonicMs() + searchIntervalMs;
+    await this.#listRelated(next.value.relatedTo, files);
+    return this.#plan(files, true);
   }
 
-  /** Adds the files that the displaced ones may have become. Throws FileChanged during a rotation. */
-  async #listRelated(displaced: readonly FileReader[], files: Files): Promise<void> {
-    const origins = displaced.map(({ origin }) => origin);
+  async #compare(question: Question<FileReader>): Promise<boolean> {
+    const { type, file } = question;
+    if (type === "begins like") return beginsLike(this.#context.files, file, question.original);
+    if (type === "is read") return isContentKnown(this.#context.files, file, question.offsets);
+    const { offset } = question;
+    if (type === "lacks unread bytes") return offset.hasRestOutside(file);
+    const positions = this.#compared.get(file) ?? new Map();
+    if (!positions.has(offset)) this.#compared.set(file, positions.set(offset, await offset.positionIn(file)));
+    return positions.get(offset) !== undefined;
+  }
+
+  /** Adds the files that the originals may have become. Throws FileChanged during a rotation. */
+  async #listRelated(origins: readonly string[], files: Files): Promise<void> {
     const isRelatedName = rotatedNameMatcher(origins);
     const isRelated = (filename: string): boolean => !this.#pattern.includes(filename) && isRelatedName(filename);
     const families = new Set(origins.map(stripRotationSuffix));
@@ -212,42 +204,50 @@ export class RotatingFileReaders {
     for (const [filename, file] of related) files.set(filename, file);
   }
 
-  /** Returns the readings that have new names, in the order in which their offsets must be stored. */
-  async #follow(displaced: readonly FileReader[], files: Files): Promise<FileReader[]> {
-    await this.#listRelated(displaced, files);
-    const taken = new Set([...this.#readings].flatMap(([filename, { isMissing }]) => (isMissing ? [] : [filename])));
-    for (const { filename } of displaced) taken.delete(filename);
-    const isIncluded = (filename: string): boolean => this.#pattern.includes(filename);
-    const moves = await findRotatedFiles(displaced, files, taken, { isIncluded, sinceMs: this.#sinceMs });
+  /** Yields the offsets that have new names. */
+  async *#execute({ stays, duplicates, moves, lost, rotated, added }: Plan<FileReader>, files: Files): Batches {
+    const continueIn = ({ offset, file }: Match<FileReader>): void => {
+      offset.moveTo(file, this.#compared.get(file)?.get(offset) ?? fileStartPosition);
+      this.#readings.set(file.filename, offset);
+    };
+    for (const stay of stays) continueIn(stay);
+    for (const { filename } of duplicates) this.#add(filename, undefined);
     for (const move of moves) await this.#reportInexactMove(move);
-    const oldNames = moves.map(({ reading }) => reading.filename);
-    const found = new Set(moves.map(({ reading }) => reading));
-    const lost = displaced.filter((reading) => !found.has(reading));
-    const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
-    for (const { file } of moves) taken.add(file.filename);
-    const unread = [
-      ...foreign,
-      ...[...files.values()].filter(({ filename }) => this.#isOwn(filename) && !taken.has(filename)),
-    ];
-    for (const reading of lost) await this.#lose(reading, files, reading.id === undefined ? unread : foreign);
+    const foreign = lost.length + added.length === 0 ? [] : await this.#filesOfOtherTasks();
+    const foreignById = new Map(foreign.map((file) => [file.id, file]));
+    const foreignWith = ({ id }: Pick<ListedFile, "id">) => (id === undefined ? undefined : foreignById.get(id));
+    const taken = new Set([...stays, ...moves].map(({ file }) => file));
+    const unread = () => [...foreign, ...[...files.values()].filter((file) => !taken.has(file) && this.#isOwn(file.filename))];
+    for (const reading of lost) {
+      const renamed = reading.id === undefined ? await findFileByContent(reading, unread()) : foreignWith(reading);
+      await this.#lose(reading, files, renamed?.filename);
+    }
+    const oldNames = moves.map(({ offset }) => offset.filename);
     for (const filename of oldNames) this.#readings.delete(filename);
     const moved: FileReader[] = [];
-    for (const { reading, file, at, isOutdated } of moves) {
-      await reading.close();
-      if (isOutdated) continue;
-      this.#release(file.filename);
-      reading.moveTo(file, at);
-      this.#readings.set(file.filename, reading);
-      moved.push(reading);
+    for (const move of moves) {
+      await move.offset.close();
+      if (move.isOutdated) continue;
+      this.#release(move.file.filename);
+      continueIn(move);
+      moved.push(move.offset);
     }
-    for (const move of moves)
-      if (move.file.filename !== move.reading.origin) moved.push(...(await this.#addRotatedAfter(move, files)));
+    for (const { file, origin } of rotated) {
+      this.#release(file.filename);
+      moved.push(this.#add(file.filename, { origin, id: file.id, isFoundRotated: true }));
+    }
     // The old names must not keep offsets of files that they no longer have.
     for (const filename of oldNames) if (!this.#readings.has(filename)) this.#add(filename, undefined);
-    return moved;
+    for (const reading of this.#readings.values()) reading.noteUnreadTime();
+    for (const reading of moved) yield reading.batchOf([]);
+    for (const file of added) {
+      const link = foreignWith(file)?.filename;
+      if (link !== undefined) this.#problems.raise(linkedFileProblem(file.filename, link));
+      await this.#addNew(file);
+    }
   }
 
-  async #reportInexactMove({ reading, file, isOutdated }: RotatedFileMatch): Promise<void> {
+  async #reportInexactMove({ offset: reading, file, isOutdated }: Match<FileReader>): Promise<void> {
     if (file.id !== reading.id && (await reading.hasRestOutside(file)))
       this.#problems.raise(unreadRestProblem(reading, "was replaced"));
     if (!isOutdated || file.id === reading.id || reading.unreadSinceMs !== undefined) return;
@@ -255,77 +255,26 @@ export class RotatingFileReaders {
       this.#problems.raise(duplicateCopyProblem(reading, file.filename));
   }
 
-  /** After several rotations between two polls, there are files that were never seen under the original name. */
-  async #addRotatedAfter(
-    { reading: { origin }, file: rotated }: Pick<RotatedFileMatch, "reading" | "file">,
-    files: Files,
-  ): Promise<FileReader[]> {
-    const added: FileReader[] = [];
-    for (const file of files.values()) {
-      const { filename, modifiedMs } = file;
-      if (filename === origin || modifiedMs < rotated.modifiedMs) continue;
-      // The original name can be a link to this file.
-      if (file.id !== undefined && file.id === files.get(origin)?.id) continue;
-      const hasSuffix = stripRotationSuffix(filename) === origin;
-      if (!hasSuffix && (!isRotatedFileName(filename, origin) || this.#pattern.includes(filename))) continue;
-      if (
-        this.#readings.get(filename)?.isMissing === false ||
-        (await isFreshCopy(file, files, this.#readings, this.#context))
-      )
-        continue;
-      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
-      if (!hasSuffix && !hasSameNamingScheme(filename, rotated.filename)) continue;
-      this.#release(filename);
-      added.push(this.#add(filename, { origin, id: file.id, isFoundRotated: true }));
-    }
-    return added;
-  }
-
-  /** With logrotate's nocreate, a log can be created and rotated to a new name while no followed file moves. */
-  async #addWithoutOriginals(files: Files): Promise<void> {
-    const { clock } = this.#context;
-    const orphans = this.#all.filter(({ origin, isInFolder }) => isInFolder && !files.has(origin));
-    if (orphans.length === 0 || clock.monotonicMs() < this.#nextSearchMs) return;
-    this.#nextSearchMs = clock.monotonicMs() + searchIntervalMs;
-    const names = await this.#pattern.namesInFolder().catch(() => []);
-    const unread = names.filter((name) => !this.#pattern.includes(name) && !this.#readings.get(name)?.isInFolder);
-    for (const [origin, family] of Map.groupBy(orphans, (each) => each.origin)) {
-      const reading = family.reduce((a, b) => ((a.modifiedMs ?? 0) < (b.modifiedMs ?? 0) ? b : a));
-      const newest = files.get(reading.filename);
-      if (newest === undefined) continue;
-      for (const file of (
-        await this.#pattern.list(unread.filter((name) => isRotatedFileName(name, origin)))
-      ).values()) {
-        // The file may still be copied, or be a temporary one.
-        if (file.modifiedMs <= newest.modifiedMs || Math.abs(clock.nowMs() - file.modifiedMs) < fileIdleMsMin) continue;
-        if (await isContentKnown(this.#context.files, file, family)) continue;
-        const added = await this.#addRotatedAfter({ reading, file: newest }, new Map([[file.filename, file]]));
-        if (added.length > 0) files.set(file.filename, file);
-      }
-    }
-  }
-
   async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {
     const names = (await this.#pattern.names()).filter((filename) => !this.#isOwn(filename));
     return [...(await this.#pattern.list(names)).values()];
   }
 
-  /** The reading's file is not among this task's files any more, or was overwritten. */
-  async #lose(reading: FileReader, files: Files, others: readonly ListedFile[]): Promise<void> {
+  /** The reading's file is not among this task's files any more, or was overwritten. `renamed`: its name for another reading. */
+  async #lose(reading: FileReader, files: Files, renamed: string | undefined): Promise<void> {
     const { filename, id, position } = reading;
     // With an offset without an id, a log that returns shows that it was rotated. A drop folder reuses its names.
     const mayReturn =
       id === undefined && !reading.wasSeen && resolveFileFormat(this.#options.format, filename) !== "csv";
     const isKnown = reading.isGone || (reading.isMissing && !mayReturn);
     await reading.setMissing();
-    const renamed = await findRenamedFile(reading, others);
     // Another reading gets all of it.
     if (renamed !== undefined) await reading.close();
     let problem: Problem | undefined;
     if (!reading.isOpen && !isKnown) {
       this.#context.logger.info(`${filename} is gone, and was read up to byte ${position}`);
       if (renamed === undefined) problem = await this.#findUnreadRest(reading, files);
-      else if (position > 0) problem = duplicateLinesProblem(reading, renamed.filename);
+      else if (position > 0) problem = duplicateLinesProblem(reading, renamed);
     } else if (!isKnown) problem = await this.#findUnreadRest(reading, files);
     if (problem !== undefined) this.#problems.raise(problem);
     reading.isOffsetDue ||= problem !== undefined;
@@ -376,31 +325,18 @@ export class RotatingFileReaders {
     this.#readings.delete(filename);
   }
 
-  async #addNew(files: Files): Promise<void> {
-    const ids = new Set([...this.#readings.values()].flatMap(({ id, isMissing }) => (isMissing ? [] : [id])));
-    let foreign: ReadonlyMap<string | undefined, string> | undefined;
-    for (const file of files.values()) {
-      const { filename, id } = file;
-      if (!this.#isOwn(filename) || this.#readings.get(filename)?.isMissing === false) continue;
-      // The file has two names, or was renamed while the folder was listed.
-      if ((id !== undefined && ids.has(id)) || (await isFreshCopy(file, files, this.#readings, this.#context)))
-        continue;
-      foreign ??= new Map((await this.#filesOfOtherTasks()).map((other) => [other.id, other.filename]));
-      const link = id === undefined ? undefined : foreign.get(id);
-      if (link !== undefined) this.#problems.raise(linkedFileProblem(filename, link));
-      if (!(await this.#resumeNameless(file))) this.#add(filename, undefined).moveTo(file, fileStartPosition);
-      ids.add(id);
-    }
-  }
-
-  /** Returns whether the file is one that had left the folder and is still open. Its reading then gets its name. */
-  async #resumeNameless(file: ListedFile): Promise<boolean> {
+  /** The file can be one that had left the folder and is still open. Its reading then gets its name. */
+  async #addNew(file: ListedFile): Promise<void> {
     const reading = [...this.#nameless].find(({ id }) => id !== undefined && id === file.id);
-    if (reading === undefined || !(await reading.staysIn(file))) return false;
+    const at = await reading?.positionIn(file);
+    if (reading === undefined || at === undefined) {
+      this.#add(file.filename, undefined).moveTo(file, fileStartPosition);
+      return;
+    }
+    reading.moveTo(file, at);
     this.#nameless.delete(reading);
     this.#readings.set(file.filename, reading);
     reading.isOffsetDue = true;
-    return true;
   }
 
   async *#read(files: Files): Batches {
