@@ -4,27 +4,24 @@ import type { Admin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
-import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument, requireSingleGroup } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
-  type ClusterOptions,
   collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
-import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { addGroupOptions, chooseGroups, type GroupCommandOptions, listGroups } from "./group-command.ts";
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
-import { addResetOptions, type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
+import { addResetOptions, resetOffsets } from "./groups-reset.ts";
 
-interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOffsetsOptions {
-  readonly group?: readonly string[];
-  readonly allGroups?: true;
+interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
   readonly type?: string | true;
   readonly member?: readonly string[];
   readonly validateRegex?: string;
@@ -34,12 +31,7 @@ const actions = ["list", "describe", "delete", "delete-offsets", "remove-member"
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   addCommandActions(command, actions, { asFlags: true });
-  command
-    .option("--group <name>", "the group; may be repeated", collectRepeatedOption)
-    .option("--all-groups", "all groups")
-    .option("--offsets", "describe: partitions with their lag (default)")
-    .option("--members", "describe: the members")
-    .option("--state [states]", "describe: the state; list: include the state, or filter by states")
+  addGroupOptions(command, "group")
     .option("--type [types]", "list: include the type, or filter by types")
     .option("--verbose", "describe: include epochs and assignments")
     .option(
@@ -57,11 +49,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action(async (words: readonly string[], options: GroupsOptions) => {
     const { action, names } = parseAction(command, actions, words);
     if (options.validateRegex !== undefined) return validateRegex(terminal, options.validateRegex);
-    const requested = [...(options.group ?? []), ...names];
     await withAdmin(options, async (admin, kafka) => {
       if (action === undefined) return showGroupsOverview(terminal, admin, options);
-      if (action === "list") return list(terminal, admin, options);
-      const groups = await chosen(terminal, admin, requested, { action, isAll: options.allGroups === true });
+      if (action === "list") return listGroups(terminal, admin.groups, options);
+      const groups = await chooseGroups(terminal, admin, { noun: "group", action, names }, options);
       if (action === "describe") return describeGroups(terminal, admin, groups, options);
       if (action === "delete") return remove(terminal, admin, groups, options);
       if (action === "remove-member") return removeMembers(terminal, admin, groups, options);
@@ -83,60 +74,6 @@ function validateRegex(terminal: Terminal, pattern: string): void {
     const reason = messageOf(error);
     terminal.writeError(`The regular expression \`${pattern}\` is invalid: ${reason}.`);
   }
-}
-
-/**
- * Offsets may be reset for a group that does not exist yet, but a name similar to an existing one is treated as a typo.
- */
-async function chosen(
-  terminal: Terminal,
-  admin: Admin,
-  requested: readonly string[],
-  { action, isAll }: { readonly action: string; readonly isAll: boolean },
-): Promise<readonly string[]> {
-  if (!isAll) requireArgument(requested[0], `samsa groups ${action} NAME`);
-  const missing: PartialResultError[] = [];
-  const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
-  const all = listed.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
-  if (isAll) {
-    printErrors(terminal, missing);
-    return all;
-  }
-  for (const name of requested) {
-    // If a broker has not responded, the group may still exist; its coordinator will report that.
-    if (all.includes(name)) continue;
-    if (listed.some(({ groupId }) => groupId === name))
-      throw new StartError(`${name} is a share group: use samsa share-groups.`);
-    if (missing.length > 0) continue;
-    const nearest = findMostSimilarName(name, all);
-    if (nearest !== undefined) throw new StartError(`Group ${name} does not exist; did you mean ${nearest}?`);
-    if (action !== "reset-offsets") throw new StartError(`Group ${name} does not exist.`);
-  }
-  return requested;
-}
-
-async function list(terminal: Terminal, admin: Admin, options: GroupsOptions): Promise<void> {
-  const { state, type } = options;
-  const among = (requested: string | true | undefined) =>
-    typeof requested === "string" ? requested.split(",").map((each) => each.trim()) : undefined;
-  const states = among(state);
-  const types = among(type);
-  const missing: PartialResultError[] = [];
-  const groups = await admin.groups.list({
-    ...(states && { states }),
-    ...(types && { types }),
-    onMissing: (error) => void missing.push({ error }),
-  });
-  printErrors(terminal, missing);
-  const titled = () =>
-    formatTable(groups, {
-      GROUP: ({ groupId }) => groupId,
-      ...(type === undefined ? {} : { TYPE: (group: (typeof groups)[number]) => group.type }),
-      ...(state === undefined ? {} : { STATE: (group: (typeof groups)[number]) => group.state }),
-    });
-  // Scripts for Kafka's tool expect one name per line.
-  const plain = () => groups.map(({ groupId }) => `${groupId}\n`).join("");
-  printResult(terminal, options, [...groups, ...missing], state === undefined && type === undefined ? plain : titled);
 }
 
 async function remove(
