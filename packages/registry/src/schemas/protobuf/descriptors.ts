@@ -5,6 +5,7 @@
 import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
 import descriptors, { type IDescriptorProto, type IFieldDescriptorProto } from "protobufjs/ext/descriptor.js";
+import { toLegacyDescriptor } from "../../compat/protobuf-descriptors.ts";
 import { InvalidSchema } from "../schema.ts";
 import { type ProtoStatement, protoKeywordOf, publicImportsOf } from "./proto-statements.ts";
 
@@ -205,29 +206,8 @@ export function descriptorToProtoText(bytes: Uint8Array, { isLegacy = false } = 
   ].join("\n");
 }
 
-/** An earlier release moved groups and entry types, and dropped the features of editions. */
-function toLegacyDescriptor(given: Descriptor): Descriptor {
-  const file: Descriptor = JSON.parse(JSON.stringify(given, (key, value) => (key === "features" ? undefined : value)));
-  const messageType = (file.messageType ?? []).map(withMovedGroups);
-  return { ...file, messageType, extension: withoutGroupTypes(file.extension) };
-}
-
-/** Groups that precede all messages are printed among the fields, and entry types that follow them as maps. */
-function withMovedGroups(message: Message): Message {
-  const groups = (message.field ?? [])
-    .filter(({ type }) => type === "TYPE_GROUP")
-    .map(({ typeName }) => lastPart(typeName));
-  const rankOf = ({ name = "", options }: Message) => (groups.includes(name) ? 0 : options?.mapEntry === true ? 2 : 1);
-  const nestedType = (message.nestedType ?? []).map(withMovedGroups).sort((a, b) => rankOf(a) - rankOf(b));
-  return { ...message, nestedType, extension: withoutGroupTypes(message.extension) };
-}
-
-/** An earlier release printed the group of an extension without its type, and the type as a message. */
-const withoutGroupTypes = (extensions: readonly Field[] = []): readonly Field[] =>
-  extensions.map((field) => (field.type === "TYPE_GROUP" ? { ...field, typeName: "" } : field));
-
 /** The part of a FileDescriptorProto that is printed, with the names of enums' values. */
-interface Descriptor {
+export interface Descriptor {
   readonly name?: string;
   readonly package?: string;
   readonly syntax?: string;
@@ -247,7 +227,7 @@ interface Range {
   readonly start?: number;
   readonly end?: number;
 }
-interface Message {
+export interface Message {
   readonly name?: string;
   readonly field?: readonly Field[];
   readonly nestedType?: readonly Message[];
@@ -259,7 +239,7 @@ interface Message {
   readonly reservedRange?: readonly Range[];
   readonly reservedName?: readonly string[];
 }
-type Field = Omit<IFieldDescriptorProto, "type" | "label" | "options"> & {
+export type Field = Omit<IFieldDescriptorProto, "type" | "label" | "options"> & {
   readonly type?: string;
   readonly label?: string;
   readonly options?: Options;
