@@ -235,8 +235,8 @@ export const problemKinds = {
   "query-stalled": {
     severity: "warning",
     ends: "cause",
-    text: "A query has been starting, rebalancing or not catching up for over a minute.",
-    remedy: "Check its topics, the brokers and the load of its server, unless it restores a large state.",
+    text: "A query has been starting, rebalancing or not processing its records for over a minute.",
+    remedy: "Check its topics and the brokers, unless it restores a large state.",
   },
   "row-errors": {
     severity: "notice",

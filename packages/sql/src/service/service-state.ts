@@ -239,8 +239,6 @@ export class SqlServiceState {
       const running = this.#running.get(id);
       const target = sources.get(query.into);
       if (running?.query.plan === query.plan || target === undefined) continue;
-      // Correcting the query is their remedy.
-      running?.problems.acknowledge({ code: "row-errors" });
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
       const started = new RunningQuery(query, target, this.#options.environment, before);

@@ -232,6 +232,11 @@ export class Application implements AsyncDisposable {
     return this.#instance.tasks.map(({ name, lag }) => ({ name, lag }));
   }
 
+  /** @internal */
+  get taskPositions(): readonly (TaskStatus & { readonly position: number })[] {
+    return this.#instance.tasks;
+  }
+
   /** Reads the rows that the tasks of this instance have: `read(table.view)`. */
   read<Key, Value>(view: View<Key, Value>): Reader<Key, Value> {
     return this.#queries.read(view);

@@ -7,7 +7,7 @@ export class ProblemFile {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #path: string;
-  #clusterId: string | null = null;
+  #owner: { readonly clusterId: string | null; readonly statement: string } | undefined;
   #writing = Promise.resolve();
 
   constructor(files: FileSystem, logger: Logger, directory: string) {
@@ -22,15 +22,17 @@ export class ProblemFile {
     return this.#writing;
   }
 
-  /** A query of another cluster can have had the same id and directory. */
-  async read(clusterId: string | null): Promise<Problem[]> {
-    this.#clusterId = clusterId;
+  /** A query of another cluster can have had the same id and directory. Another `statement` is the remedy of `row-errors`. */
+  async read(clusterId: string | null, statement: string): Promise<Problem[]> {
+    this.#owner = { clusterId, statement };
     try {
       if ((await this.#files.status(this.#path)) === undefined) return [];
       const text = (await this.#files.readWhole(this.#path)).toString();
-      const stored: { clusterId: string | null; problems: Problem[] } = JSON.parse(text);
+      const stored: { clusterId: string | null; statement: string; problems: Problem[] } = JSON.parse(text);
       if (stored.clusterId !== clusterId) return [];
-      const known = stored.problems.filter(({ code }) => isProblemCode(code));
+      const known = stored.problems.filter(
+        ({ code }) => isProblemCode(code) && (code !== "row-errors" || stored.statement === statement),
+      );
       return known.map(({ code, subject, details }) => createProblem(code, subject, ...details));
     } catch (error) {
       this.#logger.warn(`The problems in ${this.#path} cannot be read: ${messageOf(error)}`);
@@ -41,7 +43,7 @@ export class ProblemFile {
   write(problems: readonly Problem[]): void {
     this.#writing = this.#writing
       .then(() => this.#files.makeDirectory(this.#directory))
-      .then(() => this.#files.replace(this.#path, JSON.stringify({ clusterId: this.#clusterId, problems })))
+      .then(() => this.#files.replace(this.#path, JSON.stringify({ ...this.#owner, problems })))
       .catch((error) => this.#logger.warn(`The problems are not stored in ${this.#path}: ${messageOf(error)}`));
   }
 }

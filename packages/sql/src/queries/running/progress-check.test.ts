@@ -1,28 +1,29 @@
-/** When a running query counts as stalled. */
+/** When a query counts as stalled. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Application } from "@samsa/streams";
 import { ProgressCheck } from "./progress-check.ts";
 
-/** Returns the reason after each lag. The samples are 30 s apart. */
-function reasonsAfter(state: Application["state"], lags: readonly number[]): (string | undefined)[] {
+/** Returns whether it is stalled after each sample. These are 30 s apart. */
+function stalledAfter(state: Application["state"], lags: readonly number[], positions: readonly number[] = []) {
   const check = new ProgressCheck();
   return lags.map((lag, index) => {
-    check.sample({ state, tasks: [{ name: "0_0", lag }] }, index * 30_000);
-    return check.reason;
+    check.sample({ state, taskPositions: [{ name: "0_0", lag, position: positions[index] ?? 0 }] }, index * 30_000);
+    return check.reasonsAt(index * 30_000).length > 0;
   });
 }
 
-test("a query whose lag does not fall for a minute is stalled until it falls", () => {
-  const stalled = "The lag of its task 0_0 does not fall.";
-  assert.deepEqual(reasonsAfter("running", [5, 5, 9, 8]), [undefined, undefined, stalled, undefined]);
+test("a query that processes none of its records for a minute is stalled until it continues", () => {
+  assert.deepEqual(stalledAfter("running", [5, 5, 9, 12], [0, 0, 0, 1]), [false, false, true, false]);
 });
 
-test("a query that rebalances for a minute is stalled", () => {
-  assert.deepEqual(reasonsAfter("rebalancing", [0, 0, 0]).map(Boolean), [false, false, true]);
+test("a query that starts or rebalances for a minute is stalled", () => {
+  for (const state of ["starting", "rebalancing"] as const)
+    assert.deepEqual(stalledAfter(state, [0, 0, 0]), [false, false, true]);
 });
 
-test("an idle, busy or paused query is not stalled", () => {
-  assert(!reasonsAfter("running", [0, 0, 0, 7, 9, 3, 4, 2]).some(Boolean));
-  assert(!reasonsAfter("paused", [5, 5, 5, 5]).some(Boolean));
+test("a query that is idle, paused, or busy with a level or growing lag is not stalled", () => {
+  assert(!stalledAfter("running", [0, 0, 0, 0]).includes(true));
+  assert(!stalledAfter("paused", [5, 5, 5, 5]).includes(true));
+  assert(!stalledAfter("running", [5, 5, 5, 6, 7, 8], [0, 100, 200, 300, 400, 500]).includes(true));
 });

@@ -1,32 +1,28 @@
-/** Notices a running query that stands still. */
+/** Notices a query that stands still. A lag alone does not show that, because it stays level under a steady load. */
 import { stalledMsMin } from "@samsa/health/problems";
 import type { Application } from "@samsa/streams";
 
 export const progressSampleIntervalMs = 5000;
 
 export class ProgressCheck {
-  /** By task: its last lag, and when that was last zero or fell. */
-  #tasks = new Map<string, { readonly lag: number; readonly sinceMs: number }>();
-  #rebalancingSinceMs: number | undefined;
-  #reason: string | undefined;
+  /** What waits now, each with its position and since when it has that. */
+  #waiting = new Map<string, { readonly position: number; readonly sinceMs: number }>();
 
-  /** Undefined if the query made progress within the last minute, or has nothing to do. */
-  get reason(): string | undefined {
-    return this.#reason;
+  /** `application`: undefined while the query has failed. */
+  sample(application: Pick<Application, "state" | "taskPositions"> | undefined, nowMs: number): void {
+    const earlier = this.#waiting;
+    this.#waiting = new Map();
+    const note = (reason: string, position = 0): void => {
+      const last = earlier.get(reason);
+      this.#waiting.set(reason, last?.position === position ? last : { position, sinceMs: nowMs });
+    };
+    if (application?.state === "starting") note("It has not processed records yet.");
+    if (application?.state === "rebalancing") note("It is rebalancing or restoring its state.");
+    for (const { name, lag, position } of application?.state === "running" ? application.taskPositions : [])
+      if (lag > 0) note(`Its task ${name} does not process the records that it has.`, position);
   }
 
-  sample(application: Pick<Application, "state" | "tasks"> | undefined, nowMs: number): void {
-    const isLasting = (sinceMs = nowMs): boolean => nowMs - sinceMs >= stalledMsMin;
-    this.#rebalancingSinceMs = application?.state === "rebalancing" ? (this.#rebalancingSinceMs ?? nowMs) : undefined;
-    const earlier = this.#tasks;
-    this.#tasks = new Map();
-    for (const { name, lag } of application?.state === "running" ? application.tasks : []) {
-      const last = earlier.get(name);
-      if (lag > 0)
-        this.#tasks.set(name, { lag, sinceMs: last !== undefined && lag >= last.lag ? last.sinceMs : nowMs });
-    }
-    const [stalled] = [...this.#tasks].find(([, { sinceMs }]) => isLasting(sinceMs)) ?? [];
-    if (isLasting(this.#rebalancingSinceMs)) this.#reason = "It is rebalancing or restoring its state.";
-    else this.#reason = stalled && `The lag of its task ${stalled} does not fall.`;
+  reasonsAt(nowMs: number): string[] {
+    return [...this.#waiting].flatMap(([reason, { sinceMs }]) => (nowMs - sinceMs >= stalledMsMin ? [reason] : []));
   }
 }

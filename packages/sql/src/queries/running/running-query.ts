@@ -1,7 +1,7 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
-import { createProblem, mergeProblems, type Problem, problemIfAny, stalledMsMin } from "@samsa/health/problems";
+import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import { runWithStateStorage } from "@samsa/streams/internals";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
@@ -71,8 +71,6 @@ export class RunningQuery {
   #sampling: Timer | undefined;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
-  /** When it was created, or its application was. */
-  #startingSinceMs: number;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -82,7 +80,6 @@ export class RunningQuery {
   constructor(query: PersistentQuery, target: DataSource, environment: QueryEnvironment, before: Promise<void>) {
     this.#query = query;
     this.target = target;
-    this.#startingSinceMs = environment.world.clock.monotonicMs();
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.graph = buildQueryTopology(query, target, this.problems.note, {
@@ -117,12 +114,9 @@ export class RunningQuery {
 
   /** Those on this server, the worst first. */
   listProblems(): Problem[] {
-    const isStalled =
-      this.state === "STARTING" && this.#environment.world.clock.monotonicMs() - this.#startingSinceMs >= stalledMsMin;
     return mergeProblems([
       ...problemIfAny("query-failed", "", [this.#failure?.reason]),
-      ...(isStalled ? [createProblem("query-stalled", "", "It has not processed records yet.")] : []),
-      ...problemIfAny("query-stalled", "", [this.#progress.reason]),
+      ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
       ...this.problems.unacknowledged,
     ]);
   }
@@ -158,13 +152,17 @@ export class RunningQuery {
   }
 
   async #restoreProblems(): Promise<void> {
-    const earlier = await this.#problemFile.read(this.#environment.admin.cluster.metadata.clusterId);
+    const earlier = await this.#problemFile.read(
+      this.#environment.admin.cluster.metadata.clusterId,
+      this.#query.statement,
+    );
     this.problems.restore(earlier, (problems) => this.#problemFile.write(problems));
   }
 
   #sampleProgress(): void {
     const { clock } = this.#environment.world;
-    this.#progress.sample(this.#application, clock.monotonicMs());
+    const starting = this.state === "STARTING" ? ({ state: "starting", taskPositions: [] } as const) : undefined;
+    this.#progress.sample(starting ?? this.#application, clock.monotonicMs());
     this.#sampling = clock.setTimer(progressSampleIntervalMs, () => this.#sampleProgress(), { background: true });
   }
 
@@ -273,7 +271,6 @@ export class RunningQuery {
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;
-      this.#startingSinceMs = this.#startedMs;
       if (this.#query.isPaused) application.pause();
       if (!this.#isClosed) void this.#sampleJoinedTables();
       application.running().then(

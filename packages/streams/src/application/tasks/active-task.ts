@@ -94,6 +94,11 @@ export class ActiveTask {
     return lag;
   }
 
+  /** The sum of its topics' processed offsets. */
+  get position(): number {
+    return this.#inputs.reduce((sum, { topic }) => sum + this.#processed(topic), 0);
+  }
+
   /** The offset up to which the topic is processed. */
   #processed(topic: string): number {
     return this.#passHidden().done.get(topic)?.offset ?? this.#committed.get(topic) ?? 0;
