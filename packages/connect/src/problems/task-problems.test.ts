@@ -138,7 +138,7 @@ for (const [code, subject] of [
 test("a source that was alive is stalled after a minute without a sign, but not while it waits for Kafka", async () => {
   const { start, codes, clock, simulation } = openConnector();
   const status = start();
-  const stalls = new SourceStallWatch((work, detail) => status.watch(work, detail));
+  const stalls = new SourceStallWatch((work, detail) => status.watch(work, detail), clock);
   const codesAfter = (seconds: number, step: () => void) => {
     step();
     return sleep(clock, seconds * 1000).then(codes);

@@ -130,7 +130,7 @@ class SourceTask {
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
-    this.#stalls = new SourceStallWatch(context.watch);
+    this.#stalls = new SourceStallWatch(context.watch, context.kafka.cluster.world.clock);
     this.#lag = new SourceLagTracker(context.counts);
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaderCache(context.configuration) : undefined;
@@ -217,10 +217,10 @@ class SourceTask {
     if (!this.#isStartDeferred) progress.started();
     for await (const batch of batches) {
       if (signal.aborted) return;
-      this.#stalls.suspend();
       this.#queue.add(batch);
       this.#lag.setUncommitted(this.#queue.records);
       this.#wake();
+      if (this.#queue.isFull) this.#stalls.suspend();
       while (this.#queue.isFull && !signal.aborted) await this.#next();
       this.#stalls.restart();
     }

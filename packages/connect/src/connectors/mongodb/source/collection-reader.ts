@@ -7,7 +7,6 @@
  * Invariants: a snapshot is newer than the position, and later changes are written after it, so the last record of each
  * document is current; known collections and differences are yielded before the position that passes their event.
  */
-
 import { messageOf } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import {

@@ -34,6 +34,8 @@ export interface BinlogStreamOptions {
   readonly characterSets: CharacterSets;
   readonly signal: AbortSignal;
   readonly clock: Clock;
+  /** Called for each event that is read, also within a long transaction and for heartbeats. */
+  readonly onEvent?: () => void;
 }
 
 const waitingBytesMax = 4 * 1024 * 1024;
@@ -107,7 +109,10 @@ export class BinlogStream implements BinlogEventStream {
         this.#isPaused = false;
         this.#connection?.resume();
       }
-      if (next !== undefined) return next;
+      if (next !== undefined) {
+        this.#options.onEvent?.();
+        return next;
+      }
       if (this.#waiting.length > 0) continue;
       if (this.#failure !== undefined) throw readable(this.#failure.error);
       if (this.#payload !== undefined) await this.#decompress();

@@ -7,7 +7,6 @@
 
 import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
-import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import type {
   CommittedTransaction,
   CommittedTransactionReader,
@@ -92,7 +91,6 @@ export class BinlogChangeReader {
     for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
-      reportSourceAlive(context);
       yield* this.checkRedefinedTables();
       requests = context.takeSnapshotRequests?.() ?? [];
       // A table's newer request replaces its postponed one.

@@ -62,7 +62,9 @@ export async function* writeRequestedSnapshot(
   const origin = snapshotChangeOrigin(reading, start);
   reading.columnTypes.note(name, columns);
   problems.beginSnapshot(name);
+  // A snapshot must not end a problem whose cause remains.
   reading.noteKey(shape);
+  for (const problem of reading.filterProblems) problems.raise(problem);
   reportInexactSnapshot(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) problems.raise(createProblem("rows-not-deleted", name, plan.warning));

@@ -7,6 +7,7 @@
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { lacksRdsRetention, rdsRetentionWarning } from "../amazon-rds.ts";
+import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
 import { CommittedTransactionReader } from "../binlog/committed-transactions.ts";
@@ -214,7 +215,7 @@ async function streamOpener({ context, database }: MysqlSourceRun): Promise<Binl
   const serverId = config["database.server.id"] ?? serverIdOf(name);
   const { address, flavor } = database;
   const options = { address, flavor, serverId, characterSets: await readCharacterSets(database), signal, clock };
-  return (from) => new BinlogStream(from, options);
+  return (from) => new BinlogStream(from, { ...options, onEvent: () => reportSourceAlive(context) });
 }
 
 /** The worker drops uncommitted batches when a source fails. */
@@ -234,7 +235,8 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
   reading.untrustedEngines.clear();
   for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
-  for (const message of unlogged ?? []) problems.raise(createProblem("changes-missing", "binlog filters", message));
+  reading.filterProblems = problemIfAny("changes-missing", "", unlogged ?? []);
+  for (const problem of reading.filterProblems) problems.raise(problem);
   if (unlogged === undefined)
     reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }

@@ -1,6 +1,6 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
 
-import { createProblem } from "@samsa/health/problems";
+import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
@@ -44,6 +44,8 @@ export class MysqlSourceRun {
   readonly untrustedEngines: Map<string, string> = new Map();
   /** Set if the user may not see which databases the binlog omits. */
   hiddenFiltersProblem: string | undefined;
+  /** The databases that the binlog omits. */
+  filterProblems: readonly Problem[] = [];
   /** The columns that were dropped from each table, in upper case. */
   readonly droppedColumns: Map<string, readonly string[]>;
   /** The tables that were read until the settings excluded them. */
