@@ -1,6 +1,7 @@
 /** A worker on a node of its own, with connectors of the test. */
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { createRealWorld, type Logger, silentLogger, sleep } from "@samsa/env";
+import type { ProblemCode } from "@samsa/health/problems";
 import { type ConnectorPlugin, PluginRegistry } from "../configuration/plugins.ts";
 import { noSecretProviders } from "../configuration/secrets.ts";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
@@ -30,6 +31,19 @@ export function createTestPlugin(
 /** Resolves when the condition holds. */
 export async function waitUntil({ cluster }: Kafka, holds: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await holds())) await sleep(cluster.world.clock, 10);
+}
+
+/** Waits for the connector's problem, and for its end after the remedy. Without a remedy, it is acknowledged. */
+export async function raisesAndEnds(
+  { worker, kafka }: TestWorker,
+  name: string,
+  code: ProblemCode,
+  remedy: () => unknown = () => worker.acknowledge(name, { code }),
+): Promise<void> {
+  const has = (): boolean => worker.problems.some((each) => each.owner.name === name && each.code === code);
+  await waitUntil(kafka, has);
+  await remedy();
+  await waitUntil(kafka, () => !has());
 }
 
 /** `cluster`: the address of a broker, or how to connect to it. */

@@ -7,7 +7,7 @@ import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
 import { type SinkRecord, sink, source } from "../connector/index.ts";
 import { targetStateRecord } from "../storage/configurations.ts";
-import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
+import { openTestWorker, raisesAndEnds, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -122,6 +122,7 @@ for (const commitsOffsets of [false, true]) {
     await groups.delete([`connect-${name}`]);
     await worker.setTarget(name, "STARTED");
     await waitUntil(kafka, () => /no longer has an offset for forgotten-\w+-0/.test(trace()));
+    await raisesAndEnds(opened, name, "offsets-lost");
     await worker.delete(name);
     await waitUntil(kafka, () => !isStarted());
   });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startNode } from "samsa";
 import type { StringMap } from "../../storage/configurations.ts";
-import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
+import { openTestWorker, raisesAndEnds, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, openMirrorTestClusters } from "../../testing/two-clusters.ts";
 import { encodeHeartbeat } from "./mirror-records.ts";
 
@@ -69,7 +69,9 @@ test("a mirror that may not read the source's heartbeats reports that it cannot 
   await source.admin().acls.create([acl]);
   await clusters.mirror("blind", {});
   await waitUntil(target.kafka, () => /Grant READ on the topic heartbeats/.test(traceOf(target, "blind")));
-  await source.admin().acls.create([{ ...acl, principal: "User:ANONYMOUS" }]);
+  await raisesAndEnds(target, "blind", "mirror-unguarded", () =>
+    source.admin().acls.create([{ ...acl, principal: "User:ANONYMOUS" }]),
+  );
   await waitUntil(target.kafka, () => traceOf(target, "blind") === "");
 });
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { startNode } from "samsa";
-import { waitUntil } from "../../testing/open-worker.ts";
+import { raisesAndEnds, waitUntil } from "../../testing/open-worker.ts";
 import { type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
 import { MirrorTargetTopics } from "./target-topics.ts";
 
@@ -33,6 +33,7 @@ test("the mirror reports a copy that is deleted while it is stopped or running, 
   await kafka.admin().topics.delete(["second"]);
   await waitUntil(kafka, () => /The copy of second was deleted/.test(traceOf("copies")));
   assert.doesNotMatch(traceOf("copies"), /kept/);
+  await raisesAndEnds(clusters.target, "copies", "target-lost");
 });
 
 test("a mirror with auto.offset.reset=latest and no topic yet reports one that is created while it is stopped", async () => {

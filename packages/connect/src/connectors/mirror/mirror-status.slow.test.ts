@@ -6,7 +6,7 @@ import { Deadline } from "@samsa/client/internals";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { startNode } from "samsa";
-import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
+import { openTestWorker, raisesAndEnds, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, type MirrorTestClusters, openMirrorTestClusters } from "../../testing/two-clusters.ts";
 import { encodeOffsetSync } from "./mirror-records.ts";
 
@@ -287,6 +287,7 @@ describe("the mirror connector", { concurrency: 4 }, () => {
     await worker.setTarget("recreated", "STARTED");
     assert.deepEqual(await copied("recreated", 9), [..."abcdefghi"]);
     await waitUntil(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
+    await raisesAndEnds(clusters.target, "recreated", "log-replaced");
   });
 
   test("the mirror does not commit group offsets that refer to a deleted target topic", async (context) => {
@@ -396,7 +397,9 @@ for (const side of ["source", "target"]) {
     await acls.create((["READ", "CREATE", "WRITE"] as const).map((operation) => ({ ...allowed, operation })));
     await own.mirror("blind", { topics: "ledger", "sync.topic.acls.enabled": "false" });
     await waitUntil(own.target.kafka, () => /settings of ledger are not copied/.test(traceOf("blind", own)));
-    await acls.create([{ ...allowed, operation: "DESCRIBE_CONFIGS" }]);
+    await raisesAndEnds(own.target, "blind", "mirror-incomplete", () =>
+      acls.create([{ ...allowed, operation: "DESCRIBE_CONFIGS" }]),
+    );
     await waitUntil(own.target.kafka, () => traceOf("blind", own) === "");
   });
 }

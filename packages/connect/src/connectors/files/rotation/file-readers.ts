@@ -217,7 +217,10 @@ export class RotatingFileReaders {
     const foreignById = new Map(foreign.map((file) => [file.id, file]));
     const foreignWith = ({ id }: Pick<ListedFile, "id">) => (id === undefined ? undefined : foreignById.get(id));
     const taken = new Set([...stays, ...moves].map(({ file }) => file));
-    const unread = () => [...foreign, ...[...files.values()].filter((file) => !taken.has(file) && this.#isOwn(file.filename))];
+    const unread = () => [
+      ...foreign,
+      ...[...files.values()].filter((file) => !taken.has(file) && this.#isOwn(file.filename)),
+    ];
     for (const reading of lost) {
       const renamed = reading.id === undefined ? await findFileByContent(reading, unread()) : foreignWith(reading);
       await this.#lose(reading, files, renamed?.filename);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, type TestContext, test } from "node:test";
 import type { Kafka } from "@samsa/client";
 import { startNode } from "samsa";
-import { waitUntil } from "../../../testing/open-worker.ts";
+import { raisesAndEnds, waitUntil } from "../../../testing/open-worker.ts";
 import { type MirrorTestClusters, openMirrorTestClusters } from "../../../testing/two-clusters.ts";
 import { MirrorInternalTopic } from "../internal-topics.ts";
 import { decodeCheckpoint, encodeOffsetSync } from "../mirror-records.ts";
@@ -55,7 +55,7 @@ function statusMatches(name: string, expected: RegExp): Promise<void> {
 test("a group before all syncs is reported until it has passed the copies of earlier producers", async (context) => {
   await translate(context, "slow", "abcd", 2);
   await statusMatches("slow", /group slow may read records of A.slow-0 again/);
-  await commit("slow", 4);
+  await raisesAndEnds(clusters.target, "slow", "group-not-translated", () => commit("slow", 4));
   const { kafka } = clusters.target;
   await waitUntil(kafka, async () => (await kafka.admin().groups.offsets("slow"))[0]?.offset === 4);
   await statusMatches("slow", /^$/);
@@ -68,6 +68,7 @@ test("a group whose unread copies have no syncs is reported when they are delete
   await statusMatches("cut", /group cut may .* miss/);
   await records.delete([{ topic: "A.cut", partition: 0, offset: 3 }]);
   await statusMatches("cut", /group cut has not read records before offset 3/);
+  await raisesAndEnds(clusters.target, "cut", "group-skips-records");
 });
 
 test("a mirror that starts at the end is RUNNING with stored offsets, and reports what is left out", async () => {

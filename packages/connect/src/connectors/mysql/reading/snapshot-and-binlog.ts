@@ -6,8 +6,8 @@
 
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { lacksRdsRetention, rdsRetentionWarning } from "../amazon-rds.ts";
 import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import { lacksRdsRetention, rdsRetentionWarning } from "../amazon-rds.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
 import { CommittedTransactionReader } from "../binlog/committed-transactions.ts";
