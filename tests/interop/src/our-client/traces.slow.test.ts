@@ -145,3 +145,19 @@ test("a failed send and a failed handler are recorded as errors in OpenTelemetry
     "messaging.process.duration RangeError",
   ]);
 });
+
+test("a trace follows a job through its retries, and has the error of each failed attempt", async () => {
+  const queue = kafka.queue("mails");
+  const traceId = await tracer.startActiveSpan("sign up", async (span) => {
+    await queue.add("mail");
+    span.end();
+    return span.spanContext().traceId;
+  });
+  await queue.work(({ attempt }) => (attempt < 3 ? Promise.reject(new Error("later")) : queue.close()), {
+    backoffMs: 10,
+  });
+  assert.deepEqual(
+    spansNamed("process mails").map((span) => [span.spanContext().traceId, span.status.code]),
+    [SpanStatusCode.ERROR, SpanStatusCode.ERROR, SpanStatusCode.UNSET].map((code) => [traceId, code]),
+  );
+});
