@@ -8,6 +8,7 @@
  *   npm run bench -- compaction       the same keyed records cleaned by both; [quick]
  *   npm run bench -- groups           offset commits, heartbeats and transactions beside Apache Kafka's; [quick]
  *   npm run bench -- share            records that a share group takes and accepts; [quick]
+ *   npm run bench -- queue            what a job costs, beside BullMQ on Redis; [quick]
  *   npm run bench -- cluster          three nodes beside three of Apache Kafka; [quick]
  *   npm run bench -- security         records over TLS beside Apache Kafka; [quick]
  *   npm run bench -- client           what a record costs a program, by client; [quick]
@@ -66,6 +67,12 @@ switch (name) {
     const { runShareBench } = await import("./share.ts");
     useTemporaryDirectory();
     await runShareBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "queue": {
+    const { runQueueBench } = await import("./queue.ts");
+    useTemporaryDirectory();
+    await runQueueBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "cluster": {
@@ -140,7 +147,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

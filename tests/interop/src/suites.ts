@@ -299,6 +299,7 @@ export const suites: readonly Suite[] = [
   { name: "client-security", needs: ["kafka"], brokers: ["apache-kafka"] },
   { name: "web-gateway", needs: ["kafka"], brokers: ["apache-kafka"] },
   { name: "share-client", needs: ["java-clients"], brokers: both },
+  { name: "queue-kills", needs: ["kafka"], brokers: ["samsa"] },
   { name: "share-faults", needs: ["kafka"], brokers: both },
   { name: "client-access", needs: ["kafka"], brokers: ["apache-kafka"] },
   { name: "quotas", needs: ["kafka"], brokers: both },

@@ -38,12 +38,15 @@ const SqlPage = lazyPage(async () => (await import("./pages/sql/sql-page.tsx")).
 const QueryPage = lazyPage(async () => (await import("./pages/sql/queries.tsx")).QueryPage);
 const TablesPage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablesPage);
 const TablePage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablePage);
+const QueuesPage = lazyPage(async () => (await import("./pages/queues/queues-page.tsx")).QueuesPage);
+const QueuePage = lazyPage(async () => (await import("./pages/queues/queues-page.tsx")).QueuePage);
 
 const sections = [
   { path: "/", name: "Overview" },
   { path: "/flow", name: "Data flow" },
   { path: "/topics", name: "Topics" },
   { path: "/groups", name: "Groups" },
+  { path: "/queues", name: "Queues" },
   { path: "/schemas", name: "Schemas" },
   { path: "/connectors", name: "Connectors" },
   { path: "/sql", name: "SQL" },
@@ -111,6 +114,8 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/groups" component={GroupsPage} />
             <Route path="/groups/:name" component={GroupPage} />
             <Route path="/groups/:name/reset" component={ResetOffsetsPage} />
+            <Route path="/queues" component={QueuesPage} />
+            <Route path="/queues/:name" component={QueuePage} />
             <Route path="/users" component={AccessPage} />
             <Route path="/topics" component={TopicsPage} />
             <Route path="/topics/:topic/settings">

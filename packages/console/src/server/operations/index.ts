@@ -46,6 +46,9 @@ import { readDataFlow } from "./platform/read-data-flow.ts";
 import { readHealth } from "./platform/read-health.ts";
 import { readNeighbours } from "./platform/read-neighbours.ts";
 import { rebuildTable } from "./platform/rebuild-table.ts";
+import { listDeadJobs } from "./queues/list-dead-jobs.ts";
+import { listQueues } from "./queues/list-queues.ts";
+import { redriveQueue } from "./queues/redrive-queue.ts";
 import { checkFilter } from "./records/check-filter.ts";
 import { findPositions } from "./records/find-positions.ts";
 import { offsetsAtTime } from "./records/offsets-at-time.ts";
@@ -113,6 +116,9 @@ export const apiOperations = {
   listSqlNames,
   listSubjects,
   listTables,
+  listQueues,
+  listDeadJobs,
+  redriveQueue,
   listTopics,
   listUsers,
   measureDisk,

@@ -1,0 +1,96 @@
+/** One measurement of `queue.ts`, in its own process. It prints its figures as JSON. */
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { Kafka } from "@samsa/client";
+import { paths } from "@samsa/interop-tests/install";
+import { cpuSecondsOf } from "./cpu.ts";
+import { median } from "./report.ts";
+
+interface MeasuredQueue {
+  add(): Promise<unknown>;
+  /** Returns a function that closes the worker. */
+  work(handler: () => void): () => Promise<unknown>;
+}
+
+const [kind = "", name = "", count = "", address = "", serverPid = ""] = process.argv.slice(2);
+const jobs = Number(count);
+const concurrency = 10;
+const addsAtOnce = 100;
+/** 100 bytes as JSON. */
+const value = { text: "x".repeat(89) };
+const kafka = new Kafka({ brokers: kind === "bullmq" ? "127.0.0.1" : address });
+
+function openSamsa(): MeasuredQueue {
+  const queue = kafka.queue(name);
+  return {
+    add: () => queue.add(value),
+    work(handler) {
+      const worker = kafka.queue(name);
+      const working = worker.work(handler, { concurrency });
+      return () => Promise.all([worker.close(), working]);
+    },
+  };
+}
+
+function openBullmq(): MeasuredQueue {
+  const { Queue, Worker } = createRequire(join(paths.bullmq, "index.js"))("bullmq");
+  const connection = { host: "127.0.0.1", port: Number(address) };
+  const queue = new Queue(name, { connection });
+  return {
+    add: () => queue.add("job", value, { removeOnComplete: true }),
+    work(handler) {
+      const worker = new Worker(name, async () => handler(), { connection, concurrency });
+      return () => worker.close();
+    },
+  };
+}
+
+async function addAll(add: () => Promise<unknown>, atOnce: number): Promise<void> {
+  for (let added = 0; added < jobs; added += atOnce) await Promise.all(Array.from({ length: atOnce }, add));
+}
+
+/** Returns the CPU-µs of the server and of this process for each job. */
+async function cpuOf(work: () => Promise<unknown>): Promise<number[]> {
+  const pids = [Number(serverPid), process.pid];
+  const before = pids.map((pid) => cpuSecondsOf(pid));
+  await work();
+  return pids.map((pid, index) => ((cpuSecondsOf(pid) - Number(before[index])) * 1e6) / jobs);
+}
+
+async function measureCpu(queue: MeasuredQueue): Promise<number[]> {
+  const adding = await cpuOf(() => addAll(queue.add, addsAtOnce));
+  const running = await cpuOf(async () => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    let done = 0;
+    const close = queue.work(() => void (++done === jobs && resolve()));
+    await promise;
+    await close();
+  });
+  return [...adding, ...running];
+}
+
+/** Runs 200 jobs with delays of 4 to 8 seconds beside those that wait for a day. */
+async function measureWaiting(): Promise<object> {
+  const queue = kafka.queue<number>(name);
+  const lateness: number[] = [];
+  const { promise, resolve } = Promise.withResolvers<void>();
+  void queue.work(({ value: dueMs }) => lateness.push(Date.now() - dueMs) === 200 && resolve());
+  for (let delayMs = 4000; delayMs < 8000; delayMs += 20) await queue.add(Date.now() + delayMs, { delayMs });
+  await promise;
+  globalThis.gc?.();
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return { memoryMb: Number(((heapUsed + arrayBuffers) / 1e6).toFixed(1)), latenessMs: median(lateness) };
+}
+
+let figures: object = {};
+if (kind === "fill") {
+  const queue = kafka.queue(name);
+  await addAll(() => queue.add(value, { delayMs: 86_400_000 }), 1000);
+} else if (kind === "wait") figures = await measureWaiting();
+else {
+  const queue = kind === "samsa" ? openSamsa() : openBullmq();
+  // The first round warms both sides up.
+  await measureCpu(queue);
+  figures = await measureCpu(queue);
+}
+process.stdout.write(JSON.stringify(figures), () => process.exit());

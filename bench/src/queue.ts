@@ -1,0 +1,52 @@
+/**
+ * `npm run bench -- queue`: the CPU of server and client for each job, beside BullMQ on Redis with AOF, and a worker's
+ * memory and lateness beside many delayed jobs.
+ */
+import { join } from "node:path";
+import { install } from "@samsa/interop-tests/install";
+import { run, startDaemon } from "@samsa/interop-tests/processes";
+import { freePorts } from "@samsa/interop-tests/targets";
+import { measureOnOneBroker } from "./broker-turn.ts";
+import { median } from "./report.ts";
+
+const sizes = { full: { rounds: 3, jobs: 50_000 }, quick: { rounds: 1, jobs: 20_000 } } as const;
+const neededShare = 0.6;
+const delayedCounts = [1000, 1_000_000];
+
+/** Returns the figures that `queue-work.ts` prints. */
+async function work(...args: readonly (string | number)[]): Promise<Readonly<Record<string, number>>> {
+  const program = ["--expose-gc", join(import.meta.dirname, "queue-work.ts"), ...args.map(String)];
+  return JSON.parse((await run(process.execPath, program, { timeoutMs: 600_000 })).stdout.toString());
+}
+
+export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
+  const { rounds, jobs } = sizes[name];
+  install(["redis", "bullmq"]);
+  await measureOnOneBroker("samsa", async ({ pid, setup: { bootstrap, directory } }) => {
+    const [port = 0] = await freePorts(1);
+    const settings = ["--port", `${port}`, "--bind", "127.0.0.1", "--dir", directory, "--save", ""];
+    const redis = startDaemon("redis-server", [...settings, "--appendonly", "yes"]);
+    await redis.printed(/Ready to accept connections/);
+    const servers = { samsa: [bootstrap, pid], bullmq: [port, redis.process.pid ?? 0] };
+    const totals = { samsa: [] as number[], bullmq: [] as number[] };
+    console.log(
+      "| CPU-µs a job | add: server | add: client | run: server | run: client | total |\n|---|--:|--:|--:|--:|--:|",
+    );
+    for (let round = 1; round <= rounds; round++)
+      for (const kind of ["samsa", "bullmq"] as const) {
+        const figures = Object.values(await work(kind, `jobs-${round}`, jobs, ...servers[kind]));
+        const total = figures.reduce((sum, each) => sum + each, 0);
+        totals[kind].push(total);
+        console.log(`| ${kind} | ${[...figures, total].map((each) => each.toFixed(0)).join(" | ")} |`);
+      }
+    await redis.end("SIGTERM");
+    const share = median(totals.samsa) / median(totals.bullmq);
+    if (share > neededShare) process.exitCode = 1;
+    console.log(`\n${share.toFixed(2)} × BullMQ's CPU (needed ${neededShare})\n`);
+    for (const count of delayedCounts) {
+      await work("fill", `delayed-${count}`, count, bootstrap);
+      const { memoryMb, latenessMs } = await work("wait", `delayed-${count}`, count, bootstrap);
+      console.log(`${count} delayed jobs: ${memoryMb} MB of heap and buffers, median lateness ${latenessMs} ms`);
+    }
+  });
+}

@@ -1,0 +1,166 @@
+/** All queues with their counts, and the page of one, with its dead jobs and their redrive. */
+import { type UseQueryResult, useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { Link } from "wouter";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { PageSection, ScrollableTable } from "../cluster/section.tsx";
+import "./queues.css";
+
+type Queue = ApiResult<"listQueues">[number];
+
+const refreshMs = 3000;
+const counts = { Pending: "pending", Delayed: "delayed", Dead: "dead", Workers: "workers" } as const;
+
+function useQueues(): UseQueryResult<ApiResult<"listQueues">> {
+  return useQuery({ queryKey: ["queues"], queryFn: () => callApi("listQueues", {}), refetchInterval: refreshMs });
+}
+
+export function QueuesPage() {
+  const { data, error } = useQueues();
+  return (
+    <>
+      <PageHeading title="Queues" about="Jobs that workers run, with delays and retries." />
+      {error !== null && <ErrorNotice error={error} />}
+      {error === null && data === undefined && <LoadingNotice what="the queues" />}
+      {data?.length === 0 && (
+        <EmptyState title="There is no queue yet">
+          <p>A program creates one with its first job:</p>
+          <code>await kafka.queue("mails").add(mail)</code>
+        </EmptyState>
+      )}
+      {data !== undefined && data.length > 0 && <QueueTable queues={data} />}
+    </>
+  );
+}
+
+function QueueHealth({ queue: { state, error } }: { readonly queue: Queue }) {
+  if (state === null) return error;
+  if (state.isExpiring) return <span className="mark warn">Jobs will expire</span>;
+  if (state.workers === 0 && state.pending + state.delayed > 0) return <span className="mark warn">No workers</span>;
+  return state.dead > 0 ? <span className="mark warn">Dead jobs</span> : <span className="mark good">Healthy</span>;
+}
+
+function QueueTable({ queues }: { readonly queues: readonly Queue[] }) {
+  return (
+    <ScrollableTable label="Queues">
+      <thead>
+        <tr>
+          <th>Queue</th>
+          <th>State</th>
+          {Object.keys(counts).map((title) => (
+            <th key={title} className="amount">
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {queues.map((queue) => (
+          <tr key={queue.name}>
+            <td>
+              <Link href={`/queues/${nameToPathSegment(queue.name)}`}>{queue.name}</Link>
+            </td>
+            <td>
+              <QueueHealth queue={queue} />
+            </td>
+            {Object.values(counts).map((field) => (
+              <td key={field} className="amount">
+                {queue.state === null ? "unknown" : formatCount(queue.state[field])}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </ScrollableTable>
+  );
+}
+
+export function QueuePage() {
+  const name = resourceNameFromUrl();
+  const { data, error, refetch } = useQueues();
+  const queue = data?.find((each) => each.name === name);
+  const dead = queue?.state?.dead ?? 0;
+  const mayChange = useCanModifyCluster();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <PageHeading title={name} about="A queue of jobs. Pending jobs include the running ones.">
+        {mayChange && dead > 0 && (
+          <button type="button" className="button" onClick={() => setOpen(true)}>
+            Redrive …
+          </button>
+        )}
+      </PageHeading>
+      {error !== null && <ErrorNotice error={error} />}
+      {error === null && data === undefined && <LoadingNotice what="the queue" />}
+      {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
+      {queue !== undefined && <QueueTable queues={[queue]} />}
+      {dead > 0 && <DeadJobs name={name} count={dead} />}
+      {isOpen && (
+        <ConfirmChangeDialog
+          title={`Redrive the dead jobs of ${name}?`}
+          command={["queues", "redrive", name]}
+          action="Redrive the jobs"
+          change={() => callApi("redriveQueue", { name })}
+          done={() => {
+            setOpen(false);
+            void refetch();
+          }}
+          close={() => setOpen(false)}
+        >
+          <p>All dead jobs become pending, and get all their attempts again. Fix the cause of their errors first.</p>
+        </ConfirmChangeDialog>
+      )}
+    </>
+  );
+}
+
+function DeadJobs({ name, count }: { readonly name: string; readonly count: number }) {
+  const response = useQuery({
+    queryKey: ["dead jobs", name, count],
+    queryFn: () => callApi("listDeadJobs", { name }),
+    placeholderData: (previous) => previous,
+  });
+  return (
+    <PageSection title="Dead jobs" what="the dead jobs" response={response}>
+      {(jobs) => (
+        <>
+          <ScrollableTable label="Oldest dead jobs">
+            <thead>
+              <tr>
+                <th>Dead since</th>
+                <th>Error</th>
+                <th className="amount">Attempts</th>
+                <th>Value</th>
+                <th>Id</th>
+              </tr>
+            </thead>
+            <tbody className="dead-jobs">
+              {jobs.map(({ id, timestamp, error, attempts, value }, index) => (
+                // biome-ignore lint/suspicious/noArrayIndexKey: a job that ran twice can be dead twice.
+                <tr key={index}>
+                  <td>{new Date(timestamp).toLocaleString("en-GB")}</td>
+                  <td className="job-text">{error}</td>
+                  <td className="amount">{attempts}</td>
+                  <td className="job-text">
+                    <code>{value}</code>
+                  </td>
+                  <td>{id}</td>
+                </tr>
+              ))}
+            </tbody>
+          </ScrollableTable>
+          <p className="quiet">
+            {jobs.length < count && `These are the oldest ${jobs.length} of ${formatCount(count)}. `}
+            The topic <Link href={`/topics/${name}.dead`}>{name}.dead</Link> has all, with their headers.
+          </p>
+        </>
+      )}
+    </PageSection>
+  );
+}

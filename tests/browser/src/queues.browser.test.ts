@@ -1,0 +1,30 @@
+/** The counts of a queue, its dead jobs with their errors, and their redrive. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { PermanentError } from "@samsa/client";
+import { checkAccessibility } from "./check-access.ts";
+import { openConsole } from "./console-under-test.ts";
+
+const { kafka, openPage } = await openConsole();
+
+test("a queue's page shows its dead jobs with their errors, and redrives them", async () => {
+  const mails = kafka.queue("mails");
+  await mails.add({ to: "ann@example.com", subject: "Your order" });
+  await mails.add({ to: "bob@example.com" }, { delayMs: 86_400_000 });
+  await mails.work(() => {
+    void mails.close();
+    throw new PermanentError("550 <b>no such mailbox</b>");
+  });
+  const page = await openPage("/queues");
+  await page.getByRole("row", { name: "mails No workers 0 1 1 0" }).getByRole("link").click();
+  await page.getByRole("cell", { name: "550 <b>no such mailbox</b>" }).waitFor();
+  await checkAccessibility(page);
+  await page.setViewportSize({ width: 1280, height: 800 });
+  const header = await page.getByRole("banner").boundingBox();
+  assert(header !== null && header.height < 60, "the header has one line");
+  await page.getByRole("button", { name: "Redrive …" }).click();
+  await page.getByRole("button", { name: "Redrive the jobs" }).click();
+  await page.getByRole("row", { name: "mails No workers 1 1 0 0" }).waitFor();
+  assert.deepEqual(await mails.counts(), { pending: 1, delayed: 1, dead: 0 });
+  await page.close();
+});
