@@ -78,6 +78,7 @@ const consoleInputs: Readonly<Record<string, object>> = {
   findPositions: { partitions: [0] },
   planReset: { topics: [{ name: "pay" }] },
   produceRecord: { value: "" },
+  readNewestRows: { isLatest: false },
   changeSetting: { value: "123456789" },
 };
 const statements = [
