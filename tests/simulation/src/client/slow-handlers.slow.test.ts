@@ -91,6 +91,24 @@ test("close finishes the waiting records before one that has started, so that no
     assert.deepEqual([committed?.offset, seen.length], [16, 16]);
   }));
 
+for (const handlerMs of [30, 300])
+  test(`with a long backlog of one key and handlers of ${handlerMs} ms, close commits every finished record`, () =>
+    scene.play(async () => {
+      const topic = `skewed-${handlerMs}`;
+      await write(
+        topic,
+        Array.from({ length: 4000 }, (_, index) => `0 ${index % 2 === 0 ? "busy" : index} ${index}`),
+      );
+      let finished = 0;
+      const consumer = consumerOf(topic);
+      const running = consumer.run(({ key }) => sleep(key === "busy" ? handlerMs : 1).then(() => finished++));
+      await sleep(10_000);
+      await consumer.close();
+      await running;
+      const [committed] = await scene.kafka.admin().groups.offsets(topic);
+      assert.equal(committed?.offset, finished);
+    }));
+
 test("records that wait for their key do not start while paused, or after a seek", () =>
   scene.play(async () => {
     await write("paused", busy(50));

@@ -13,7 +13,7 @@ import { PartitionRun } from "./partition-run.ts";
 import { backoffAfter, defaultBackoffMs, defaultConcurrency, isPermanentError, type RunOptions } from "./retries.ts";
 
 /** The limits for records that wait for their key or a retry. A full partition is not read on, but the others are. */
-const waitingMax = { partitionRecords: 1000, partitionBytes: 8_388_608, records: 10_000, bytes: 33_554_432 };
+const waitingMax = { partitionBytes: 8_388_608, records: 10_000, bytes: 33_554_432 };
 const pauseCheckMs = 100;
 
 export interface ConsumerRunContext<Record> {
@@ -88,8 +88,9 @@ export class ConsumerRun<Record> {
     const { state, raw } = taken;
     const partition = this.#partitions.get(state) ?? this.#addPartition(state);
     this.#count(taken, partition, 1);
-    return this.#runner.add(raw.key === null ? undefined : `${state.name} ${raw.key.toString("latin1")}`, async () => {
-      if (await this.#process(taken, partition)) markRecordProcessed(taken);
+    const key = raw.key === null ? undefined : `${state.name} ${raw.key.toString("latin1")}`;
+    return this.#runner.add(key, async (hasWaited) => {
+      if (await this.#process(taken, partition, hasWaited)) markRecordProcessed(taken);
       else partition.leave(taken);
       this.#count(taken, partition, -1);
     });
@@ -113,20 +114,25 @@ export class ConsumerRun<Record> {
     partition.records += change;
     partition.bytes += bytes;
     if (partition.isStopped) return;
-    const { partitionRecords, partitionBytes } = waitingMax;
     const wasFull = state.isFull;
-    state.isFull = this.#isOver(partition.records, partitionRecords, partition.bytes, partitionBytes);
+    state.isFull = this.#isOver(
+      partition.records,
+      partition.waitingRecordsMax,
+      partition.bytes,
+      waitingMax.partitionBytes,
+    );
     if (wasFull && !state.isFull) this.#context.ready.wake();
   }
 
   /** Resolves with whether the record is finished. */
-  async #process(taken: RecordInProgress, partition: PartitionRun): Promise<boolean> {
+  async #process(taken: RecordInProgress, partition: PartitionRun, hasWaited: boolean): Promise<boolean> {
     const { world, logger, handlerTimeoutMs, prepared, decoded, handle, failed } = this.#context;
     const { state, raw } = taken;
     for (let number = 1; ; number++) {
       while (state.isPaused && this.#continues(partition)) await this.#wait(partition, pauseCheckMs);
       if (this.#runner.hasFailed || !partition.mayStart(taken)) return false;
       const attempt = partition.begin(taken, number);
+      const startedMs = hasWaited ? world.clock.monotonicMs() : 0;
       let error: unknown;
       try {
         const preparing = prepared(taken);
@@ -143,6 +149,7 @@ export class ConsumerRun<Record> {
         }
       } finally {
         partition.end(attempt);
+        if (hasWaited) partition.measured(world.clock.monotonicMs() - startedMs);
       }
       if (attempt.isInterrupted) return false;
       if (number >= this.#options.attempts || isPermanentError(error)) return failed(taken, error).then(() => true);

@@ -27,8 +27,8 @@ export class KeyOrderedRunner {
     return this.#concurrency - this.#slotsUsed;
   }
 
-  /** Resolves when a slot is free. */
-  async add(key: string | undefined, work: () => Promise<void>): Promise<void> {
+  /** Resolves when a slot is free. `work` is told whether it has waited for its key. */
+  async add(key: string | undefined, work: (hasWaited: boolean) => Promise<void>): Promise<void> {
     this.#unfinished++;
     const before = key === undefined ? undefined : this.#last.get(key);
     const running = this.#run(before, work);
@@ -58,11 +58,11 @@ export class KeyOrderedRunner {
   }
 
   /** Never rejects. */
-  async #run(before: Promise<void> | undefined, work: () => Promise<void>): Promise<void> {
+  async #run(before: Promise<void> | undefined, work: (hasWaited: boolean) => Promise<void>): Promise<void> {
     if (before !== undefined) await before;
     await this.#acquireSlot();
     try {
-      if (!this.hasFailed) await work();
+      if (!this.hasFailed) await work(before !== undefined);
     } catch (error) {
       this.#failure ??= { error };
       this.#failed();

@@ -13,7 +13,13 @@ import { Sleepers } from "./retries.ts";
  * A committed offset cannot pass a waiting record, so the finished records after it would be delivered again. Such
  * records therefore still start for this long after a stop.
  */
-const drainMsMax = 5000;
+const drainMsMax = 25_000;
+/** No more records wait than one key finishes in this time, so that `drainMsMax` is enough. */
+const backlogMsMax = 15_000;
+const waitingRecordsMax = 1000;
+/** The estimate for a handler, until a record that has waited for its key is finished. */
+const firstHandlerMs = 250;
+const newSampleWeight = 1 / 4;
 
 export class PartitionRun {
   readonly sleepers: Sleepers;
@@ -26,6 +32,8 @@ export class PartitionRun {
   /** So many records start after a stop, however long they take. */
   #drainsLeft: number;
   #lastStartedOffset = -1;
+  /** The moving average for records that have waited for their key. */
+  #handlerMs: number | undefined;
   #firstLeftOffset = Number.POSITIVE_INFINITY;
 
   constructor(clock: Clock, concurrency: number) {
@@ -36,6 +44,16 @@ export class PartitionRun {
 
   get isStopped(): boolean {
     return this.#stop !== undefined;
+  }
+
+  get waitingRecordsMax(): number {
+    return Math.min(waitingRecordsMax, backlogMsMax / (this.#handlerMs ?? firstHandlerMs));
+  }
+
+  /** Called for each attempt of a record that has waited for its key. */
+  measured(durationMs: number): void {
+    const average = this.#handlerMs ?? durationMs;
+    this.#handlerMs = average + (durationMs - average) * newSampleWeight;
   }
 
   stop(reason: string): void {
