@@ -29,6 +29,7 @@ import { type KafkaOptions, type KafkaSettings, resolveKafkaSettings } from "./k
 import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
 import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
 import type { QueueOptions } from "./queue/queue-options.ts";
+import type { StoppableWorker } from "./queue/queue-worker.ts";
 import { resolveShareConsumerSettings, type ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 import { textOrBytes, type ValueType } from "./values/value-type.ts";
 
@@ -73,6 +74,7 @@ export class Kafka {
   readonly #activity: ClientActivityRecorder;
   readonly #parts = new Set<Part>();
   readonly #queues = new Set<Part>();
+  readonly #workers = new Set<StoppableWorker>();
   /** The number of producers and consumers so far. */
   #numbers = 0;
   #deadLetters: DeadLetterWriter | undefined;
@@ -228,7 +230,7 @@ export class Kafka {
   queue<Value = unknown>(name: string, options: QueueOptions<Value> = {}): Queue<Value> {
     const closed = (part: Part) => void this.#queues.delete(part);
     const queue = new Queue<Value>(
-      { kafka: this, world: this.#cluster.world, logger: this.#logger, closed },
+      { kafka: this, world: this.#cluster.world, logger: this.#logger, workers: this.#workers, closed },
       name,
       options,
     );
@@ -313,13 +315,21 @@ export class Kafka {
     return this.#deadLetters.write(topic, record, group);
   }
 
+  /** A job that closes the client does not wait for its own worker. */
+  async #stopWorkers({ timeoutMs = Number.POSITIVE_INFINITY, signal }: CallOptions): Promise<void> {
+    const deadline = new Deadline(this.#cluster.world.clock, timeoutMs, signal);
+    const stops = Array.from(this.#workers, (worker) => [worker.isCalling, worker.stop(deadline)] as const);
+    for (const [isCalling, stopping] of stops) if (!isCalling) await stopping;
+  }
+
   /**
-   * Closes the queues, the producers and consumers, then the connections. It can be called several times. Rejects if a sent record
-   * could not be delivered; everything is closed even then.
+   * Closes the queues, the producers and consumers, then the connections. It can be called several times. Rejects if a
+   * sent record could not be delivered; everything is closed even then.
    */
   async close(options: CallOptions = {}): Promise<void> {
     const closeAll = (parts: Set<Part>) => Promise.allSettled(Array.from(parts, (part) => part.close(options)));
-    // Running jobs still need producers.
+    // Running jobs still need producers, and other queues for their successors.
+    if (this.#workers.size > 0) await this.#stopWorkers(options);
     const closed = this.#queues.size > 0 ? await closeAll(this.#queues) : [];
     closed.push(...(await closeAll(this.#parts)));
     this.#activity.close();

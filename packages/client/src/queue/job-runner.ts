@@ -5,11 +5,13 @@
  */
 import { type Logger, messageOf, type World } from "@samsa/env";
 import { CallContext } from "#callers";
+import { Deadline } from "../cluster/deadline.ts";
 import { ReceivedRecord } from "../consumer/received-record.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
 import { backoffAfter, isPermanentError, PermanentError } from "../consumer/running/retries.ts";
 import { traceRecordHandler } from "../diagnostics/traced-processing.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
+import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
 import { lockLostReason } from "../share-consumer/share-run.ts";
 import { createRecordOrigin, prepareDeserialization } from "../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../values/value-type.ts";
@@ -19,6 +21,8 @@ import type { Job, WorkOptions } from "./queue-options.ts";
 
 /** This delivery counts as a failed attempt, so the broker's delivery limit is never reached. */
 const failingDelivery = 3;
+const rescueMsMax = 10_000;
+const handOverMsMax = 2000;
 export const errorCharactersMax = 1000;
 
 export interface JobRunnerContext<Value> {
@@ -31,20 +35,29 @@ export interface JobRunnerContext<Value> {
 
 interface Running {
   readonly taken: RecordInProgress;
+  readonly record: StoredJob;
   readonly id: string;
   readonly attempt: Attempt;
 }
 
 export class JobRunner<Value> {
   readonly #context: JobRunnerContext<Value>;
+  readonly #consumer: ShareConsumer<unknown, unknown>;
   readonly #options: Required<WorkOptions>;
   readonly #call: (record: StoredJob, running: Running) => unknown;
   readonly #callers = new CallContext<Attempt>();
-  readonly #attempts = new Set<Attempt>();
+  readonly #running = new Map<Attempt, Running>();
+  readonly #rescues = new Set<Promise<void>>();
   #isAbandoned = false;
 
-  constructor(context: JobRunnerContext<Value>, handler: (job: Job<Value>) => unknown, options: Required<WorkOptions>) {
+  constructor(
+    context: JobRunnerContext<Value>,
+    consumer: ShareConsumer<unknown, unknown>,
+    handler: (job: Job<Value>) => unknown,
+    options: Required<WorkOptions>,
+  ) {
     this.#context = context;
+    this.#consumer = consumer;
     this.#options = options;
     const call = (record: StoredJob, running: Running): Promise<unknown> => {
       const handling = this.#callers.run(running.attempt, () => this.#handle(handler, record, running));
@@ -56,37 +69,70 @@ export class JobRunner<Value> {
   /** Whether the caller belongs to the handler of a running job. */
   get isCalling(): boolean {
     const attempt = this.#callers.current;
-    return attempt !== undefined && this.#attempts.has(attempt);
+    return attempt !== undefined && this.#running.has(attempt);
   }
 
-  /** The running jobs are left to other workers. */
-  abandon(): void {
+  /** The running jobs are left to other workers; closing the consumer releases them. Never rejects. */
+  async abandon(): Promise<void> {
+    const { world, writer } = this.#context;
     this.#isAbandoned = true;
-    for (const attempt of this.#attempts) attempt.interrupt("the queue is closed");
+    const handOvers = Array.from(this.#running.values(), async ({ taken, record, attempt }) => {
+      attempt.interrupt("the queue is closed");
+      // A rolling deploy can interrupt a job several times. The deliveries of a copy count from the start.
+      if (taken.deliveryCount + 1 < failingDelivery || taken.locked.isLost) return;
+      await writer.write(copyJob(record));
+      taken.settle("accept");
+    });
+    await new Deadline(world.clock, handOverMsMax).wait(Promise.allSettled(handOvers));
   }
 
   /** Never rejects. */
   async run(taken: RecordInProgress): Promise<void> {
+    if (taken.deliveryCount >= failingDelivery) return this.#rescue(taken);
+    if (this.#rescues.size > 0) {
+      const deadline = new Deadline(this.#context.world.clock, rescueMsMax);
+      while (this.#rescues.size > 0 && !deadline.isOver) await deadline.wait(Promise.all(this.#rescues));
+    }
+    return this.#run(taken);
+  }
+
+  /**
+   * Other jobs wait until this one is copied and accepted. If their handlers kill the process too, the broker would
+   * otherwise reach its delivery limit, and discard the job.
+   */
+  async #rescue(taken: RecordInProgress): Promise<void> {
+    const rescuing = this.#run(taken).then(() => this.#consumer.flush({ timeoutMs: rescueMsMax }).catch(() => {}));
+    this.#rescues.add(rescuing);
+    await rescuing;
+    this.#rescues.delete(rescuing);
+  }
+
+  async #run(taken: RecordInProgress): Promise<void> {
     const { world, writer } = this.#context;
     const { topic, partition } = taken.locked.partition;
     const { offset, timestamp, key, value, leaderEpoch, headers } = taken.raw;
     const record = new ReceivedRecord({ topic, partition, offset, timestamp, key, value, leaderEpoch }, headers);
     const fields = readJobFields(record);
     const isHeld = (): boolean => !taken.locked.isLost && !this.#isAbandoned;
-    let isDone = true;
+    let isDone = false;
     if (fields.at > world.clock.nowMs()) isDone = await writer.writeCopy(copyJob(record), isHeld);
-    else {
+    else if (isHeld()) {
       const attempt = new Attempt(fields.attempt);
+      const running = { taken, record, id: fields.id, attempt };
       taken.onLost = () => attempt.interrupt(lockLostReason);
-      this.#attempts.add(attempt);
+      this.#running.set(attempt, running);
       try {
-        await this.#call(record, { taken, id: fields.id, attempt });
+        await this.#call(record, running);
+        this.#running.delete(attempt);
+        // A handler may return early when its signal aborts.
+        isDone = !attempt.isInterrupted;
       } catch (error) {
+        this.#running.delete(attempt);
         isDone = isHeld() && (await this.#retryOrGiveUp(record, fields, error, isHeld));
       }
-      this.#attempts.delete(attempt);
     }
-    taken.settle(isDone ? "accept" : "release");
+    if (isDone) taken.settle("accept");
+    else if (!this.#isAbandoned) taken.settle("release");
   }
 
   async #handle(handler: (job: Job<Value>) => unknown, record: StoredJob, running: Running): Promise<unknown> {

@@ -10,12 +10,16 @@ import type { Job, WorkOptions } from "./queue-options.ts";
 const fetchBytesMin = 32_768;
 const fetchBytesPerSlot = 1024;
 
+/** What `kafka.close()` needs of a worker. */
+export type StoppableWorker = Pick<QueueWorker<unknown>, "stop" | "isCalling">;
+
 export class QueueWorker<Value> {
   /** Resolves when the worker has ended after `stop`. Rejects if it cannot read its topics. */
   readonly ended: Promise<void>;
   readonly #runner: JobRunner<Value>;
   readonly #stopping = new AbortController();
   readonly #abandoned = Promise.withResolvers<void>();
+  #handingOver: Promise<void> | undefined;
 
   constructor(
     context: JobRunnerContext<Value> & DelayMoverContext,
@@ -24,14 +28,14 @@ export class QueueWorker<Value> {
   ) {
     const { kafka, queue } = context;
     const concurrency = options.concurrency ?? defaultConcurrency;
-    this.#runner = new JobRunner(context, handler, {
+    const fetchBytesMax = Math.max(fetchBytesMin, Math.min(concurrency, 1024) * fetchBytesPerSlot);
+    const consumer = kafka.shareConsumer({ group: queue, topics: queue, handlerTimeoutMs: 0, fetchBytesMax });
+    this.#runner = new JobRunner(context, consumer, handler, {
       concurrency,
       attempts: options.attempts ?? 10,
       backoffMs: options.backoffMs ?? defaultBackoffMs,
       timeoutMs: options.timeoutMs ?? 900_000,
     });
-    const fetchBytesMax = Math.max(fetchBytesMin, Math.min(concurrency, 1024) * fetchBytesPerSlot);
-    const consumer = kafka.shareConsumer({ group: queue, topics: queue, handlerTimeoutMs: 0, fetchBytesMax });
     this.ended = this.#run(consumer, new DelayMover(context), concurrency);
   }
 
@@ -44,7 +48,7 @@ export class QueueWorker<Value> {
     this.#stopping.abort();
     const ended = this.ended.catch(() => {});
     await deadline.within(ended, "the jobs did not end").catch(() => {
-      this.#runner.abandon();
+      this.#handingOver ??= this.#runner.abandon();
       this.#abandoned.resolve();
     });
     await ended;
@@ -56,9 +60,10 @@ export class QueueWorker<Value> {
     const running = consumer.runUndecoded((taken) => this.#runner.run(taken), concurrency, signal);
     // If one of the two fails, the other ends too.
     const outcomes = await Promise.allSettled([
-      Promise.race([running, this.#abandoned.promise]).finally(() => {
+      Promise.race([running, this.#abandoned.promise]).finally(async () => {
         this.#stopping.abort();
-        return consumer.close();
+        await this.#handingOver;
+        await consumer.close();
       }),
       mover.run().finally(() => this.#stopping.abort()),
       stopped.then(() => mover.close()),

@@ -33,12 +33,14 @@ import {
 } from "./queue-options.ts";
 import { configureQueueGroup, createQueueTopics } from "./queue-setup.ts";
 import { deadJobBatches, type QueueCounts, readQueueCounts, successful } from "./queue-state.ts";
-import { QueueWorker } from "./queue-worker.ts";
+import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
 
 export interface QueueContext {
   readonly kafka: Kafka;
   readonly world: World;
   readonly logger: Logger;
+  /** The workers of all queues of the client. */
+  readonly workers: Set<StoppableWorker>;
   readonly closed: (queue: Queue<never>) => void;
 }
 
@@ -103,7 +105,7 @@ export class Queue<Value> {
    * dead after its last attempt or a `PermanentError`.
    */
   async work(handler: (job: Job<Value>) => unknown, options: WorkOptions = {}): Promise<void> {
-    const { kafka, world, logger } = this.#context;
+    const { kafka, world, logger, workers } = this.#context;
     checkOptions("queue.work", options, workOptionRules, logger);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
     try {
@@ -116,7 +118,11 @@ export class Queue<Value> {
     const context = { kafka, world, logger, queue: this.name, writer: this.#writer, type: this.#type };
     const worker = new QueueWorker(context, handler, options);
     this.#workers.add(worker);
-    await worker.ended.finally(() => this.#workers.delete(worker));
+    workers.add(worker);
+    await worker.ended.finally(() => {
+      this.#workers.delete(worker);
+      workers.delete(worker);
+    });
   }
 
   /** Returns the numbers of pending, delayed and dead jobs. */

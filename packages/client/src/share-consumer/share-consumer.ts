@@ -315,7 +315,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
       if (this.#closing !== undefined) return undefined;
       if (stopping?.aborted === true) {
         await this.#fetcher.stopFetching();
-        if (!this.#fetcher.hasReady) return undefined;
+        return this.#take({ isReadyOnly: true });
       }
       const failure = this.#failure;
       this.#failure = undefined;
@@ -327,10 +327,10 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     }
   }
 
-  #take(): RecordInProgress | undefined {
+  #take({ isReadyOnly = false } = {}): RecordInProgress | undefined {
     for (;;) {
       try {
-        return this.#fetcher.take();
+        return isReadyOnly ? this.#fetcher.takeReady() : this.#fetcher.take();
       } catch (error) {
         if (!KafkaError.is(error)) throw error;
         this.#context.logger.error("Corrupt records are rejected, so that they are not delivered again", {

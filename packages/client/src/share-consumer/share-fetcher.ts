@@ -72,6 +72,15 @@ export class ShareFetcher {
 
   /** Returns the next prefetched record. If there is none, it starts to fetch until some have arrived. */
   take(): RecordInProgress | undefined {
+    const taken = this.takeReady();
+    if (taken !== undefined) return taken;
+    this.#isHungry = true;
+    this.#wake();
+    return undefined;
+  }
+
+  /** Returns the next prefetched record, and starts no fetch. */
+  takeReady(): RecordInProgress | undefined {
     this.#isResting = false;
     const nowMs = this.#options.cluster.world.clock.monotonicMs();
     for (let [first] = this.#ready; first !== undefined; [first] = this.#ready) {
@@ -81,12 +90,10 @@ export class ShareFetcher {
       if (taken !== undefined) return taken;
       this.#ready.shift();
     }
-    this.#isHungry = true;
-    this.#wake();
     return undefined;
   }
 
-  /** Whether `take` has a record without a fetch. */
+  /** Whether acquired offsets are left. They may all be transaction markers. */
   get hasReady(): boolean {
     return this.#ready.some(({ hasUndelivered }) => hasUndelivered);
   }

@@ -5,7 +5,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as passes } from "node:timers/promises";
-import { Kafka, KafkaError, type ShareConsumerOptions, type ShareRecord, text } from "@samsa/client";
+import { type Job, Kafka, KafkaError, type ShareConsumerOptions, type ShareRecord, text } from "@samsa/client";
+import { eventuallyEquals } from "../connect/conditions.ts";
 import { run } from "../processes.ts";
 import {
   brokerUnderTest,
@@ -241,4 +242,21 @@ test("a share consumer continues after a broker outage", async () => {
   }
   await consumer.close();
   assert.deepEqual(seen, ["0", "after"]);
+});
+
+test("a queue delays, retries, gives up and redrives a job", async () => {
+  await using queue = kafka.queue<string>("jobs");
+  const dueMs = Date.now() + 1000;
+  const id = await queue.add("mail", { delayMs: 1000 });
+  const seen: string[] = [];
+  const handler = (job: Job<string>): void => {
+    seen.push(`${job.id} ${job.attempt}${Date.now() < dueMs ? " early" : ""}`);
+    if (seen.length <= 2) throw new Error("the provider is down");
+  };
+  const working = queue.work(handler, { attempts: 2, backoffMs: 200 });
+  await eventuallyEquals(() => queue.counts(), { pending: 0, delayed: 0, dead: 1 });
+  assert.equal(await queue.redrive(), 1);
+  await eventuallyEquals(() => queue.counts(), { pending: 0, delayed: 0, dead: 0 });
+  await Promise.all([queue.close(), working]);
+  assert.deepEqual(seen, [`${id} 1`, `${id} 2`, `${id} 1`]);
 });

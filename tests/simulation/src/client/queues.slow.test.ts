@@ -150,21 +150,80 @@ test("workers share slow jobs, and a deploy waits for them and runs none twice",
     await untilCounts("deploy", { pending: 0, delayed: 0, dead: 0 });
   }));
 
-test("a job whose workers are lost twice fails an attempt, and their signals abort", () =>
+test("a job that is running at kafka.close() can add its successor to another queue", () =>
   scene.play(async () => {
-    await scene.kafka.queue("lost").add("job");
-    const seen: Job<string>[] = [];
-    for (let round = 1; round <= 3; round++) {
-      const worker = startWorker<string>("lost", (job) => (seen.push(job) < 3 ? new Promise(() => {}) : undefined), {
-        timeoutMs: 0,
+    const kafka = scene.connect({ logger: silentLogger });
+    const [first, second] = [kafka.queue("first"), kafka.queue("second")];
+    await first.add("job");
+    let isRunning = false;
+    const handler = async (): Promise<void> => {
+      isRunning = true;
+      await sleep(5000);
+      await second.add("successor");
+    };
+    const working = first.work(handler, { attempts: 1 });
+    await until("the job has started", () => isRunning);
+    await Promise.all([kafka.close(), working]);
+    await untilCounts("first", { pending: 0, delayed: 0, dead: 0 });
+    await untilCounts("second", { pending: 1, delayed: 0, dead: 0 });
+  }));
+
+test("a worker ends if its last fetch acquires a transaction marker", () =>
+  scene.play(async () => {
+    const producer = scene.kafka.producer({ transactionalId: "markers" });
+    const queue = scene.kafka.queue("markers");
+    const add = () => producer.transaction((transaction) => queue.add("job", { transaction }));
+    for (let waitMs = 1000; waitMs < 1500; waitMs += 125) {
+      const worker = startWorker("markers", () => {});
+      await add();
+      await untilCounts("markers", { pending: 0, delayed: 0, dead: 0 });
+      await sleep(waitMs);
+      let hasEnded = false;
+      void worker.stop().then(() => {
+        hasEnded = true;
       });
+      await add();
+      await until("the worker has ended", () => hasEnded);
+    }
+  }));
+
+test("a job that outlasts the close timeout of worker after worker loses no attempt, and its signals abort", () =>
+  scene.play(async () => {
+    const id = await scene.kafka.queue("long").add("job");
+    const seen: Job<string>[] = [];
+    const handler = (job: Job<string>): Promise<void> =>
+      new Promise((resolve, reject) => {
+        // The handlers return early, throw, or ignore the signal.
+        const onAbort = [() => resolve(), reject, () => {}][seen.push(job) % 3];
+        job.signal.addEventListener("abort", () => onAbort?.());
+      });
+    for (let round = 1; round <= 7; round++) {
+      const worker = startWorker("long", handler, { attempts: 1 });
       await until("the job has started", () => seen.length === round);
       await worker.stop(1000);
     }
-    assert.deepEqual(
-      seen.map(({ attempt, signal }) => `${attempt} ${signal.aborted}`),
-      ["1 true", "1 true", "2 false"],
-    );
+    for (const job of seen) assert.deepEqual([job.id, job.attempt, job.signal.aborted], [id, 1, true]);
+    await untilCounts("long", { pending: 1, delayed: 0, dead: 0 });
+  }));
+
+test("a job whose workers are lost twice fails an attempt before another handler can kill the third worker", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue("lost");
+    await queue.add("killer");
+    for (let round = 1; round <= 2; round++) {
+      await using consumer = scene.kafka.shareConsumer({ group: "lost", topics: "lost" });
+      for await (const _ of consumer) break;
+    }
+    await queue.add("next");
+    const events: string[] = [];
+    const kafka = scene.connect({ logger: silentLogger });
+    const working = kafka.queue("lost").work(({ value, attempt }) => {
+      events.push(`${value} ${attempt} after ${kafka.statistics().recordsSent} copies`);
+    });
+    await until("both jobs have run", () => events.length === 2);
+    await Promise.all([kafka.close(), working]);
+    assert.equal(events[0], "next 1 after 1 copies");
+    assert.match(String(events[1]), /^killer 2/);
   }));
 
 test("a minute's outage of the handler's database or of the broker makes no job dead", () =>
