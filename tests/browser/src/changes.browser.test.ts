@@ -15,6 +15,7 @@ for (const event of [
   { op: "c", before: null, after: lamp },
   { op: "c", before: null, after: chair },
   { op: "u", before: chair, after: { ...chair, price: "68.36" } },
+  { op: "u", before: null, after: { ...lamp, price: "21.00" } },
   { op: "d", before: lamp, after: null },
 ])
   await producer.transaction(async () => {
@@ -27,9 +28,25 @@ test("change events are shown as rows with their changed fields, and are found b
   await page.getByText('delete id: 1 name: "Lamp" price: "19.90"').waitFor();
   await page.getByRole("searchbox").fill("price > 50");
   await page.getByRole("searchbox").press("Enter");
-  await page.getByText("1 found in 4 messages").waitFor();
+  await page.getByText("1 found in 5 messages").waitFor();
   await page.locator(".record .changed-field").click();
   assert.deepEqual(await page.locator(".row-change .changed-field").allTextContents(), ['"45.00" → "68.36"']);
   await checkAccessibility(page);
+  await page.close();
+});
+
+test("an update without the old row is compared with the previous record of its key", async () => {
+  const page = await openPage("/topics/products");
+  await page.getByText('update id: 1 name: "Lamp" price: "21.00"').click();
+  await page.getByText("Compared with the previous record of this key.").waitFor();
+  assert.deepEqual(await page.locator(".row-change .changed-field").allTextContents(), ['"19.90" → "21.00"']);
+  await page.close();
+});
+
+test("an empty search names the field that no record has", async () => {
+  const page = await openPage("/topics/products");
+  await page.getByRole("searchbox").fill("prize > 50");
+  await page.getByRole("searchbox").press("Enter");
+  await page.getByText("None of the newest messages has the field prize.").waitFor();
   await page.close();
 });

@@ -50,6 +50,8 @@ import { listDeadJobs } from "./queues/list-dead-jobs.ts";
 import { listQueues } from "./queues/list-queues.ts";
 import { redriveQueue } from "./queues/redrive-queue.ts";
 import { checkFilter } from "./records/check-filter.ts";
+import { compareRow } from "./records/compare-row.ts";
+import { findMissingFields } from "./records/find-missing-fields.ts";
 import { findPositions } from "./records/find-positions.ts";
 import { offsetsAtTime } from "./records/offsets-at-time.ts";
 import { produceRecord } from "./records/produce-record.ts";
@@ -85,6 +87,7 @@ export const apiOperations = {
   changeSetting,
   checkConnector,
   checkFilter,
+  compareRow,
   checkSchema,
   countLag,
   createTopic,
@@ -105,6 +108,7 @@ export const apiOperations = {
   explainAccess,
   findHangingTransactions,
   findLateGroups,
+  findMissingFields,
   findPositions,
   listConnectorPlugins,
   listConnectors,

@@ -27,6 +27,8 @@ const operations: ReadonlyMap<unknown, RowChangeDto["operation"]> = new Map([
 const eventBytesMax = 256 * 1024;
 const fieldsMax = 200;
 const valueLengthMax = 200;
+/** PostgreSQL does not send a large value that an update leaves unchanged. */
+const unavailableValue = '"__debezium_unavailable_value"';
 
 interface ChangeEvent {
   readonly operation: RowChangeDto["operation"];
@@ -64,16 +66,24 @@ export function formatRowFields(row: PlainObject, before?: PlainObject): RowFiel
     .map(([name, field]) => {
       const value = printJson(field);
       const old = before !== undefined && Object.hasOwn(before, name) ? printJson(before[name]) : value;
-      return { name: cut(name), value: cut(value), ...(old !== value && { before: cut(old) }) };
+      const isChanged = old !== value && old !== unavailableValue && value !== unavailableValue;
+      return { name: cut(name), value: cut(value), ...(isChanged && { before: cut(old) }) };
     });
 }
 
-/** Returns undefined unless the value is a change event in JSON. */
-export function toRowChangeDto(value: Buffer | string | null): RowChangeDto | undefined {
+function parseChangeEvent(value: Buffer | string | null): ChangeEvent | undefined {
   if (value === null || value.length > eventBytesMax || !value.includes('"op"')) return undefined;
-  const event = changeEventOf(parseJsonWithBigints(value.toString()));
+  return changeEventOf(parseJsonWithBigints(value.toString()));
+}
+
+/** Returns undefined unless the value is a change event in JSON. `previous`: the value of its key's previous record. */
+export function toRowChangeDto(
+  value: Buffer | string | null,
+  previous: Buffer | null = null,
+): RowChangeDto | undefined {
+  const event = parseChangeEvent(value);
   if (event === undefined) return undefined;
-  const { operation, before, after } = event;
+  const { operation, after, before = parseChangeEvent(previous)?.after } = event;
   const fields = formatRowFields(after ?? before ?? {}, after && before);
   return { operation, fields, isCompared: operation !== "update" || before !== undefined };
 }

@@ -70,7 +70,7 @@ function withoutCurlyQuotes(bare: string): string {
   return /^[“„”‘‚’]/u.test(bare) ? bare.slice(1, -1) : bare;
 }
 
-/** A number that is compared by `=` or `<>` matches the same digits as a text, too: `id = 4711` finds `"4711"`. */
+/** A number that is compared by `=` or `<>` matches the same digits as a text, too: `price = 68.3` finds `"68.30"`. */
 function comparisonInCel(words: readonly FilterToken[], index: number): string {
   const isWhole = (at: number): boolean =>
     words[at]?.kind === "number" &&
@@ -78,7 +78,7 @@ function comparisonInCel(words: readonly FilterToken[], index: number): string {
     !calculations.has(words[at + 1]?.text ?? "");
   const { text: word } = words[index] as FilterToken;
   if (isWhole(index + 1)) return " in ";
-  if (isWhole(index)) return `[${word}, "${word}"]${words[index - 1]?.text === "<>" ? " == false" : ""}`;
+  if (isWhole(index)) return `numberForms(${word}, "${word}")${words[index - 1]?.text === "<>" ? " == false" : ""}`;
   return signs[word.toLowerCase().replaceAll(/\s+/gu, " ")] ?? word;
 }
 

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compileRecordFilter, findFilterError } from "./record-filter.ts";
+import { compileRecordFilter, findFieldsMissingIn, findFilterError } from "./record-filter.ts";
 
 const record = (key: string | null, value: string | null) => ({
   ...{ offset: 5, timestamp: 7, timestampType: "create" as const, leaderEpoch: 0, headers: undefined },
@@ -95,9 +95,20 @@ test("the console's search filter finds the columns of change events, and compar
     for (const [filter, isMatch] of [
       ["price > 50 and city = Oslo", true],
       ["price <= 68.3", true],
+      ["price = 68.3 and price = 68.300", true],
+      ["price = 68 or price = 683 or price <> 68.3", false],
       ["price > 100", false],
       ["city > 1 or city <= 1", false],
     ] as const)
       assert.equal(matches(filter, record(null, JSON.stringify(event))), isMatch, filter);
   assert(matches("after.price > 9 and op = c", record(null, JSON.stringify(insert))));
+});
+
+test("the fields of a filter that no record has are named", () => {
+  const records = [record(null, value), record(null, '{"a":{"b-c":1}}'), record(null, null)];
+  assert.deepEqual(findFieldsMissingIn("price > 1 and a.b-c = 1 and lines[0].count = 3 and none is null", records), []);
+  assert.deepEqual(findFieldsMissingIn("prize > 1 or a.d contains x or prize = 2 or key = a", records), [
+    "prize",
+    "a.d",
+  ]);
 });

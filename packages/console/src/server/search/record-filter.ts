@@ -7,6 +7,8 @@
 import { type ASTNode, Environment, type ParseError, type ParseResult } from "@marcbachmann/cel-js";
 import { KafkaError } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
+import { BoundedMap } from "@samsa/env";
+import { isPlainObject } from "@samsa/values";
 import { decodeTextOrNull, parseJsonOrNull } from "../records/record-value.ts";
 import { withRowFields } from "../records/row-change.ts";
 import { celLoopMacros } from "./filter-tokens.ts";
@@ -45,6 +47,22 @@ for (const type of ["int", "double"])
     .registerOperator(`string > ${type}`, (text: string, number: number) => numberIn(text) > number)
     .registerOperator(`string >= ${type}`, (text: string, number: number) => numberIn(text) >= number);
 
+const decimalPlacesMax = 18;
+const knownForms = new BoundedMap<string, readonly unknown[]>(100);
+
+/** The number, and its texts with any count of zeros after the decimal point. */
+function numberForms(number: unknown, text: string): readonly unknown[] {
+  const known = knownForms.get(text);
+  if (known !== undefined && known[0] === number) return known;
+  const [, whole, fraction = ""] = /^(\d+)(?:\.(\d*?)0*)?$/.exec(text) ?? [];
+  const padded = Array.from({ length: decimalPlacesMax }, (_, at) => `${whole}.${fraction.padEnd(at + 1, "0")}`);
+  const forms = [...new Set([number, text, ...(whole === undefined ? [] : [...padded, fraction ? text : whole])])];
+  knownForms.set(text, forms);
+  return forms;
+}
+
+environment.registerFunction("numberForms(dyn, string): list<dyn>", numberForms);
+
 /** Regular expressions could run forever, and bound texts could grow without limit. */
 const refused: ReadonlySet<string> = new Set(["matches", "bind"]);
 
@@ -62,6 +80,33 @@ export function compileRecordFilter(filter: string): RecordFilter {
       }
     },
   };
+}
+
+/** Returns the fields of the filter that none of the records has, such as `after.prize`. */
+export function findFieldsMissingIn(filter: string, records: readonly RawRecord[]): string[] {
+  const parsed = parse(filter);
+  if ("message" in parsed) return [];
+  const values = records.map((record) => new FilteredRecord(0, record).json);
+  const fieldOf = (value: unknown, name: string): unknown =>
+    isPlainObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+  const missing = fieldPathsIn(parsed.ast).filter((path) =>
+    values.every((value) => path.reduce(fieldOf, value) === undefined),
+  );
+  return [...new Set(missing.map((path) => path.join(".")))];
+}
+
+function fieldPathsIn(node: ASTNode): string[][] {
+  const path = fieldPathOf(node);
+  return path === undefined ? nodesIn(node.args).flatMap(fieldPathsIn) : path.length > 0 ? [path] : [];
+}
+
+/** Returns undefined unless the node is `json`, or a chain of names after it. */
+function fieldPathOf({ op, args }: ASTNode): string[] | undefined {
+  if (op === "id") return args === "json" ? [] : undefined;
+  if (op !== "." && op !== "[]") return undefined;
+  const [parent, member] = [fieldPathOf(args[0]), args[1]];
+  const name = typeof member === "string" ? member : member.op === "value" && member.args;
+  return parent && typeof name === "string" ? [...parent, name] : undefined;
 }
 
 /** Returns what is wrong with the filter, and where. */

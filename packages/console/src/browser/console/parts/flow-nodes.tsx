@@ -12,7 +12,7 @@ export const flowNodeKinds: Readonly<Record<DataFlowNodeKind, { readonly title: 
 };
 
 const systemsOfConnectors: readonly (readonly [RegExp, string])[] = [
-  [/^postgresql(?:-sink)?$|PostgresConnector$/, "PostgreSQL"],
+  [/^postgresql(?:-sink)?$|PostgresConnector$|JdbcSink/, "PostgreSQL"],
   [/^mysql$|MySqlConnector$/, "MySQL"],
   [/^mariadb$|MariaDbConnector$/, "MariaDB"],
   [/^mongodb(?:-sink)?$|MongoDbConnector$/, "MongoDB"],

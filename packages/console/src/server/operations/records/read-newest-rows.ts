@@ -2,15 +2,10 @@
 import { isPlainObject } from "@samsa/values";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
-import { openRecordSources } from "../../records/open-record-sources.ts";
-import { fetchPartitionIds } from "../../records/partitions-of.ts";
-import { readRecordPage } from "../../records/read-page.ts";
-import { decodeRecordToJson, prefetchRecordSchemas } from "../../records/record-schemas.ts";
+import { readNewestRecords } from "../../records/newest-records.ts";
 import { parseJsonOrNull } from "../../records/record-value.ts";
 import { formatRowFields, type RowFieldDto, toRowChangeDto } from "../../records/row-change.ts";
-import { TopicReader } from "../../records/topic-reader.ts";
 
-const recordsMax = 200;
 const rowsMax = 20;
 
 export const readNewestRows = defineApiOperation({
@@ -19,16 +14,10 @@ export const readNewestRows = defineApiOperation({
   input: Type.Object({ topic: Type.String(), isLatest: Type.Boolean() }),
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
   async handle(context, { topic, isLatest }): Promise<readonly (readonly RowFieldDto[])[]> {
-    const reader = new TopicReader(context, { topic, isolation: "read_committed" });
-    const bounds = await reader.bounds(await fetchPartitionIds(context, topic));
-    const from = Array.from(bounds, ([partition, { end }]) => ({ partition, offset: end }));
-    const sources = await openRecordSources(reader, { from, direction: "older", count: recordsMax });
-    const records = (await readRecordPage(sources, "older", recordsMax)).records.map(({ record }) => record);
-    await prefetchRecordSchemas(context, records);
     const rows: (readonly RowFieldDto[])[] = [];
     const keys = new Set<string | undefined>();
-    for (const record of records.toReversed()) {
-      const { value } = decodeRecordToJson(record, context.schemas);
+    for (const record of await readNewestRecords(context, topic)) {
+      const { value } = record;
       const change = toRowChangeDto(value);
       if (rows.length === rowsMax || (isLatest && change?.operation === "truncate")) break;
       const key = record.key?.toString("latin1");

@@ -72,7 +72,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
           </button>
         )}
       </div>
-      {record.change && <RowChangeDetails change={record.change} />}
+      {record.change && <RowChangeDetails change={record.change} at={{ topic, partition, offset }} />}
       {/* The key resets the chosen type for each record. */}
       <BytesView
         key={`value ${formatRecordLocation(record)}`}

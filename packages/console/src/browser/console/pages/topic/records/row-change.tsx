@@ -1,5 +1,8 @@
 /** A change event as a row, with the changed fields marked. */
+import { useQuery } from "@tanstack/react-query";
+import type { RecordLocation } from "../../../../../server/records/find-record.ts";
 import type { RowChangeDto, RowFieldDto } from "../../../../../server/records/row-change.ts";
+import { callApi } from "../../../api.ts";
 
 const marks: Readonly<Record<RowChangeDto["operation"], string>> = {
   insert: "mark good",
@@ -34,7 +37,14 @@ export function RowChangeLine({ change: { operation, fields } }: { readonly chan
   );
 }
 
-export function RowChangeDetails({ change: { operation, fields, isCompared } }: { readonly change: RowChangeDto }) {
+export function RowChangeDetails({ change, at }: { readonly change: RowChangeDto; readonly at: RecordLocation }) {
+  const { data: compared, isFetching } = useQuery({
+    queryKey: ["compared-row", at],
+    queryFn: ({ signal }) => callApi("compareRow", at, signal),
+    enabled: !change.isCompared,
+    gcTime: 0,
+  });
+  const { operation, fields, isCompared } = compared ?? change;
   return (
     <section className="row-change">
       <h3>
@@ -52,7 +62,10 @@ export function RowChangeDetails({ change: { operation, fields, isCompared } }: 
           ))}
         </tbody>
       </table>
-      {!isCompared && (
+      {isCompared && !change.isCompared && (
+        <p className="quiet small">Compared with the previous record of this key.</p>
+      )}
+      {!isCompared && !isFetching && (
         <p className="quiet small">
           The record lacks the old row, so changed fields are not marked. PostgreSQL sends it with REPLICA IDENTITY
           FULL, and MongoDB with pre-images.

@@ -1,7 +1,9 @@
 /** The matches of a search, the newest first, while it is running and afterwards. */
+import { useQuery } from "@tanstack/react-query";
 import { type Ref, useMemo, useState } from "react";
 import type { RecordDto } from "../../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../../look/format.ts";
+import { callApi } from "../../../api.ts";
 import { ErrorNotice } from "../../../parts/notices.tsx";
 import type { RecordLocation } from "../address.ts";
 import { formatTime } from "../format-time.ts";
@@ -82,6 +84,9 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
         )}
       </div>
       {error !== undefined && <ErrorNotice error={error} />}
+      {search.kind === "fields" && found.length === 0 && !progress.isRunning && (
+        <MissingFields topic={topic} filter={search.text} />
+      )}
       {lacksSchemas && (
         <p className="notice warning">
           The schema registry is unavailable, so keys and values of 8 bytes were searched as bytes. If they have a
@@ -101,6 +106,16 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
       />
     </div>
   );
+}
+
+function MissingFields({ topic, filter }: { readonly topic: string; readonly filter: string }) {
+  const { data: fields = [] } = useQuery({
+    queryKey: ["missing-fields", topic, filter],
+    queryFn: ({ signal }) => callApi("findMissingFields", { topic, filter }, signal),
+    gcTime: 0,
+  });
+  if (fields.length === 0) return null;
+  return <p className="notice">None of the newest messages has the field {fields.join(" or ")}.</p>;
 }
 
 function formatProgress(found: number, at: LogPosition, { searched, total, time, isRunning }: SearchProgress): string {
