@@ -3,7 +3,7 @@ import type { Clock } from "@samsa/env";
 
 /** For connections on which the other side responds at once, or sends heartbeats. */
 export const silenceMsMax = 120_000;
-const probeIntervalMs = 30_000;
+export const probeIntervalMs = 30_000;
 /** A probe can also fall between two statements, or meet a response on its way. */
 const failedProbesMax = silenceMsMax / probeIntervalMs;
 

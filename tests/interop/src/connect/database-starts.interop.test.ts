@@ -21,6 +21,19 @@ for (const [mode, expected] of Object.entries({ no_data: ["c2", "c3"], initial: 
   });
 }
 
+cases.set("with snapshot.mode=when_needed, a dropped slot causes a snapshot", async (create) => {
+  const shop = await create(items);
+  await shop.configure({ "snapshot.mode": "when_needed" });
+  await shop.operations("items", "r1");
+  await shop.stop();
+  await shop.sql.unsafe(`SELECT pg_drop_replication_slot('samsa_' || current_database())`);
+  await shop.sql.unsafe("INSERT INTO items VALUES (2)");
+  await shop.request("PUT", "/resume");
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("INSERT INTO items VALUES (3)");
+  assert.deepEqual(await shop.operations("items", "c3"), ["r1", "r1", "r2", "c3"]);
+});
+
 cases.set("without snapshots, the status names an existing slot that had no publication", async (create) => {
   const shop = await create(items);
   for (const statement of [createSlot, "INSERT INTO items VALUES (2)"]) await shop.sql.unsafe(statement);

@@ -53,6 +53,9 @@ const [tableDenied, columnDenied, privilegeDenied] = [1142, 1143, 1227];
 /** The server's codes for invalid names of databases and tables, and for those that do not exist. */
 const missingCodes: ReadonlySet<unknown> = new Set([1049, 1102, 1103, 1109, 1146]);
 
+/** The limits of the server and of the user. A probe that they refuse does not show a silent connection. */
+const tooManyConnections: ReadonlySet<unknown> = new Set([1040, 1203, 1226]);
+
 export class MysqlDatabase implements AsyncDisposable {
   readonly flavor: MysqlServerFlavor;
   /** Its `sslMode` is not `preferred`. */
@@ -121,11 +124,17 @@ export class MysqlDatabase implements AsyncDisposable {
     const isExecuting = async (): Promise<boolean> => {
       await using other = await MysqlDatabase.open(this.address, this.flavor);
       const query = `SELECT 1 FROM information_schema.PROCESSLIST
-        WHERE ID = ? AND COMMAND <> 'Sleep' AND STATE NOT IN ('Sending to client', 'Writing to net')`;
+        WHERE ID = ? AND COMMAND <> 'Sleep' AND COALESCE(STATE, '') NOT IN ('Sending to client', 'Writing to net')`;
       return (await other.query(query, [String(connection.threadId)])).length > 0;
     };
+    const isFull = ({ errno }: { readonly errno?: number }): boolean => tooManyConnections.has(errno);
     return (
-      clock && { system: productNamesByFlavor[this.flavor], clock, isExecuting, close: () => connection.destroy() }
+      clock && {
+        system: productNamesByFlavor[this.flavor],
+        clock,
+        isExecuting: () => isExecuting().catch(isFull),
+        close: () => connection.destroy(),
+      }
     );
   }
 

@@ -98,7 +98,7 @@ export const redisSink = rowSink(
   },
 );
 
-/** The sink keeps waiting, because the commands of an abandoned connection could be executed after later ones. */
+/** The sink waits for minutes, because the commands of an abandoned connection could be executed after later ones. */
 function reportIfUnresponsive<Result>(redis: Redis, context: Context, writing: Promise<Result>): Promise<Result> {
   let { bytesRead } = redis.stream;
   const check = (): void => {

@@ -43,6 +43,7 @@ import {
 } from "./replica-set.ts";
 import { BackupRestoreDetector } from "./restore-check.ts";
 import {
+  atlasTenantPrefix,
   capturedCollectionFilter,
   capturedDatabaseFilter,
   formatMongoNamespace,
@@ -388,8 +389,7 @@ export class CollectionReader {
   #capturedNamespace(event: ChangeStreamEvent, field: "ns" | "to"): MongoNamespace | undefined {
     const value = event.get(field);
     const { db: given = "", coll } = isBsonDocument(value) ? this.#driver.BSON.deserialize(value.bytes) : {};
-    // After a pause, Atlas Flex can put the id of the tenant before the name.
-    const db = isAtlas(this.#context.config) ? given.replace(/^[\da-f]{24}_/, "") : given;
+    const db = isAtlas(this.#context.config) ? given.replace(new RegExp(`^${atlasTenantPrefix}`), "") : given;
     return typeof coll === "string" && this.#isCaptured({ db, coll }) ? { db, coll } : undefined;
   }
 

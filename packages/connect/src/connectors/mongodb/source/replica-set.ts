@@ -16,6 +16,7 @@ import {
   wholeEventTokenData,
 } from "./position.ts";
 import {
+  atlasTenantPrefix,
   capturedCollectionFilter,
   capturedDatabaseFilter,
   changeStreamDatabaseName,
@@ -62,6 +63,9 @@ export class MongoReplicaSet {
   readonly #connection: MongoConnection;
   readonly #config: MongoSourceSettings;
   #canSplit = true;
+  #canFilter = true;
+  /** The server has accepted the pipeline of a change stream. */
+  #wasOpened = false;
 
   constructor(connection: MongoConnection, config: MongoSourceSettings) {
     this.#connection = connection;
@@ -131,6 +135,11 @@ export class MongoReplicaSet {
         this.#canSplit = false;
         return yield* this.changes(position);
       }
+      // The shared tiers of Atlas refuse expressions on the name of the database.
+      if (this.#canFilter && isAtlas(this.#config) && !this.#wasOpened && mongoErrorCodeOf(error) > 0) {
+        this.#canFilter = false;
+        return yield* this.changes(position);
+      }
       // The event's document has grown, so the server has found a fragment instead of the token.
       if (token === undefined || !messageOf(error).includes(firstFragmentTokenData(token))) throw error;
       yield* this.#changes(position, true);
@@ -162,6 +171,7 @@ export class MongoReplicaSet {
     for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, {
       maxTimeMS: awaitMs,
     })) {
+      this.#wasOpened = true;
       const events: ChangeStreamEvent[] = [];
       for (const fragment of documents) {
         for (const [name, value] of readBsonFields(fragment)) event.set(name, value);
@@ -183,10 +193,10 @@ export class MongoReplicaSet {
   /** Saves the transfer of other collections' documents. The reader applies all lists itself. */
   #filter(start: OplogTime): Document[] {
     const patterns = this.#config["collection.include.list"];
-    // The shared tiers of Atlas refuse expressions on the name of the database.
-    if (isAtlas(this.#config) || patterns.length === 0 || !patterns.every((pattern) => portablePattern.test(pattern)))
+    if (!this.#canFilter || patterns.length === 0 || !patterns.every((pattern) => portablePattern.test(pattern)))
       return [];
-    const regex = `^(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
+    const prefix = isAtlas(this.#config) ? `(?:${atlasTenantPrefix})?` : "";
+    const regex = `^${prefix}(?:${patterns.map((pattern) => `(?:${pattern})`).join("|")})$`;
     const matches = { $regexMatch: { input: { $concat: ["$ns.db", ".", "$ns.coll"] }, regex, options: "is" } };
     // The server must find the event of the resume token, even if its collection is no longer included.
     const atStart = { clusterTime: new this.#connection.driver.Timestamp(start) };

@@ -143,6 +143,9 @@ export function connectToMongoSource(config: MongoSourceSettings, signal: AbortS
   return connectToMongo(url, options, signal);
 }
 
+/** After a pause, Atlas Flex can put the id of the tenant before the name of a database. */
+export const atlasTenantPrefix = "[0-9a-f]{24}_";
+
 export const isAtlas = (config: MongoSourceSettings): boolean =>
   /\.mongodb(?:gov)?\.net(?:[:/?,]|$)/i.test(config.url ?? config["mongodb.connection.string"] ?? "");
 

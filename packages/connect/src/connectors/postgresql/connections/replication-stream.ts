@@ -8,11 +8,12 @@
 
 import type { Clock, Timer } from "@samsa/env";
 import type { Sql } from "postgres";
-import { silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
+import { probeIntervalMs, silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import { formatLsn } from "../lsn.ts";
 import { type PgoutputMessage, postgresEpochUs, readPgoutputMessage } from "../pgoutput.ts";
 import { type PostgresAddress, sourceConnectionOptions } from "./address.ts";
+import { isDecoding } from "./silence-probe.ts";
 
 const heldMessagesMax = 10_000;
 const heldBytesMax = 16 * 1024 * 1024;
@@ -55,6 +56,7 @@ export class ReplicationStream {
   readonly #sql: Sql;
   readonly #stream: ByteStream;
   readonly #clock: Clock;
+  readonly #isDecoding: () => Promise<boolean>;
   #held: ReplicationMessage[] = [];
   #heldBytes = 0;
   #wake: (() => void) | undefined;
@@ -66,7 +68,8 @@ export class ReplicationStream {
   /** Counted in intervals of the timer, so that a suspended worker does not blame the server. */
   #silentMs = 0;
 
-  private constructor(sql: Sql, stream: ByteStream, clock: Clock, confirmedLsn: bigint) {
+  private constructor(sql: Sql, stream: ByteStream, clock: Clock, confirmedLsn: bigint, probe: () => Promise<boolean>) {
+    this.#isDecoding = probe;
     this.#sql = sql;
     this.#stream = stream;
     this.#clock = clock;
@@ -112,7 +115,8 @@ export class ReplicationStream {
             `(proto_version '1', publication_names '${quoteIdentifier(start.publication).replaceAll("'", "''")}')`,
         )
         .writable();
-      return new ReplicationStream(sql, stream as unknown as ByteStream, clock, start.lsn);
+      const probe = () => isDecoding(async () => postgres({ ...options, connection: { ...connection }, max: 1 }));
+      return new ReplicationStream(sql, stream as unknown as ByteStream, clock, start.lsn, probe);
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -184,9 +188,14 @@ export class ReplicationStream {
       // The stream may be paused while messages wait for the reader.
       this.#silentMs = this.#held.length > 0 ? 0 : this.#silentMs + statusIntervalMs;
       if (this.#silentMs >= silenceMsMax) this.#fail(silentConnectionError("PostgreSQL"));
-      this.#sendStatus({ isReplyRequested: this.#silentMs >= silenceMsMax / 4 });
+      else if (this.#silentMs > probeIntervalMs && this.#silentMs % (2 * statusIntervalMs) === 0) void this.#probe();
+      this.#sendStatus({ isReplyRequested: this.#silentMs >= probeIntervalMs });
       this.#statusLater();
     });
+  }
+
+  async #probe(): Promise<void> {
+    if (await this.#isDecoding().catch(() => false)) this.#silentMs = 0;
   }
 
   #sendStatus({ isReplyRequested } = { isReplyRequested: false }): void {
