@@ -53,11 +53,12 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         { config: file }: { readonly config?: string },
         called: Command,
       ) => {
-        const { name, config, warning } = parseConnectorArguments(called.args, file);
+        const { name, config, isClassFromFile, warning } = parseConnectorArguments(called.args, file);
         if (warning !== undefined) terminal.writeMessage(warning);
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
-        await service.request("PUT", `${pathOf(name)}/config`, config);
+        // Kafka's workers ignore the parameter.
+        await service.request("PUT", `${pathOf(name)}/config${isClassFromFile ? "?converters=kafka" : ""}`, config);
         const status = await startedStatus(service, name);
         printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
         if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;

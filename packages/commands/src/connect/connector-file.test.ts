@@ -11,8 +11,14 @@ test("connect add takes the name and the class from a file, unless the command l
   const file = join(folder.path, "shop.json");
   writeFileSync(file, JSON.stringify({ name: "shop", config: { "connector.class": "a.Class", x: "1" } }));
   const config = { name: "shop", "connector.class": "a.Class", x: "2" };
-  assert.deepEqual(parseConnectorArguments(["x=2"], file), { name: "shop", config, warning: undefined });
+  assert.deepEqual(parseConnectorArguments(["x=2"], file), {
+    name: "shop",
+    config,
+    isClassFromFile: true,
+    warning: undefined,
+  });
   assert.deepEqual(parseConnectorArguments(["other", "x=2"], file).config, { ...config, name: "other" });
   assert.match(parseConnectorArguments(["shop", "postgresql"], file).warning ?? "", /replaces the class a.Class/);
+  assert.equal(parseConnectorArguments(["shop", "a.Class"], file).isClassFromFile, false);
   assert.throws(() => parseConnectorArguments(["shop"], undefined), /The connector is missing/);
 });

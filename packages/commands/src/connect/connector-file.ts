@@ -10,6 +10,8 @@ import type { ConnectorConfig } from "./connect-service.ts";
 export interface ConnectorToAdd {
   readonly name: string;
   readonly config: ConnectorConfig;
+  /** The class is that of the file, which was written for a worker of Kafka Connect. */
+  readonly isClassFromFile: boolean;
   readonly warning: string | undefined;
 }
 
@@ -28,6 +30,7 @@ export function parseConnectorArguments(words: readonly string[], file: string |
   return {
     name,
     config: { ...given, ...("name" in given && { name }), "connector.class": connector },
+    isClassFromFile: givenClass === undefined && file !== undefined,
     warning: replaced === connector ? undefined : warning,
   };
 }

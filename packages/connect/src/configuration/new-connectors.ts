@@ -39,6 +39,27 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
   return { ...config, ...Object.fromEntries(added) };
 }
 
+const kafkaConverter = "org.apache.kafka.connect.json.JsonConverter";
+
+/**
+ * A file for Debezium expects the converters of Kafka's worker. Those of this worker (`workerDefaults`) have precedence,
+ * and a stored connector keeps its format. Sinks need none, because the default converter reads Kafka's format.
+ */
+export function withKafkaConverters(
+  config: StringMap,
+  stored: StringMap | undefined,
+  workerDefaults: StringMap,
+): StringMap {
+  if (!/^io\.debezium\.connector\.(?!jdbc\.)/.test(config["connector.class"] ?? "")) return config;
+  const missing = ["key.converter", "value.converter"].filter(
+    (setting) =>
+      config[setting] === undefined &&
+      workerDefaults[setting] === undefined &&
+      (stored === undefined || stored[setting] === kafkaConverter),
+  );
+  return { ...config, ...Object.fromEntries(missing.map((setting) => [setting, kafkaConverter])) };
+}
+
 const hasOutbox = (config: StringMap): boolean =>
   (config.transforms ?? "")
     .split(",")

@@ -8,7 +8,7 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
 import { canAcknowledge, type OwnedProblem, ownedBy, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { withCreationDefaults } from "../configuration/new-connectors.ts";
+import { withCreationDefaults, withKafkaConverters } from "../configuration/new-connectors.ts";
 import type { PluginRegistry } from "../configuration/plugins.ts";
 import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
@@ -170,13 +170,19 @@ export class Worker {
   async configure(
     name: string,
     config: StringMap,
-    how: { readonly mustBeNew?: boolean; readonly initialState?: TargetState | undefined } = {},
+    how: {
+      readonly mustBeNew?: boolean;
+      readonly initialState?: TargetState | undefined;
+      readonly expectsKafkaConverters?: boolean;
+    } = {},
   ): Promise<boolean> {
     checkConnectorName(name);
     if (config.name !== undefined && config.name !== name)
       throw new ConnectError(400, `Connector name configuration (${config.name}) doesn't match connector name ${name}`);
     await this.group.requireLeader();
-    const complete = withCreationDefaults({ ...config, name }, this.storage.configurations.get(name)?.config);
+    const replaced = this.storage.configurations.get(name)?.config;
+    const given = how.expectsKafkaConverters ? withKafkaConverters(config, replaced, this.#setup.defaults) : config;
+    const complete = withCreationDefaults({ ...given, name }, replaced);
     const configuration = await readConnectorConfiguration(complete, this.#setup);
     const errors = await validateConfiguration(this.#setup, name, configuration);
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));

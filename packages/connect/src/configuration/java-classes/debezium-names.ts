@@ -6,6 +6,7 @@ import type { SettingsTranslation } from "./translation.ts";
 const currentNameOf = (setting: string): string =>
   setting
     .replace(/^(?:database\.server|mongodb)\.name$/, "topic.prefix")
+    .replace(/^toasted\.value\./, "unavailable.value.")
     .replace(/\.whitelist$/, ".include.list")
     .replace(/\.blacklist$/, ".exclude.list");
 
@@ -15,7 +16,7 @@ const snapshotModes: ReadonlyMap<string, StringMap> = new Map([
   ["when_needed", { "snapshot.mode": "initial", "snapshot.on.lost.position": "true" }],
 ]);
 
-/** The current name has precedence. */
+/** The current name has precedence, unless its value is empty. */
 export function translateDebeziumNames(texts: StringMap, definitions: SettingDefinitions): SettingsTranslation {
   const settings: Record<string, string> = { ...snapshotModes.get(texts["snapshot.mode"]?.trim().toLowerCase() ?? "") };
   const translated: string[] = [];
@@ -23,7 +24,7 @@ export function translateDebeziumNames(texts: StringMap, definitions: SettingDef
     const current = currentNameOf(setting);
     if (current === setting || !Object.hasOwn(definitions, current)) continue;
     translated.push(setting);
-    settings[current] = texts[current] ?? text;
+    settings[current] = texts[current] || text;
   }
   const hosts = texts["mongodb.hosts"];
   if (hosts !== undefined && Object.hasOwn(definitions, "mongodb.connection.string")) {

@@ -23,7 +23,7 @@ export function translateSettings(
     const [, step, colour] = /^(transforms\..+\.)(white|black)list$/.exec(setting) ?? [];
     if (step === undefined || !texts[`${step}type`]?.includes(".ReplaceField$")) continue;
     const current = step + (colour === "white" ? "include" : "exclude");
-    settings[current] = texts[current] ?? text;
+    settings[current] = texts[current] || text;
     translated.push(setting);
   }
   return { ...own, settings, translated };
@@ -45,9 +45,12 @@ function translateConnectorSettings(
 
 /** The history of schemas is not needed, and these reports are not written. */
 const leftover = /^(?:(?:schema|database)\.history|openlineage)\.|^include\.schema\./;
-/** Settings that secure a connection, or that select, hide or convert data. */
-const significant =
-  /ssl|tls|sasl|kerberos|encrypt|\bsse\b|mask|truncate|(?:in|ex)clude|(?:white|black)list|filter|handling\.mode|override|strategy|^(?:snapshot|columns?|fields?|driver|topic\.creation|(?:key|value|header)\.converter)\./i;
+/** Settings that secure or direct a connection. Debezium passes `database.*` on to the driver. */
+const ofConnection =
+  /ssl|tls|sasl|kerberos|gss|encrypt|\bsse\b|certificate|(?:key|trust)store|channelbinding|authentication|credential|\brole|proxy|endpoint|factory|override|\.options$|\.initial\.statements$|^(?:driver|offsets\.storage)\./i;
+/** Settings that select, hide, rename or convert data. */
+const ofData =
+  /mask|truncate|(?:in|ex)clude|(?:white|black)list|filter|handling\.mode|strategy|sanitize|struct\.|precision|decimal|\.fields\b|affix|default_schema|^(?:snapshot|columns?|fields?|topic\.creation|(?:key|value|header)\.converter)\./i;
 const typingErrorsMax = 2;
 
 /** Kafka Connect ignores all unknown settings. Here that is limited to those that cannot expose or change data. */
@@ -62,5 +65,5 @@ export function canIgnoreUnknownSetting(setting: string, definitions: SettingDef
       Math.abs(name.length - setting.length) <= typingErrorsMax &&
       editDistance(setting.toLowerCase(), name.toLowerCase()) <= typingErrorsMax,
   );
-  return !isMisspelt && !significant.test(setting);
+  return !isMisspelt && !ofConnection.test(setting) && !ofData.test(setting);
 }

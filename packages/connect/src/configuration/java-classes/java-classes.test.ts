@@ -8,6 +8,7 @@ import type { StringMap } from "../../storage/configurations.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../connector-configuration.ts";
 import { withoutSecrets } from "../hidden-secrets.ts";
+import { withKafkaConverters } from "../new-connectors.ts";
 import { PluginRegistry } from "../plugins.ts";
 
 const plugins = new PluginRegistry(builtInConnectors("test"), "test");
@@ -52,6 +53,12 @@ test("with a Java class, an unknown setting is ignored unless it is misspelled o
     "column.mask.with.8.chars",
     "column.truncate.to.5.chars",
     "database.sslpassword",
+    "database.verifyServerCertificate",
+    "database.gssEncMode",
+    "database.options",
+    "offsets.storage.topic",
+    "sanitize.field.names",
+    "source.struct.version",
     "topic.prefx",
     "snapshot.include.collection.list",
     "producer.override.bootstrap.servers",
@@ -73,6 +80,7 @@ test("Debezium's earlier names set the current settings, unless those are given"
     ["old", ["a.b.c"], "initial", true],
   );
   assert.equal((await read({ ...earlier, "topic.prefix": "new" })).own["topic.prefix"], "new");
+  assert.deepEqual((await read({ ...earlier, "column.exclude.list": "" })).own["column.exclude.list"], ["a.b.c"]);
 });
 
 test("ReplaceField's blacklist removes fields", async () => {
@@ -119,6 +127,24 @@ test("the JDBC sink gets its login from secrets, hides it, and refuses other dat
     "pk.mode",
     "fields.whitelist",
   ]);
+});
+
+test("the JDBC sink refuses settings that would change names or values", async () => {
+  const settings = { "quote.sql.identifiers": "never", "timestamp.fields.list": "at", "timestamp.precision.mode": "x" };
+  assert.deepEqual(await refused({ ...jdbc, ...settings }), Object.keys(settings));
+  assert.deepEqual(await refused({ ...jdbc, "quote.sql.identifiers": "ALWAYS" }), []);
+});
+
+test("a new Debezium source from a file gets Kafka's JsonConverter, unless it or the worker has a converter", () => {
+  const json = "org.apache.kafka.connect.json.JsonConverter";
+  const created = withKafkaConverters(debezium, undefined, {});
+  assert.deepEqual(created, { ...debezium, "key.converter": json, "value.converter": json });
+  assert.deepEqual(withKafkaConverters(debezium, created, {}), created);
+  assert.deepEqual(withKafkaConverters(debezium, debezium, {}), debezium);
+  const own = { ...debezium, "key.converter": "text" };
+  assert.deepEqual(withKafkaConverters(own, undefined, { "value.converter": "avro" }), own);
+  for (const name of ["postgresql", "io.debezium.connector.jdbc.JdbcSinkConnector"])
+    assert.deepEqual(withKafkaConverters({ "connector.class": name }, undefined, {}), { "connector.class": name });
 });
 
 test("the JDBC sink takes its key from pk.mode, and deletes only with delete.enabled", async () => {

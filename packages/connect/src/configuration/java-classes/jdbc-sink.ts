@@ -15,7 +15,13 @@ const names = {
 const selectFields = "All fields become columns. Select them with the transform ReplaceField.";
 const rules: SettingRules = {
   refused: { "fields.whitelist": selectFields, "field.include.list": selectFields, "field.exclude.list": selectFields },
-  refusedUnless: { "db.timezone": "UTC", "database.time_zone": "UTC", "use.time.zone": "UTC" },
+  refusedUnless: {
+    "db.timezone": "UTC",
+    "database.time_zone": "UTC",
+    "use.time.zone": "UTC",
+    "date.timezone": "UTC",
+    "quote.sql.identifiers": "always",
+  },
 };
 
 export function translateJdbcSink(texts: StringMap, vendor: keyof typeof names): SettingsTranslation {

@@ -60,8 +60,10 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
     return noContentResponse;
   });
   route("GET", "/connectors/:name/config", async ({ worker, name }) => okResponse(worker.connector(name).config));
-  route("PUT", "/connectors/:name/config", async ({ worker, name, body }) => {
-    const isNew = await worker.configure(name, toStringMap(body));
+  route("PUT", "/connectors/:name/config", async (call) => {
+    const { worker, name, body } = call;
+    const expectsKafkaConverters = call.query("converters").includes("kafka");
+    const isNew = await worker.configure(name, toStringMap(body), { expectsKafkaConverters });
     const info = buildConnectorInfo(worker, name);
     if (!isNew) return okResponse(info);
     return { status: 201, body: { ...info, tasks: [] }, location: `/connectors/${encoded(name)}` };
