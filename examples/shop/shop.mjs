@@ -47,7 +47,7 @@ async function runShop(cleanups, signal) {
 
   const { samsa, addresses, firstRecordOf } = await startSamsa(cleanups, folder, process.argv.slice(2), signal);
 
-  await samsa("connect", "add", "shop", "postgresql", `url=${postgres.url}`, "table.include.list=public.orders");
+  await samsa("connect", "copy", "shop", postgres.url, "table.include.list=public.orders", "--to", "tables");
   // This drops the replication slot, which would keep the database's log for ever.
   cleanups.defer(() => samsa("connect", "remove", "shop"));
   // SQL takes the columns and their types from a record.
@@ -59,7 +59,6 @@ async function runShop(cleanups, signal) {
     "CREATE TABLE totals AS SELECT city, COUNT(*) AS orders, SUM(price) AS total FROM orders GROUP BY city;",
   );
   await samsa("connect", "add", "cache", "redis", `url=${redis.url}`, "topics=TOTALS");
-  await samsa("topics", "alter", "shop.public.orders", "--table", "--latest");
   const page = await servePage(cleanups, addresses.web);
 
   console.log(`

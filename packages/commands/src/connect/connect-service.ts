@@ -1,8 +1,10 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
 import { parseRoundedJson } from "@samsa/values";
+import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 
 export interface TaskStatus {
   readonly id: number;
@@ -113,3 +115,9 @@ function jsonIn(responseBody: string): unknown {
     return undefined;
   }
 }
+
+/** Finds the worker that the options of a command name. */
+export type WorkerOpener = (
+  called: Command,
+  terminal: Terminal,
+) => Promise<AsyncDisposable & { readonly options: { readonly json?: true }; readonly service: ConnectRestClient }>;

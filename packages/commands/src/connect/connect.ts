@@ -16,6 +16,8 @@ import {
 import { parseConnectorArguments, parseJsonArgument } from "./connector-file.ts";
 import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
+import { defineCopyCommand } from "./copy.ts";
+import { defineVerifyCommand } from "./verify.ts";
 
 interface ConnectOptions extends ServerOptions {
   readonly url?: string;
@@ -64,6 +66,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
       },
     );
+  defineCopyCommand(addServiceOptions(command.command("copy")), terminal, opened);
+  defineVerifyCommand(addServiceOptions(command.command("verify")), terminal, opened);
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     addServiceOptions(command.command(word))
       .description(description)

@@ -5,6 +5,7 @@
  */
 import type { SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
+import { copyProfileDefaults } from "./copy-profile.ts";
 import type { ConnectorPlugin } from "./plugins.ts";
 
 const readableValues: StringMap = {
@@ -27,6 +28,7 @@ export function withSamsaDefaults(
   const isOwnName = written["connector.class"] === plugin.name;
   return {
     ...(isOwnName ? samsaConnectorDefaults(plugin, definitions, written.name ?? "") : {}),
+    ...copyProfileDefaults(written, plugin, definitions),
     ...(written["value.converter"] === "json" ? { "value.converter.replace.null.with.default": "false" } : {}),
     ...written,
   };

@@ -1,17 +1,23 @@
 /** The counterpart of `rowSink` for sources. It applies to all, because custom ones can yield Debezium's envelopes too. */
 
 import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
+import { hasCopyProfile } from "../configuration/copy-profile.ts";
 import type { SourceInterceptor } from "../tasks/interceptors.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
+import { CopyTopics } from "./copy-topics.ts";
 import { createTopicRouting, SourceKeyFormatChecker, type SourceKeyFormatCheckerOptions } from "./source-keys.ts";
 import { createTransformCheck } from "./truncate-records.ts";
 
-export function interceptChangeEvents(context: TaskContext, options: SourceKeyFormatCheckerOptions): SourceInterceptor {
+export function interceptChangeEvents(
+  context: TaskContext,
+  options: SourceKeyFormatCheckerOptions & { readonly writtenTopics: readonly string[] },
+): SourceInterceptor {
   const { kafka, configuration, problems } = context;
   const keys = new SourceKeyFormatChecker(kafka, configuration, options);
   const checkTransforms = createTransformCheck(context);
   reportUpgradedTransforms(context);
   return {
+    ...(hasCopyProfile(configuration) && { topics: new CopyTopics(context, options.writtenTopics) }),
     routing: createTopicRouting(options.offsets, configuration),
     transformed(given, changed) {
       checkTransforms(given, changed);

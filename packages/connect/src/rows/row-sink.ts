@@ -6,15 +6,18 @@ import { createProblem } from "@samsa/health/problems";
 import { TypesHeaderReader, typesHeaderName } from "@samsa/values";
 import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
 import { type SinkConnector, type SinkDefinition, type SinkPartition, sink } from "../connector/connector.ts";
+import type { ComparableSink } from "../connector/rows/comparable.ts";
 import type { MarkingSink } from "../connector/rows/target-mark.ts";
 import type { SettingDefinitions } from "../connector/settings.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import { listedTypesLossOf } from "../connector/values/types.ts";
+import { noteKeys } from "../storage/notes.ts";
 import type { ConsumedBytes, SinkBatch, SinkInterceptor, SinkTaskParts } from "../tasks/interceptors.ts";
 import { lostValuesProblem, sinkCommitIntervalMs } from "../tasks/sink-task.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import { AddedPartitionChecker } from "./added-partitions.ts";
+import { reportLateStart } from "./late-start.ts";
 import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";
 import { TargetLossDetector } from "./target-losses.ts";
 import { createTransformCheck } from "./truncate-records.ts";
@@ -24,7 +27,7 @@ const batchGapMsMax = 30_000;
 
 export function rowSink<const Definitions extends SettingDefinitions>(
   target: RowTarget,
-  definition: SinkDefinition<Definitions>,
+  definition: SinkDefinition<Definitions> & Partial<ComparableSink<Definitions>>,
 ): SinkConnector<Definitions> {
   const intercept = (context: TaskContext, parts: SinkTaskParts) => new RowInterceptor(context, parts, target);
   return Object.assign(sink(definition), { intercept });
@@ -64,6 +67,10 @@ class RowInterceptor implements SinkInterceptor {
       await fetchGroupOffsets(this.#context.kafka, this.#parts.group, partitions),
     );
     this.#addedPartitions.onAssigned(partitions);
+    const { group, storage } = this.#parts;
+    const isOfDatabase = (topic: string): boolean =>
+      storage.keys.offsetOf(noteKeys.keyFormat(topic, topic)) !== undefined;
+    await reportLateStart(this.#context, { group, isOfDatabase }, partitions);
   }
 
   onRevoked(partitions: readonly TopicPartition[]): void {

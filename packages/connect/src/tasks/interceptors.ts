@@ -2,9 +2,10 @@
 import type { ConsumedRecord, TopicPartition } from "@samsa/client";
 import type { OpenSink, SinkConnector, SinkPartition } from "../connector/connector.ts";
 import type { TopicRouting } from "../connector/context.ts";
-import type { SinkRecord, SourceOffset, SourcePartition } from "../connector/records.ts";
+import type { SinkRecord, SourceOffset, SourcePartition, SourceRecord } from "../connector/records.ts";
 import type { SinkStateStorage } from "../storage/notes.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
+import type { RoutedRecord } from "./send-records.ts";
 import type { TaskContext } from "./task-context.ts";
 
 export type ConsumedBytes = ConsumedRecord<Buffer | null, Buffer | null>;
@@ -51,7 +52,26 @@ export interface SharedNote {
   readonly offset: SourceOffset | undefined;
 }
 
+export interface OutgoingRecord extends RoutedRecord {
+  /** What the source has yielded; undefined for records of the worker, such as a dead letter. */
+  readonly given: (ConnectRecord & Pick<Required<SourceRecord>, "onRefused" | "onStored">) | undefined;
+}
+
+/** Commits records in a transaction without offsets. */
+export type TransactionSender = (records: readonly RoutedRecord[]) => Promise<void>;
+
+/** Runs the work between two transactions of a source's task. */
+export type SourceWriter = (work: (send: TransactionSender) => Promise<void>) => Promise<void>;
+
 export interface SourceInterceptor {
+  readonly topics?: {
+    /** The defaults of a topic that is created. */
+    configsOf(topic: string): Readonly<Record<string, string>>;
+    /** Called before the source reads. */
+    prepare(): Promise<void>;
+    /** Returns the records to commit with the offsets. */
+    beforeSend(records: readonly OutgoingRecord[], send: TransactionSender): Promise<OutgoingRecord[]>;
+  };
   readonly routing: TopicRouting;
   /** Returns the record to write. */
   transformed(given: ConnectRecord, changed: ConnectRecord | undefined): ConnectRecord | undefined;

@@ -14,7 +14,7 @@ import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
-import type { SharedNote, SourceInterceptor } from "./interceptors.ts";
+import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
@@ -29,7 +29,7 @@ import {
   whenAborted,
 } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
-import { TypesHeaderCache } from "./types-header.ts";
+import { createTypesHeaderCache, type TypesHeaderCache } from "./types-header.ts";
 
 export interface SourceStorage {
   readonly offsets: SourceOffsetStore;
@@ -51,6 +51,8 @@ export interface SourceTaskOptions {
   readonly stillCurrent: () => Promise<void>;
   readonly interceptor: SourceInterceptor;
   readonly sourcesOf: (topic: string) => readonly string[];
+  /** Has the task's writer under the name of its connector while it runs. */
+  readonly writers: Map<string, SourceWriter>;
 }
 
 type Bytes = Uint8Array | null;
@@ -61,20 +63,12 @@ export async function fenceTransactionalId(kafka: Kafka, transactionalId: string
   await producer.transaction(() => {}).finally(() => producer.close());
 }
 
-interface GivenRecord extends ConnectRecord {
-  readonly onRefused: SourceRecord["onRefused"];
-  readonly onStored: SourceRecord["onStored"];
-}
+type GivenRecord = NonNullable<OutgoingRecord["given"]>;
 
 interface OffsetToStore extends SharedNote {
   readonly offsetJson: string | undefined;
   /** The connector by default. */
   readonly owner?: string;
-}
-
-interface ToSend extends RoutedRecord {
-  /** What the source has yielded; undefined for a dead letter. */
-  readonly given: GivenRecord | undefined;
 }
 
 export async function runSourceTask(context: TaskContext, options: SourceTaskOptions): Promise<void> {
@@ -93,6 +87,7 @@ export async function runSourceTask(context: TaskContext, options: SourceTaskOpt
     await producer.transaction(() => {}, { signal });
     await stillCurrent();
     await storage.caughtUp();
+    await options.interceptor.topics?.prepare();
     signal.throwIfAborted();
     await new SourceTask(context, options, producer).run();
   } finally {
@@ -112,6 +107,12 @@ class SourceTask {
   readonly #types: TypesHeaderCache | undefined;
   readonly #reportTransform = (detail: string): void =>
     this.#context.problems.raise(createProblem("transform-mismatch", "", detail));
+  readonly #sendAlone: TransactionSender = (records) =>
+    this.#send(
+      records.map((each) => ({ ...each, given: undefined })),
+      [],
+    );
+  #lastTurn: Promise<void> = Promise.resolve();
   #hasEnded = false;
   #isStartDeferred = false;
   #lastCommit: Promise<void> | undefined;
@@ -122,18 +123,20 @@ class SourceTask {
     this.#context = context;
     this.#options = options;
     this.#producer = producer;
-    const { framework, newTopicSettingsOf, written, plugin } = context.configuration;
+    const { framework, newTopicSettingsOf, plugin } = context.configuration;
     this.#topics = new MissingTopicCreator(context.kafka, (topic) => ({
       ...newTopicSettingsOf(topic),
       // A compacted topic would refuse dead letters without a key, and drop others.
-      configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicSettingsOf(topic).configs,
+      configs:
+        topic === framework["errors.deadletterqueue.topic.name"]
+          ? {}
+          : { ...options.interceptor.topics?.configsOf(topic), ...newTopicSettingsOf(topic).configs },
     }));
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
     this.#stalls = new SourceStallWatch(context.watch, context.kafka.cluster.world.clock);
     this.#lag = new SourceLagTracker(context.counts);
-    const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
-    this.#types = hasTypesHeader ? new TypesHeaderCache(context.configuration) : undefined;
+    this.#types = createTypesHeaderCache(context.configuration);
   }
 
   async run(): Promise<void> {
@@ -155,10 +158,14 @@ class SourceTask {
       );
       rollback.reject(new Error(reason));
     });
+    const { writers } = this.#options;
+    const writer: SourceWriter = (work) => this.#inTurn(() => work(this.#sendAlone));
+    writers.set(this.#context.connectorName, writer);
     try {
       const committing = this.#commitAll(ending.signal);
       await Promise.race([committing, reading.then(() => whenAborted(ending.signal)), rollback.promise]);
     } finally {
+      if (writers.get(this.#context.connectorName) === writer) writers.delete(this.#context.connectorName);
       removeListener();
       signal.removeEventListener("abort", stop);
       this.#lag.end();
@@ -263,7 +270,7 @@ class SourceTask {
         else await this.#next();
         continue;
       }
-      this.#lastCommit = this.#context.watch(this.#commit(batches));
+      this.#lastCommit = this.#context.watch(this.#inTurn(() => this.#commit(batches)));
       await this.#lastCommit;
       this.#queue.release(batches);
       this.#lag.setUncommitted(this.#queue.records);
@@ -271,9 +278,16 @@ class SourceTask {
     }
   }
 
+  /** A producer has one transaction at a time. */
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const turn = this.#lastTurn.then(work);
+    this.#lastTurn = turn.catch(() => {});
+    return turn;
+  }
+
   async #commit(batches: readonly QueuedBatch[]): Promise<void> {
     const { counts } = this.#context;
-    let toSend: ToSend[] = [];
+    let toSend: OutgoingRecord[] = [];
     let skipped = 0;
     for (const { records } of batches) {
       for (const record of records) {
@@ -282,6 +296,7 @@ class SourceTask {
         else toSend.push(converted);
       }
     }
+    toSend = (await this.#options.interceptor.topics?.beforeSend(toSend, this.#sendAlone)) ?? toSend;
     const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
     const notes = await this.#options.interceptor.takeNotes();
     await this.#context.problems.flush();
@@ -311,7 +326,7 @@ class SourceTask {
   }
 
   /** `newest`: the last batch of each source partition. */
-  async #send(toSend: readonly ToSend[], newest: readonly OffsetToStore[]): Promise<void> {
+  async #send(toSend: readonly OutgoingRecord[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
     const positions = newest.flatMap(({ owner = this.#context.connectorName, partition, offset, offsetJson }) =>
       storage.offsets.recordsForAllKeys(owner, partition, offset).map(
@@ -332,8 +347,8 @@ class SourceTask {
   }
 
   /** Creates missing topics. Records are refused if their topic cannot exist, or if they are too large for it. */
-  async #withTopics(toSend: ToSend[]): Promise<ToSend[]> {
-    const refused = new Map<ToSend, Error>();
+  async #withTopics(toSend: OutgoingRecord[]): Promise<OutgoingRecord[]> {
+    const refused = new Map<OutgoingRecord, Error>();
     for (const [topic, records] of Map.groupBy(toSend, (each) => each.topic)) {
       try {
         if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
@@ -347,7 +362,10 @@ class SourceTask {
   }
 
   /** Avoids aborted transactions, whose records consumers with `read_uncommitted` would get. */
-  async #tooLargeAmong(topic: string, records: readonly ToSend[]): Promise<readonly (readonly [ToSend, Error])[]> {
+  async #tooLargeAmong(
+    topic: string,
+    records: readonly OutgoingRecord[],
+  ): Promise<readonly (readonly [OutgoingRecord, Error])[]> {
     // The topic's limit applies after compression.
     if (this.#context.configuration.framework["producer.override.compression.type"] !== "none") return [];
     const largest = records.reduce((bytes, { record }) => Math.max(bytes, recordSizeInBytes(record)), 0);
@@ -357,7 +375,7 @@ class SourceTask {
   }
 
   /** Leaves out refused records, or replaces them with their dead letters. */
-  #replaced(toSend: readonly ToSend[], refused: ReadonlyMap<ToSend, Error>): ToSend[] {
+  #replaced(toSend: readonly OutgoingRecord[], refused: ReadonlyMap<OutgoingRecord, Error>): OutgoingRecord[] {
     return toSend.flatMap((each) => {
       const error = refused.get(each);
       if (error === undefined) return [each];
@@ -369,7 +387,7 @@ class SourceTask {
   }
 
   /** Returns undefined if the record is dropped. */
-  async #converted(record: SourceRecord): Promise<ToSend | undefined> {
+  async #converted(record: SourceRecord): Promise<OutgoingRecord | undefined> {
     const { configuration } = this.#context;
     const { own, framework, converters, transform } = configuration;
     const topic = record.topic ?? own.topic;

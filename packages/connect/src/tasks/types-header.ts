@@ -34,6 +34,13 @@ interface WrittenHeader {
 const topicsMax = 1000;
 const noSchema: Schema = { type: "string" };
 
+/** Returns undefined if the source writes no such header. */
+export function createTypesHeaderCache(configuration: ConnectorConfiguration): TypesHeaderCache | undefined {
+  const { framework, written, plugin } = configuration;
+  const hasHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
+  return hasHeader ? new TypesHeaderCache(configuration) : undefined;
+}
+
 /** Computes the header once for each topic and pair of schemas. */
 export class TypesHeaderCache {
   readonly #converters: ConnectorConfiguration["converters"];

@@ -3,7 +3,8 @@ import type { ConnectorConfiguration } from "../configuration/connector-configur
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { checkDeadLetterTopicLoop, checkNegatedTransforms } from "../configuration/new-connectors.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { SettingError } from "../connector/index.ts";
+import type { SettingError, SinkConnector } from "../connector/index.ts";
+import type { ComparableSink } from "../connector/rows/comparable.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
@@ -15,6 +16,7 @@ export async function validateConfiguration(
   setup: WorkerContext,
   name: string,
   configuration: ConnectorConfiguration,
+  { checksTargets = false } = {},
 ): Promise<readonly SettingError[]> {
   const { connector, framework, hide } = configuration;
   if (configuration.errors.length > 0) return configuration.errors;
@@ -23,19 +25,34 @@ export async function validateConfiguration(
     setup.logger.warn(hide(`The connector ${name} ignores ${setting}. ${message}`));
   const loops = connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : [];
   const errors = loops.map((each) => ({ ...each, message: hide(each.message) }));
-  if (errors.length > 0 || connector.check === undefined) return errors;
+  const check = connector.check?.bind(connector) ?? (checksTargets ? targetCheckOf(connector) : undefined);
+  if (errors.length > 0 || check === undefined) return errors;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(validationTimeoutMs, () => late.abort());
   const own = { ...setup, configuration, connectorName: name, signal: late.signal };
   try {
     const timeoutError = `The connector has not checked its settings within ${validationTimeoutMs / 1000} s.`;
-    const found = await raceWithAbort(late.signal, connector.check(createConnectorContext(own)), timeoutError);
+    const found = await raceWithAbort(late.signal, check(createConnectorContext(own)), timeoutError);
     return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
     return [{ setting: "connector.class", message: hide(messageWithCauses(error)) }];
   } finally {
     timer.cancel();
   }
+}
+
+/** A row sink can be created while its target is down, so this check is only made on request. */
+function targetCheckOf(connector: object): SinkConnector["check"] {
+  if (!("openTarget" in connector)) return undefined;
+  return async (context) => {
+    try {
+      await using target = await (connector as ComparableSink).openTarget(context);
+      await target.check?.();
+      return [];
+    } catch (error) {
+      return [{ setting: "url", message: messageWithCauses(error) }];
+    }
+  };
 }
 
 const nameLengthMax = 249;

@@ -3,10 +3,12 @@ import type { Kafka } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import type { ConnectorConfigContext } from "../configuration/connector-configuration.ts";
 import type { MachineAccess } from "../connector/index.ts";
+import type { TopicTableOpener } from "../connector/rows/comparable.ts";
 import type { WorkerGroup } from "../group/worker-group.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorOrTaskStatus, statusRecord } from "../storage/statuses.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
+import type { SourceWriter } from "../tasks/interceptors.ts";
 import type { ReportedStatus } from "./task-status.ts";
 
 export interface WorkerContext extends ConnectorConfigContext {
@@ -16,6 +18,9 @@ export interface WorkerContext extends ConnectorConfigContext {
   readonly group: WorkerGroup;
   readonly groupId: string;
   readonly access: MachineAccess;
+  readonly openTopicTable?: TopicTableOpener | undefined;
+  /** Of the sources that run here, by their names. */
+  readonly sourceWriters: Map<string, SourceWriter>;
 }
 
 /** A source's id for transactions, as that of Kafka Connect. */

@@ -226,6 +226,7 @@ export class ConnectorTasks {
           offsets: storage.offsets,
           connectorName: this.#name,
           hasConnector,
+          writtenTopics: storage.statuses.topics(this.#name),
         });
         return runSourceTask(context, {
           connector,
@@ -234,6 +235,7 @@ export class ConnectorTasks {
           stillCurrent,
           interceptor,
           sourcesOf,
+          writers: this.#setup.sourceWriters,
         });
       },
     });

@@ -13,6 +13,7 @@ import type { PluginRegistry } from "../configuration/plugins.ts";
 import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
 import type { MachineAccess, SettingError } from "../connector/index.ts";
+import type { TopicTableOpener } from "../connector/rows/comparable.ts";
 import { RegistrationQueue } from "../converters/registration-queue.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
 import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
@@ -36,6 +37,7 @@ import { checkConnectorName, formatConfigurationErrors, validateConfiguration } 
 import { ConnectorOffsets } from "./connector-offsets.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
+import { Verifications } from "./copies/verifications.ts";
 import { requestSnapshot } from "./request-snapshot.ts";
 import { WorkerLeader } from "./worker-leader.ts";
 import { parseLoggerLevel, WorkerLoggers } from "./worker-loggers.ts";
@@ -54,6 +56,8 @@ export interface WorkerOptions {
   /** After this time without a response, a worker's tasks move to others; 10 seconds by default. */
   readonly sessionTimeoutMs?: number | undefined;
   readonly access: MachineAccess;
+  /** Without it, verifications skip Iceberg tables. */
+  readonly openTopicTable?: TopicTableOpener | undefined;
 }
 
 const connectorsMax = 10_000;
@@ -64,6 +68,7 @@ export class Worker {
   readonly plugins: PluginRegistry;
   readonly storage: WorkerStorage;
   readonly offsets: ConnectorOffsets;
+  readonly verifications: Verifications;
   readonly group: WorkerGroup;
   readonly loggers: WorkerLoggers;
   readonly #kafka: Kafka;
@@ -105,7 +110,17 @@ export class Worker {
     });
     const { storage, group } = this;
     const registrations = new RegistrationQueue();
-    this.#setup = { ...options, world, registrations, kafka: this.#kafka, logger, storage, group };
+    this.#setup = {
+      ...options,
+      world,
+      registrations,
+      kafka: this.#kafka,
+      logger,
+      storage,
+      group,
+      sourceWriters: new Map(),
+    };
+    this.verifications = new Verifications(this.#setup);
     this.#leading = new WorkerLeader(this.#setup);
     this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));
   }
@@ -207,14 +222,17 @@ export class Worker {
   }
 
   /** For `validate`. The configuration may be incomplete. */
-  async validate(config: StringMap): Promise<{
+  async validate(
+    config: StringMap,
+    options: { readonly checksTargets?: boolean } = {},
+  ): Promise<{
     readonly configuration: ConnectorConfiguration;
     readonly errors: readonly SettingError[];
   }> {
     const { name = "" } = config;
     const complete = withCreationDefaults(config, this.storage.configurations.get(name)?.config);
     const configuration = await readConnectorConfiguration(complete, this.#setup);
-    return { configuration, errors: await validateConfiguration(this.#setup, name, configuration) };
+    return { configuration, errors: await validateConfiguration(this.#setup, name, configuration, options) };
   }
 
   setTarget(name: string, target: TargetState): Promise<void> {
@@ -240,6 +258,12 @@ export class Worker {
 
   /** Rejects with OtherWorker if the task runs there. */
   async restartTask(name: string, task: number): Promise<void> {
+    this.requireTask(name, task);
+    await this.#connectors.get(name)?.restartTask(task);
+  }
+
+  /** Throws NotOwnerError if the task runs on another worker. */
+  requireTask(name: string, task: number): void {
     this.connector(name);
     if (!this.group.tasksOf(name).includes(task)) {
       const { workerId } = this.storage.statuses.tasks(name).get(task) ?? {};
@@ -248,7 +272,6 @@ export class Worker {
         throw new ConnectError(409, `The task ${name}-${task} is not assigned to a worker at the moment.`);
       throw new NotOwnerError(worker);
     }
-    await this.#connectors.get(name)?.restartTask(task);
   }
 
   /** Resolves when the request is stored, with its warning. Rejects with ConnectError if the connector cannot read the table. */
@@ -272,6 +295,7 @@ export class Worker {
 
   async close(): Promise<void> {
     this.#isOpen = false;
+    this.verifications.close();
     await Promise.all(Array.from(this.#connectors.values(), (connector) => connector.close()));
     await this.#leading.end();
     // Other workers get the tasks at once.

@@ -7,7 +7,9 @@ import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts
 import { isKeyChangeWithPlaceholder } from "../latest/unchanged-values.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import { type CommittedColumns, columnProblemsOf, columnWarningProperties } from "./column-warnings.ts";
+import { beginsAfterDeletedRecords } from "./positions.ts";
 
+const lateStartProperty = "samsa.late.start";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
@@ -37,6 +39,7 @@ export function commitWarningProperties(
   const keyForms = keyFormsAfter(properties[keyFormsProperty] ?? "[]", records);
   return {
     ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
+    ...(keyForms !== "[]" && beginsAfterDeletedRecords(metadata) && { [lateStartProperty]: "true" }),
     ...columnWarningProperties(metadata, records, table),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(records.some(({ isIgnoredTruncation }) => isIgnoredTruncation) && { [ignoredTruncationProperty]: "true" }),
@@ -67,6 +70,10 @@ export function commitProblemsOf(metadata: TableMetadata): Problem[] {
         "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
       properties[mergedTruncationProperty] &&
         "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
+    ]),
+    problemIfAny("records-missed", "", [
+      properties[lateStartProperty] &&
+        "The topic's first records were deleted before the table began, so it lacks the rows that have not changed since. Give a database's source profile=copy, which keeps them, and run samsa connect snapshot.",
     ]),
     problemIfAny("table-altered", "", [
       missing &&

@@ -3,6 +3,7 @@
 import { asJsonObject, ConnectError, type JsonObject, messageWithCauses, type Worker } from "@samsa/connect";
 import { parseRoundedJson } from "@samsa/values";
 import type { FastifyRequest } from "fastify";
+import type { TopicReadAuthorizer } from "./permissions.ts";
 
 export interface RestResponse {
   readonly status: number;
@@ -25,9 +26,11 @@ export type PeerWorkerQuery = <Found>(path: string) => Promise<readonly Found[]>
 export class ConnectRestRequest {
   readonly worker: Worker;
   readonly look: PeerWorkerQuery;
+  readonly requireRead: TopicReadAuthorizer;
   readonly #request: FastifyRequest;
 
-  constructor(request: FastifyRequest, worker: Worker, look: PeerWorkerQuery) {
+  constructor(request: FastifyRequest, worker: Worker, look: PeerWorkerQuery, requireRead: TopicReadAuthorizer) {
+    this.requireRead = requireRead;
     this.worker = worker;
     this.look = look;
     this.#request = request;

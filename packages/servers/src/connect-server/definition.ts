@@ -59,7 +59,7 @@ export const connectServer = defineServer<ConnectSettings>({
   defaultPort: 8083,
   flag: "also start a Connect worker for clients of Kafka Connect",
   options: Object.values(options),
-  uses: ["registry"],
+  uses: ["registry", "tables"],
   actsAsNode: true,
   settings: (properties) => ({
     ...Object.fromEntries(

@@ -3,10 +3,17 @@ import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
-import { allowAllAuthorizer, type ConnectAuthorizer, createConnectAuthorizer } from "./permissions.ts";
+import {
+  allowAllAuthorizer,
+  type ConnectAuthorizer,
+  createConnectAuthorizer,
+  createTopicReadAuthorizer,
+  type TopicReadAuthorizer,
+} from "./permissions.ts";
 
 interface ConnectSession extends Disposable {
   readonly permissions: ConnectAuthorizer;
+  readonly requireRead: TopicReadAuthorizer;
   /** For requests to other workers. */
   readonly user: ForwardedUser;
 }
@@ -17,12 +24,18 @@ export type Authenticator = (request: FastifyRequest) => Promise<ConnectSession>
 /** Without `sessions`, no login is required, and everybody has all permissions. */
 export function createAuthenticator(sessions: UserSessions | undefined): Authenticator {
   if (sessions === undefined)
-    return async () => ({ permissions: allowAllAuthorizer, user: { authorization: "" }, [Symbol.dispose]: () => {} });
+    return async () => ({
+      permissions: allowAllAuthorizer,
+      requireRead: async () => {},
+      user: { authorization: "" },
+      [Symbol.dispose]: () => {},
+    });
   return async (request) => {
     const session = await authenticateRequest(sessions, request);
     const { name, kafka } = session.user;
     return {
       permissions: createConnectAuthorizer(name, kafka),
+      requireRead: createTopicReadAuthorizer(name, kafka),
       user: { forwardedFor: session.forwardedFor },
       [Symbol.dispose]: () => session[Symbol.dispose](),
     };

@@ -24,6 +24,7 @@ import type { ConnectSettings } from "./definition.ts";
 import { createAuthenticator } from "./login.ts";
 import { createObjectStoreOpener } from "./object-stores.ts";
 import { createConnectServer } from "./server.ts";
+import { createTopicTableOpener } from "./topic-tables.ts";
 import { workerSamples } from "./worker-metrics.ts";
 import { readWorkerProperties } from "./worker-properties.ts";
 
@@ -50,7 +51,18 @@ export async function openServer(
     allowedAddress: createAllowedAddressResolver(options.webhooks ?? []),
   };
   const registry = registrySettingsOf(siblings.get("registry"));
-  const worker = new Worker({ ...properties, connection: own, world, plugins, secrets, access, registry });
+  const tables = siblings.get("tables");
+  const openTopicTable = tables && createTopicTableOpener(tables, world);
+  const worker = new Worker({
+    ...properties,
+    connection: own,
+    world,
+    plugins,
+    secrets,
+    access,
+    registry,
+    openTopicTable,
+  });
   await worker.open().catch(async (error: unknown) => {
     await worker.close().catch(() => {});
     throw error instanceof ConnectError ? new StartError(error.message, { cause: error }) : error;

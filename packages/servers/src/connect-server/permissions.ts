@@ -19,6 +19,17 @@ export const allowAllAuthorizer: ConnectAuthorizer = async () => {};
 const api = { request: describeClusterRequest, response: describeClusterResponse, highestVersion: 0 };
 const responseTimeoutMs = 10_000;
 
+export type TopicReadAuthorizer = (topics: readonly string[]) => Promise<void>;
+
+/** `kafka` is logged in as the user. A topic that does not exist has no rows to reveal. */
+export function createTopicReadAuthorizer(user: string, kafka: Kafka): TopicReadAuthorizer {
+  return async (topics) => {
+    for (const each of await kafka.admin().acls.authorizedOperations(topics))
+      if (each.error === undefined ? !each.operations.has("READ") : each.error.code !== "UNKNOWN_TOPIC_OR_PARTITION")
+        throw new ConnectError(403, `User:${user} has no permission to READ the topic ${each.name}.`);
+  };
+}
+
 /** `kafka` is logged in as the user. Rejects with a 403 that names the missing permission. */
 export function createConnectAuthorizer(user: string, kafka: Kafka): ConnectAuthorizer {
   return async (permission) => {

@@ -12,6 +12,7 @@ import {
   type RestResponse,
 } from "./call.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
+import { serveCopies } from "./endpoints/copies.ts";
 import { serveLoggers } from "./endpoints/loggers.ts";
 import { serveConnectorOffsets } from "./endpoints/offsets.ts";
 import { servePlugins } from "./endpoints/plugins.ts";
@@ -86,7 +87,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         };
         let responded: RestResponse;
         try {
-          responded = await respond(new ConnectRestRequest(request, worker, look));
+          responded = await respond(new ConnectRestRequest(request, worker, look, session.requireRead));
         } catch (error) {
           if (error instanceof NotOwnerError) return passOn(request, reply, error);
           throw error;
@@ -103,7 +104,14 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
       },
     });
   };
-  for (const serve of [serveConnectors, serveConnectorStates, serveConnectorOffsets, servePlugins, serveLoggers])
+  for (const serve of [
+    serveConnectors,
+    serveConnectorStates,
+    serveConnectorOffsets,
+    serveCopies,
+    servePlugins,
+    serveLoggers,
+  ])
     serve(route);
   route("GET", "/", async () =>
     okResponse({ version: kafkaVersion, commit: `samsa-${version}`, kafka_cluster_id: await worker.clusterId() }),

@@ -1,9 +1,9 @@
 /** Authenticates users with HTTP Basic, as the registry's clients do, against the cluster's own users. */
-import { createHash, timingSafeEqual } from "node:crypto";
 import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
+import { isSameSecret } from "../http-security/same-secret.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
 import { createPeerToken } from "./peer-token.ts";
 import { allowAllAuthorizer, createRegistryAuthorizer, type RegistryAuthorizer } from "./permissions.ts";
@@ -56,7 +56,7 @@ export function createAuthenticator(
 function isNodeLogin(authorization: string, { token, peerKey, ownUrl }: SiblingServerCredentials): boolean {
   const url = ownUrl();
   const tokens = peerKey === undefined || url === undefined ? [token] : [token, createPeerToken(peerKey, url)];
-  return tokens.some((each) => isSame(authorization, `Bearer ${each}`));
+  return tokens.some((each) => isSameSecret(authorization, `Bearer ${each}`));
 }
 
 function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: SiblingServerCredentials): string {
@@ -64,10 +64,4 @@ function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: Sib
   // A registry of Samsa that requires a login uses HTTPS, unless it is on this machine.
   const isPrivate = primaryUrl.startsWith("https:") || isLoopback(URL.parse(primaryUrl)?.hostname ?? "");
   return peerKey !== undefined && isPrivate ? `Bearer ${createPeerToken(peerKey, primaryUrl)}` : "";
-}
-
-/** Takes the same time wherever the texts differ. */
-function isSame(one: string, other: string): boolean {
-  const [first, second] = [one, other].map((text) => createHash("sha256").update(text).digest());
-  return first !== undefined && second !== undefined && timingSafeEqual(first, second);
 }

@@ -6,7 +6,9 @@ import type { CatalogPermissions } from "@samsa/lake";
 import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import { HttpError } from "../http-security/http-error.ts";
+import { isSameSecret } from "../http-security/same-secret.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
+import { comparisonPath } from "./compared-tables.ts";
 import { OAuthTokens, parseTokenRequestCredentials } from "./tokens.ts";
 
 interface TablesSession extends Disposable {
@@ -35,10 +37,18 @@ export function createAnonymousAuthenticator(world: Pick<World, "clock" | "rando
   };
 }
 
-export function createAuthenticator(sessions: UserSessions, world: Pick<World, "clock" | "random">): Authenticator {
+/** With `siblingToken`, the Connect worker of the node compares tables. It has checked what its users may read. */
+export function createAuthenticator(
+  sessions: UserSessions,
+  world: Pick<World, "clock" | "random">,
+  siblingToken?: string,
+): Authenticator {
   const tokens = new OAuthTokens(world);
   return {
     async enter(request) {
+      const isComparison = siblingToken !== undefined && request.routeOptions.url === comparisonPath;
+      if (isComparison && isSameSecret(request.headers.authorization ?? "", `Bearer ${siblingToken}`))
+        return { permissions: allPermissions, [Symbol.dispose]: () => {} };
       const session = await authenticateRequest(
         sessions,
         request,

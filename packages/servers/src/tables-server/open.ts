@@ -44,7 +44,9 @@ export async function openServer(
     node.send({ kind: "table topics" } satisfies MessageFromTablesServer);
   });
   const authenticate =
-    sessions === undefined ? createAnonymousAuthenticator(world) : createAuthenticator(sessions, world);
+    sessions === undefined
+      ? createAnonymousAuthenticator(world)
+      : createAuthenticator(sessions, world, node.siblingToken);
   const server = createTablesServer({ ...http, tables, world, authenticate });
   return {
     listen: (address) => listenOnAddress(server, address),

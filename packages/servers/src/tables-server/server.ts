@@ -6,6 +6,7 @@ import { type CatalogResponse, IcebergRestCatalog, type TableService } from "@sa
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import { HttpError } from "../http-security/http-error.ts";
+import { comparisonPath, createComparisonHandler } from "./compared-tables.ts";
 import { toCatalogErrorResponse } from "./failure.ts";
 import type { Authenticator } from "./login.ts";
 
@@ -66,6 +67,12 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   });
   route("GET", "/samsa/tables", async (request) => {
     return { status: 200, body: JSON.stringify(await tables.states(permissionsOf(request))) };
+  });
+  const compare = createComparisonHandler(tables);
+  route("POST", comparisonPath, async (request) => {
+    const { name, step } = request.params as Readonly<Record<"name" | "step", string>>;
+    await permissionsOf(request).require("READ", tables.topicOf(name));
+    return { status: 200, body: JSON.stringify(await compare(name, step, JSON.parse(String(request.body)))) };
   });
   route("GET", problemsPath, async (request) => {
     return { status: 200, body: JSON.stringify(await tables.problemsFor(permissionsOf(request)).list()) };

@@ -13,6 +13,7 @@ import {
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
+import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
@@ -156,7 +157,7 @@ export class SqlServiceState {
       return {
         version: this.version,
         statement: printStatement(statement),
-        properties: Object.fromEntries(properties),
+        properties: Object.fromEntries(withDefaultGuarantee(properties, checked)),
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
       };

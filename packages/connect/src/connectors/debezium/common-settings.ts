@@ -16,6 +16,22 @@ export const databasePasswordSetting = {
   doc: "Password of the user.",
 } as const;
 
+export const profileSetting = {
+  type: "string",
+  default: "default",
+  values: ["default", "copy"],
+  importance: "high",
+  group: "Topics",
+  doc: "With copy, topics keep the last whole row of each key for ever, TRUNCATE deletes the rows of copies, and migrations that change rows cause a snapshot.",
+} as const;
+
+export const icebergTablesSetting = {
+  type: "boolean",
+  default: false,
+  group: "Topics",
+  doc: "With profile=copy, whether each topic is also an Iceberg table with the latest rows.",
+} as const;
+
 export const snapshotModeSetting = {
   type: "string",
   default: "initial",

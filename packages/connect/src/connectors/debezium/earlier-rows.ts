@@ -4,16 +4,21 @@ import { createProblem, type Problem } from "@samsa/health/problems";
 import type { TopicRouting } from "../../connector/index.ts";
 import { isTopicCompacted, listTopicPartitions, topicHasRecords } from "../../connector/topics/topic-records.ts";
 
-export type TopicRoutingContext = TopicRouting & { readonly kafka: Kafka };
+export type TopicRoutingContext = TopicRouting & {
+  readonly kafka: Kafka;
+  readonly config?: { readonly profile: string };
+};
 
 /**
  * Returns why a table's topic can get no truncate record. That has no key, so a compacted topic refuses it, and it has no
  * order with rows in other partitions.
  */
 export async function findTruncateProblem(
-  { kafka, hasTransforms, routesOf }: TopicRoutingContext,
+  { kafka, config, hasTransforms, routesOf }: TopicRoutingContext,
   topic: string,
 ): Promise<string | undefined> {
+  // The worker replaces the record by tombstones.
+  if (config?.profile === "copy") return undefined;
   // The topic can remain from the time before a transform was added.
   if (hasTransforms && routesOf?.(topic).some((each) => each !== topic)) return "is routed to another topic";
   const { length } = await listTopicPartitions(kafka, topic);

@@ -4,7 +4,9 @@ import {
   databaseHostnameSetting,
   databasePasswordSetting,
   debeziumDefaults,
+  icebergTablesSetting,
   maxBatchSizeSetting,
+  profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
@@ -110,7 +112,7 @@ export const mysqlSettingDefinitions = {
     type: "boolean",
     default: false,
     group: "Tables",
-    doc: "Whether a table is read again after RENAME has replaced it by another one.",
+    doc: "Whether a table is read again after RENAME has replaced it by another one. With profile=copy, also after an ALTER TABLE that changes its rows.",
   },
   "decimal.handling.mode": {
     type: "string",
@@ -148,6 +150,8 @@ export const mysqlSettingDefinitions = {
     group: "Topics",
     doc: "DDL statements get no topic of their own here. Debezium's default, true, only logs a warning.",
   },
+  profile: profileSetting,
+  "iceberg.tables": icebergTablesSetting,
   "skipped.operations": skippedOperationsSetting,
   "max.batch.size": maxBatchSizeSetting,
 } as const;

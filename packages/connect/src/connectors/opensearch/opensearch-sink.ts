@@ -14,6 +14,7 @@ import { createProblem, type Problem } from "@samsa/health/problems";
 import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
+import type { SinkTarget } from "../../connector/rows/comparable.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
 import type { MarkingSink, TargetMarks } from "../../connector/rows/target-mark.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
@@ -44,6 +45,7 @@ import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import type { BulkAction, DocumentLocation } from "./bulk-items.ts";
+import { openComparedIndex } from "./compared-index.ts";
 import {
   documentIdOfKey,
   joinDocumentName,
@@ -98,6 +100,18 @@ export const opensearchSink = rowSink(
   {
     config: definitions,
     doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
+    openTarget(context) {
+      const { config } = context;
+      const api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
+      const nameOf: SinkTarget["nameOf"] = (table) =>
+        sanitizeIndexName(expandTableNameFormat(config["index.format"], table));
+      return {
+        nameOf,
+        check: () => api.check(),
+        open: (table) => openComparedIndex(api, nameOf(table), table),
+        [Symbol.asyncDispose]: async () => {},
+      };
+    },
     open(context): FingerprintingSink & MarkingSink {
       const writer = new SearchWriter(context as Context);
       return {

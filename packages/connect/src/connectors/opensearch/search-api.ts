@@ -45,7 +45,7 @@ interface Page {
   readonly _scroll_id?: string;
   readonly timed_out?: boolean;
   readonly _shards?: { readonly failed?: number };
-  readonly hits?: { readonly hits?: readonly Hit[] };
+  readonly hits?: { readonly hits?: readonly FoundDocument[] };
 }
 
 interface Response {
@@ -213,24 +213,36 @@ export class OpenSearchApi {
     });
   }
 
+  /** Rejects if the server cannot be reached, or refuses the login. A user may lack the permission for this request. */
+  async check(): Promise<void> {
+    await this.#request("GET", "", undefined, 403);
+  }
+
   /** Yields all documents of the index, in pages. */
   async *versions(
     index: string,
-  ): AsyncGenerator<readonly (DocumentRevision & { readonly id: string })[], void, undefined> {
+    { withSource = false } = {},
+  ): AsyncGenerator<
+    readonly (DocumentRevision & { readonly id: string; readonly source?: DocumentFields })[],
+    void,
+    undefined
+  > {
     const read = async (path: string, body?: object): Promise<Page> => {
-      const page = JSON.parse((await this.#request("POST", path, body && JSON.stringify(body))).text) as Page;
+      const page = (withSource ? parseExactJson : JSON.parse)(
+        (await this.#request("POST", path, body && JSON.stringify(body))).text,
+      ) as Page;
       if (page._shards?.failed !== 0 || page.timed_out === true)
         throw new Error(`A search in the index ${index} timed out or failed on some shards.`);
       return page;
     };
     await read(`${encodeURIComponent(index)}/_refresh`);
-    const query = { size: pageSize, version: true, seq_no_primary_term: true, _source: false, sort: ["_doc"] };
+    const query = { size: pageSize, version: true, seq_no_primary_term: true, _source: withSource, sort: ["_doc"] };
     let page = await read(`${encodeURIComponent(index)}/_search?scroll=2m`, query);
     for (;;) {
       const hits = page.hits?.hits;
       if (hits === undefined) throw new Error(`The response to a search in the index ${index} has no list of hits.`);
       if (hits.length === 0) return;
-      yield hits.map((hit) => ({ id: hit._id, ...revisionOf(hit) }));
+      yield hits.map((hit) => ({ id: hit._id, ...revisionOf(hit), ...(hit._source && { source: hit._source }) }));
       page = await read("_search/scroll", { scroll: "2m", scroll_id: page._scroll_id });
     }
   }

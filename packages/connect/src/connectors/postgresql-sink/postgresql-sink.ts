@@ -15,6 +15,7 @@ import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { rejectIfSilent } from "../silent-connection.ts";
+import { openComparedTable } from "./compared-table.ts";
 import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
@@ -135,6 +136,23 @@ export const postgresqlSink = rowSink(
       const sql = await connect(context);
       await deleteSinkOffsets(sql, context.name, partitions).finally(() => sql.end({ timeout: 0 }));
     },
+    async openTarget(context) {
+      const format = context.config["table.name.format"];
+      const sql = await connect(context);
+      return {
+        async check() {
+          const [found] = await sql.unsafe<{ isAllowed: boolean | null; fix: string }[]>(
+            `SELECT has_schema_privilege(current_schema(), 'CREATE') OR to_regclass('samsa_connect_offsets') IS NOT NULL AS "isAllowed",
+                    format('GRANT CREATE ON DATABASE %1$I TO %2$I; GRANT CREATE ON SCHEMA public TO %2$I;', current_database(), current_user) AS fix`,
+          );
+          if (!found?.isAllowed) throw new Error(`The user may not create tables. Run: ${found?.fix}`);
+        },
+        comparesKeylessRows: true,
+        nameOf: (table) => quoteTableName(targetTableNameOf(format, table)),
+        open: (table) => openComparedTable(sql, targetTableNameOf(format, table), table),
+        [Symbol.asyncDispose]: () => sql.end({ timeout: 0 }),
+      };
+    },
     async open(context): Promise<FingerprintingSink> {
       const { config, name } = context;
       const sql = await connect(context);
@@ -234,21 +252,24 @@ class Tables {
 
   #tableOf({ topic, source }: RowChange): TargetTable {
     if (source !== undefined) this.#sourceOf.set(topic, source);
-    const { schema, table } = this.#nameOf(topic);
-    const name = { schema: truncatePostgresIdentifier(schema), table: truncatePostgresIdentifier(table) };
+    const name = targetTableNameOf(this.#format, { topic, source: this.#sourceOf.get(topic) });
     const known = this.#known.get(quoteTableName(name)) ?? new TargetTable(name, this.#options);
     this.#known.set(quoteTableName(name), known);
     return known;
   }
+}
 
-  #nameOf(topic: string): TableName {
-    const source = this.#sourceOf.get(topic);
-    if (this.#format === "") return source ?? tableIn(topic);
-    const { schema, table } = source ?? tableIn(topic);
-    const words: Readonly<Record<string, string>> = { topic, schema, table, flatTopic: topic.replaceAll(".", "_") };
-    const text = this.#format.replaceAll(/\$\{(\w+)\}/g, (all, word: string) => words[word] ?? all);
-    return tableIn(text, 2);
-  }
+function targetTableNameOf(format: string, { topic, source }: Pick<RowChange, "topic" | "source">): TableName {
+  const own = source ?? tableIn(topic);
+  const words: Readonly<Record<string, string>> = {
+    topic,
+    schema: own.schema,
+    table: own.table,
+    flatTopic: topic.replaceAll(".", "_"),
+  };
+  const text = format.replaceAll(/\$\{(\w+)\}/g, (all, word: string) => words[word] ?? all);
+  const { schema, table } = format === "" ? own : tableIn(text, 2);
+  return { schema: truncatePostgresIdentifier(schema), table: truncatePostgresIdentifier(table) };
 }
 
 /** "prefix.schema.table" and "schema.table"; any other name is a table of the schema public. */

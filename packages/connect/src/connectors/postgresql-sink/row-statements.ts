@@ -75,6 +75,45 @@ export const missingRowProblem = (table: string): Problem =>
     `${table} has no row with the old values of an update or deletion without a key, or the record lacks them, so it may keep outdated rows until the source copies the table again. Give the source's table a primary key.`,
   );
 
+interface Recordset {
+  /** The SQL of a table `k` with the rows, which needs `parameter` as $1. */
+  readonly given: string;
+  readonly parameter: string;
+  readonly columns: readonly { readonly name: string; readonly column: TargetColumn }[];
+  /** The results of `toPostgresValue`. */
+  readonly objects: readonly Readonly<Record<string, unknown>>[];
+}
+
+export function rowsAsRecordset(
+  names: readonly string[],
+  rows: readonly Row[],
+  columnOf: (name: string) => TargetColumn,
+): Recordset {
+  const columns = names.map((name) => ({ name, quoted: quoteIdentifier(name), column: columnOf(name) }));
+  const definitions = columns.map(
+    ({ quoted, column }) => `${quoted} ${transferTypes.get(column.name) ?? column.typeText}`,
+  );
+  const values = columns.map(({ quoted, column }) =>
+    transferTypes.has(column.name) ? `${quoted}::${column.typeText}` : quoted,
+  );
+  const given = `(SELECT ${values.join(", ")} FROM jsonb_to_recordset($1::text::jsonb) AS r (${definitions.join(", ")})) k`;
+  const objects = rows.map((row) =>
+    Object.fromEntries(
+      columns.map(({ name, column }) => {
+        const value = row.get(name);
+        return [name, value === undefined ? null : toPostgresValue(value, column, name)];
+      }),
+    ),
+  );
+  const nested = columns.filter(({ column: { arrayDepth = 1 } }) => arrayDepth > 1);
+  const literalsOf = (object: Readonly<Record<string, unknown>>): object =>
+    Object.fromEntries(
+      nested.map(({ name, column }) => [name, withInnerArrayLiterals(object[name], column.arrayDepth)]),
+    );
+  const sent = nested.length === 0 ? objects : objects.map((object) => ({ ...object, ...literalsOf(object) }));
+  return { given, parameter: printJson(sent), columns, objects };
+}
+
 interface WrittenTable {
   readonly name: TableName;
   readonly columns: TargetColumns;
@@ -343,29 +382,8 @@ export class RowWriteStatements {
   /** `statement` gets the SQL of a table `k` with the rows. Returns the number of affected rows. */
   async #run(names: readonly string[], rows: readonly Row[], statement: (given: string) => string): Promise<number> {
     if (rows.length === 0) return 0;
-    const columns = names.map((name) => ({ name, quoted: quoteIdentifier(name), column: this.#column(name) }));
-    const definitions = columns.map(
-      ({ quoted, column }) => `${quoted} ${transferTypes.get(column.name) ?? column.typeText}`,
-    );
-    const values = columns.map(({ quoted, column }) =>
-      transferTypes.has(column.name) ? `${quoted}::${column.typeText}` : quoted,
-    );
-    const given = `(SELECT ${values.join(", ")} FROM jsonb_to_recordset($1::text::jsonb) AS r (${definitions.join(", ")})) k`;
-    const objects = rows.map((row) =>
-      Object.fromEntries(
-        columns.map(({ name, column }) => {
-          const value = row.get(name);
-          return [name, value === undefined ? null : toPostgresValue(value, column, name)];
-        }),
-      ),
-    );
-    const nested = columns.filter(({ column: { arrayDepth = 1 } }) => arrayDepth > 1);
-    const literalsOf = (object: Readonly<Record<string, unknown>>): object =>
-      Object.fromEntries(
-        nested.map(({ name, column }) => [name, withInnerArrayLiterals(object[name], column.arrayDepth)]),
-      );
-    const sent = nested.length === 0 ? objects : objects.map((object) => ({ ...object, ...literalsOf(object) }));
-    const { count } = await this.#sql.unsafe(statement(given), [printJson(sent)]);
+    const { given, parameter, columns, objects } = rowsAsRecordset(names, rows, (name) => this.#column(name));
+    const { count } = await this.#sql.unsafe(statement(given), [parameter]);
     for (const { name, column } of columns) {
       const written = objects.map((object) => object[name]);
       await this.#checkColumn(

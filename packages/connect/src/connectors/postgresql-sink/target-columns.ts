@@ -54,7 +54,7 @@ export interface TargetColumn extends ColumnType {
 /** Empty if there is no such table. */
 export type TargetColumns = ReadonlyMap<string, TargetColumn>;
 
-export async function readTargetColumns(sql: TransactionSql, table: TableName): Promise<TargetColumns> {
+export async function readTargetColumns(sql: ISql, table: TableName): Promise<TargetColumns> {
   const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
     `SELECT a.attname AS column, CASE WHEN b.arrays > 0 THEN '_' ELSE '' END || t.typname AS name,
             t.typtype = 'c' AS "isComposite", NULLIF(b.modifier, -1) AS length, b.arrays AS "arrayDepth",

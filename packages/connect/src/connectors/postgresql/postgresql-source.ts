@@ -1,12 +1,14 @@
 /** The connector `postgresql`: rows of a PostgreSQL database and all their changes, in Debezium's envelope. */
 
-import { type ConnectorContext, type SourceContext, source } from "../../connector/index.ts";
+import type { ConnectorContext, SourceContext } from "../../connector/index.ts";
+import { databaseSource } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { readAgainIfPositionLost } from "../debezium/lost-position.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
 import { validatePostgresSettings } from "./checks.ts";
+import { openPostgresTables } from "./compared-tables.ts";
 import { type PostgresAddress, withCertificates } from "./connections/address.ts";
 import { PostgresDatabase } from "./connections/database.ts";
 import { PostgresSourceRun } from "./reading/source-run.ts";
@@ -24,7 +26,7 @@ const addressIn = (context: ConnectorContext<typeof postgresSettingDefinitions>)
   withCertificates(postgresAddressOf(context.config), context);
 
 export const postgresqlSource = (version: string) =>
-  source({
+  databaseSource({
     config: postgresSettingDefinitions,
     rules: postgresSettingRules,
     doc: "Reads the rows of a PostgreSQL database, then all their changes.",
@@ -38,6 +40,7 @@ export const postgresqlSource = (version: string) =>
         await using database = await PostgresDatabase.open(address, context.name, context.clock);
         yield* new PostgresSourceRun(context, { database, address, version }).run();
       }),
+    openTables: async (context) => openPostgresTables(context, await addressIn(context), version),
     async checkSnapshotRequest(context, request) {
       const { config } = context;
       const name = request.table;

@@ -4,7 +4,9 @@ import {
   databaseHostnameSetting,
   databasePasswordSetting,
   debeziumDefaults,
+  icebergTablesSetting,
   maxBatchSizeSetting,
+  profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
@@ -222,6 +224,8 @@ export const postgresSettingDefinitions = {
   },
   "column.propagate.source.type": propagateSourceTypeSetting,
   "tombstones.on.delete": tombstonesOnDeleteSetting,
+  profile: profileSetting,
+  "iceberg.tables": icebergTablesSetting,
   "skipped.operations": skippedOperationsSetting,
   "max.batch.size": maxBatchSizeSetting,
   "snapshot.fetch.size": {

@@ -5,7 +5,7 @@ import { createProblem, type Problem } from "@samsa/health/problems";
 import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
-import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
+import { type ConnectorContext, RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
 import type { MarkingSink } from "../../connector/rows/target-mark.ts";
 import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
@@ -29,6 +29,7 @@ import { expandTableNameFormat } from "../row-names/table-names.ts";
 import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { silenceMsMax } from "../silent-connection.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
+import { openComparedKeys } from "./compared-keys.ts";
 import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
 import { batchCountsRedisKey, createRedisMarks } from "./redis-marks.ts";
 import { hasRedisErrorCode, type RedisCommand, unlessForbidden, unwrapRedisReplies } from "./redis-replies.ts";
@@ -76,6 +77,16 @@ export const redisSink = rowSink(
   {
     config: definitions,
     doc: "Keeps rows in Redis, a key for each.",
+    async openTarget(context) {
+      const { "key.format": format, "value.type": type } = context.config;
+      const redis = await connect(context);
+      return {
+        nameOf: (table) => expandTableNameFormat(format, table),
+        open: (table) =>
+          openComparedKeys(redis, { keys: expandTableNameFormat(format, table), isHash: type === "hash" }, table),
+        [Symbol.asyncDispose]: async () => redis.disconnect(),
+      };
+    },
     async open(context): Promise<MarkingSink> {
       const redis = await connect(context);
       const writer = new RedisWriter(redis, context);
@@ -111,7 +122,7 @@ function reportIfUnresponsive<Result>(redis: Redis, context: Context, writing: P
   return writing.finally(() => timer.cancel());
 }
 
-async function connect({ config, logger, signal }: Context): Promise<Redis> {
+async function connect({ config, logger, signal }: ConnectorContext<typeof definitions>): Promise<Redis> {
   // The package is CommonJS, whose names are only found behind `default` once it is bundled.
   const { Redis } = (await import("ioredis")).default;
   const ca = config["ssl.truststore.certificates"];

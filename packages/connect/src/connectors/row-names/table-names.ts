@@ -3,7 +3,11 @@
 import type { RowChange } from "../row-changes/row-change.ts";
 
 /** Replaces ${topic}, ${schema}, ${table}, and ${key} if there is a `key`. */
-export function expandTableNameFormat(format: string, { topic, source }: RowChange, key?: string): string {
+export function expandTableNameFormat(
+  format: string,
+  { topic, source }: Pick<RowChange, "topic" | "source">,
+  key?: string,
+): string {
   const words: ReadonlyMap<string, string | undefined> = new Map([
     ["topic", topic],
     ["schema", source?.schema ?? topic.split(".").at(-2) ?? ""],

@@ -21,7 +21,7 @@ export const servePlugins: ConnectRouteRegistration = (route) => {
         400,
         `Included connector type ${config["connector.class"]} does not match request type ${plugin.slice(0, 200)}`,
       );
-    const { configuration, errors } = await worker.validate(config);
+    const { configuration, errors } = await worker.validate(config, { checksTargets: call.flag("targets") });
     return okResponse({ ...buildConfigValidationResult(configuration, errors), name: plugin });
   });
 };

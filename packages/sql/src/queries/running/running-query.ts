@@ -16,6 +16,7 @@ import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.
 import { createCompactionCheck } from "./compacted-topics.ts";
 import {
   deletedRecordsError,
+  lateStartErrors,
   lostOffsetsError,
   mayRepeatOrSkipRecords,
   recreatedTopicError,
@@ -218,10 +219,12 @@ export class RunningQuery {
   }
 
   async #reportLostOffsets(group: string): Promise<void> {
-    if (!this.expectsOffsets) return;
     const { admin } = this.#environment;
     const options = { timeoutMs: startTimeoutMs };
     try {
+      for (const error of await lateStartErrors(admin, { applicationId: group, query: this.#query }, options))
+        this.problems.note(error);
+      if (!this.expectsOffsets) return;
       const committed = await admin.admin().groups.offsets(group, options);
       const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
       for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {

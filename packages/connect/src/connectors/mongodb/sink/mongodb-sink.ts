@@ -11,6 +11,7 @@ import type {
   SinkContext,
   SinkRecord,
 } from "../../../connector/index.ts";
+import type { SinkTarget } from "../../../connector/rows/comparable.ts";
 import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-mark.ts";
 import { listTopicPartitions } from "../../../connector/topics/topic-records.ts";
 import { problemReporterOf } from "../../../problems/problem-reporter.ts";
@@ -38,6 +39,7 @@ import {
 } from "../connection.ts";
 import { createCollectionMarks } from "./collection-marks.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
+import { openComparedCollection } from "./compared-collection.ts";
 import { IdTypeTracker } from "./id-types.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
@@ -75,6 +77,17 @@ const topicsCollection = "samsa_connect_topics";
 const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
   connectToMongo(config.url, { ca: config["ssl.truststore.certificates"] }, signal);
 
+const createDocumentConverter = (
+  { driver }: MongoConnection,
+  config: Context["config"],
+  report: (problem: Problem) => void,
+): RowToDocumentConverter =>
+  new RowToDocumentConverter(driver, {
+    writesDates: config["time.handling.mode"].toLowerCase() === "date",
+    isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
+    report,
+  });
+
 export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
   { formatSetting: "collection.format", usesKeyTypes: true },
   {
@@ -93,6 +106,24 @@ export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
         const grant = await grantRoleCommand(connection, "readWrite", name);
         return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
       }
+    },
+    async openTarget(context) {
+      const { config } = context;
+      const connection = await connect(context);
+      const { driver, client } = connection;
+      const nameOf: SinkTarget["nameOf"] = (table) => expandTableNameFormat(config["collection.format"], table);
+      // The task reports the problems of these rows.
+      const documents = createDocumentConverter(connection, config, () => {});
+      return {
+        nameOf,
+        open: (table) =>
+          openComparedCollection(
+            driver,
+            { collection: client.db(databaseOfMongoUrl(config.url)).collection(nameOf(table)), documents },
+            table,
+          ),
+        [Symbol.asyncDispose]: async () => await connection[Symbol.asyncDispose](),
+      };
     },
     async open(context): Promise<MarkingSink> {
       const connection = await connect(context);
@@ -121,11 +152,7 @@ class MongoWriter {
     this.#database = connection.client.db(databaseOfMongoUrl(config.url));
     this.marks = createCollectionMarks(this.#database, topicsCollection);
     this.#context = context;
-    this.#documents = new RowToDocumentConverter(connection.driver, {
-      writesDates: config["time.handling.mode"].toLowerCase() === "date",
-      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-      report: (problem) => this.#report(problem),
-    });
+    this.#documents = createDocumentConverter(connection, config, (problem) => this.#report(problem));
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {

@@ -115,6 +115,10 @@ export class MongoRecordBuilder {
     return sanitizeTopicName(`${this.#options.prefix}.${db}.${coll}`);
   }
 
+  keySchemaOf(namespace: MongoNamespace): Schema | undefined {
+    return createKeySchema(this.topicOf(namespace), [idField], ["id"]);
+  }
+
   ofSnapshot(namespace: MongoNamespace, time: OplogTime, bytes: Buffer): SourceRecord {
     const document = asBsonDocument(bytes);
     return this.#record({ op: "r", namespace, time, isSnapshot: true, key: document, after: document });
@@ -150,7 +154,7 @@ export class MongoRecordBuilder {
   #record(change: Change): SourceRecord {
     const topic = this.topicOf(change.namespace);
     const schemas = memoize(this.#schemas, topic, () => ({
-      key: createKeySchema(topic, [idField], ["id"]),
+      key: this.keySchemaOf(change.namespace),
       value: this.#isRow ? rowEnvelope(topic) : stringEnvelope(topic),
     }));
     let key: SourceRecord["key"];

@@ -344,8 +344,9 @@ export class CollectionReader {
 
   /** A compacted topic refuses records without a key. */
   async #canTruncate(namespace: MongoNamespace): Promise<boolean> {
-    const { kafka } = this.#context;
+    const { kafka, config } = this.#context;
     const topic = this.#records.topicOf(namespace);
+    if (config.profile === "copy") return !this.#skipped.has("t");
     return (
       !this.#skipped.has("t") && !((await topicHasRecords(kafka, topic)) && (await isTopicCompacted(kafka, topic)))
     );

@@ -1,13 +1,15 @@
 /** The connector `mongodb`: documents of a MongoDB replica set and all their changes, in Debezium's envelope. */
 
-import { ConfigurationRefused, type SourceConnector, source } from "../../../connector/index.ts";
+import { ConfigurationRefused, type SourceConnector } from "../../../connector/index.ts";
+import { databaseSource } from "../../../connector/rows/comparable.ts";
 import { readAgainIfPositionLost } from "../../debezium/lost-position.ts";
 import { checkMongoSource, mongoTopologyError } from "./checks.ts";
 import { CollectionReader } from "./collection-reader.ts";
+import { openMongoCollections } from "./compared-collections.ts";
 import { connectToMongoSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
 
 export const mongodbSource = (version: string): SourceConnector<typeof mongoSourceSettings> =>
-  source({
+  databaseSource({
     config: mongoSourceSettings,
     rules: mongoSourceRules,
     doc: "Reads the documents of MongoDB collections, then all their changes.",
@@ -22,4 +24,5 @@ export const mongodbSource = (version: string): SourceConnector<typeof mongoSour
         if (error !== undefined) throw new ConfigurationRefused(error);
         yield* new CollectionReader(context, connection, version).read();
       }),
+    openTables: (context) => openMongoCollections(context, version),
   });

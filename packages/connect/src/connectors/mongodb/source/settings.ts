@@ -4,7 +4,9 @@ import { ConfigurationRefused, type SettingRules, type Settings } from "../../..
 import {
   databasePasswordSetting,
   debeziumDefaults,
+  icebergTablesSetting,
   maxBatchSizeSetting,
+  profileSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
   snapshotOnLostPositionSetting,
@@ -94,6 +96,8 @@ export const mongoSourceSettings = {
   },
   "snapshot.mode": snapshotModeSetting,
   "snapshot.on.lost.position": snapshotOnLostPositionSetting,
+  profile: profileSetting,
+  "iceberg.tables": icebergTablesSetting,
   "skipped.operations": skippedOperationsSetting,
   "tombstones.on.delete": tombstonesOnDeleteSetting,
   "max.batch.size": maxBatchSizeSetting,

@@ -13,6 +13,8 @@ export interface TableAlteration {
   readonly tables: readonly TableName[];
   /** It is known to keep all rows, and all values that are not generated. */
   readonly keepsRows: boolean;
+  /** It can remove rows, or give them other keys. */
+  readonly mayRemoveRows: boolean;
   readonly hasCascade: boolean;
   /** In upper case. */
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
@@ -121,7 +123,14 @@ function otherObject(tokens: Tokens): BinlogStatement {
 }
 
 function rebuilding(tables: readonly TableName[], keepsRows: boolean): TableAlteration {
-  return { type: "alter", tables, keepsRows, hasCascade: false, columns: { ADD: [], DROP: [] } };
+  return {
+    type: "alter",
+    tables,
+    keepsRows,
+    mayRemoveRows: !keepsRows,
+    hasCascade: false,
+    columns: { ADD: [], DROP: [] },
+  };
 }
 
 /** DROP or CREATE OR REPLACE of something other than a table. */
@@ -198,6 +207,7 @@ function alteration(tokens: Tokens): BinlogStatement {
     type: "alter",
     tables,
     keepsRows: !isIgnoring && !renamesColumn && hasOnlyHarmlessActions(actions),
+    mayRemoveRows: isIgnoring || actions.some((word) => /^(?:PARTITION|PRIMARY|TABLESPACE|ENGINE)$/.test(word)),
     hasCascade,
     columns,
   };

@@ -114,6 +114,7 @@ export class BinlogChangeReader {
   async *checkRedefinedTables(): SourceBatches {
     const reading = this.#reading;
     if (this.#redefined.size === 0) return;
+    const { unfinished } = reading.position;
     for (const table of this.#redefined.values()) {
       // MySQL's binlog has a statement before its catalog has the result. A query waits for that commit, even if it fails.
       if (reading.database.flavor === "mysql") await reading.database.access(table).catch(() => {});
@@ -121,6 +122,7 @@ export class BinlogChangeReader {
       reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
     }
     this.#redefined.clear();
+    if (reading.position.unfinished.length > unfinished.length) this.haveTablesChanged = true;
     yield reading.batch();
     yield* reading.storeTables();
   }
@@ -304,7 +306,7 @@ export class BinlogChangeReader {
       case "write":
         return this.#reportLoggedWrite(statement, at);
       case "alter":
-        for (const table of this.#readAmong(statement.tables)) await this.#alter(table, statement);
+        for (const table of this.#readAmong(statement.tables)) await this.#alter(table, statement, at);
         return yield* reading.storeTables();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
@@ -347,7 +349,8 @@ export class BinlogChangeReader {
     return this.#stored(tables).filter((table) => this.#reading.isRead(table));
   }
 
-  async #alter(table: TableName, { keepsRows, hasCascade, columns }: TableAlteration): Promise<void> {
+  async #alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): Promise<void> {
+    const { keepsRows, mayRemoveRows, hasCascade, columns } = alteration;
     const { database, problems, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
@@ -361,6 +364,12 @@ export class BinlogChangeReader {
     if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
     else droppedColumns.delete(name);
     if (keepsRows && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table))) return;
+    if (this.#reading.followsMigrations) {
+      if (!tables.has(name)) return;
+      this.haveTablesChanged = true;
+      this.#reading.readAgain(name);
+      return mayRemoveRows ? this.#truncate(table, at) : undefined;
+    }
     problems.raise(
       createProblem(
         "changes-missing",
@@ -421,9 +430,7 @@ export class BinlogChangeReader {
         ),
       );
     reading.tables.set(name, {});
-    reading.finish(name);
-    const { unfinished, begun } = reading.position;
-    reading.position = { ...reading.position, unfinished: [...unfinished, name], begun: [...begun, name] };
+    reading.readAgain(name);
     if (!this.#skipsTruncations) return this.#truncate(table, at);
     reading.problems.raise(
       createProblem(

@@ -15,9 +15,15 @@ export class ColumnTypeHistory {
   readonly #stored: SnapshottedTables<TypesByColumn>;
   readonly #types: Map<string, TypesByColumn>;
   readonly #compared = new Set<string>();
+  readonly #onOutdated: (table: string, detail: string) => void;
   #isStored = true;
 
-  constructor(context: Pick<SourceContext<never>, "offsetOf"> & InternalSourceContext, prefix: string) {
+  constructor(
+    context: Pick<SourceContext<never>, "offsetOf"> & InternalSourceContext,
+    prefix: string,
+    onOutdated: (table: string, detail: string) => void,
+  ) {
+    this.#onOutdated = onOutdated;
     this.#context = context;
     this.#stored = new SnapshottedTables(context, prefix, "column types");
     this.#types = new Map(this.#stored.tables);
@@ -43,7 +49,7 @@ export class ColumnTypeHistory {
       const isKept = keepsAllValues(before, text);
       const hasOtherSchema = this.#context.hasKeySchemas === true && !/^var/.test(text);
       if (keyPosition >= 0 && (!isKept || hasOtherSchema)) raise(createProblem("keys-changed", table, detail));
-      else if (!isKept) raise(createProblem("rows-outdated", table, detail));
+      else if (!isKept) this.#onOutdated(table, detail);
     }
     this.#types.set(
       table,

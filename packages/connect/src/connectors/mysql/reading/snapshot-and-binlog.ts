@@ -175,6 +175,8 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
     if (!reading.columnTypes.isCompared(fullTableName(table)))
       reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
   }
+  // A table whose types have changed is stored as unfinished before its new types are.
+  if (reading.position.unfinished !== unfinished) yield reading.batch();
   yield* reading.storeTables();
 }
 

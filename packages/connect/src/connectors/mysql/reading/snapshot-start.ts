@@ -10,7 +10,7 @@ import { fullTableName } from "../catalog.ts";
 import { MysqlDatabase, quoteQualifiedName } from "../database.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isSameBinlogPosition } from "../position.ts";
-import type { MysqlSourceContext, MysqlSourceRun } from "./source-run.ts";
+import type { MysqlConnectorContext, MysqlSourceRun } from "./source-run.ts";
 
 export interface SnapshotBinlogPosition extends BinlogPosition {
   /** False if the snapshot may have changes that follow the position. */
@@ -46,7 +46,7 @@ export class SnapshotLockTimeout extends Error {
 
 /** Without `tables`, only the position is needed. `isFilePosition`: the reader uses no GTIDs, even if the server has some. */
 export async function beginSnapshot(
-  context: MysqlSourceContext,
+  context: MysqlConnectorContext,
   database: MysqlDatabase,
   tables: TableLister | undefined,
   isFilePosition = false,
@@ -85,7 +85,8 @@ export async function beginUpToDateSnapshot(
   );
 }
 
-const mayLock = ({ config }: MysqlSourceContext): boolean => config["snapshot.locking.mode"].toLowerCase() !== "none";
+const mayLock = ({ config }: MysqlConnectorContext): boolean =>
+  config["snapshot.locking.mode"].toLowerCase() !== "none";
 
 async function beginTransaction(database: MysqlDatabase): Promise<void> {
   await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
@@ -104,7 +105,7 @@ async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotBinlogPo
 
 /** MariaDB moves the position behind an XA COMMIT before snapshots have its rows. */
 async function beginBetweenXaCommits(
-  context: MysqlSourceContext,
+  context: MysqlConnectorContext,
   database: MysqlDatabase,
 ): Promise<SnapshotBinlogPosition> {
   // A commit is counted at its start, and its transaction is listed as prepared until its end.

@@ -7,7 +7,7 @@ import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
 import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
-import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
+import type { MysqlConnectorContext, MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** `at`: the snapshot's position. */
 export async function* writeSnapshot(
@@ -62,7 +62,10 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 
-export function snapshotChangeOrigin({ context }: MysqlSourceRun, { file, pos }: SnapshotBinlogPosition): ChangeOrigin {
+export function snapshotChangeOrigin(
+  { context }: { readonly context: MysqlConnectorContext },
+  { file, pos }: Pick<SnapshotBinlogPosition, "file" | "pos">,
+): ChangeOrigin {
   const timestampMs = context.clock.nowMs();
   return { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 };
 }

@@ -1,7 +1,7 @@
 /** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
 
 import { createProblem, type Problem } from "@samsa/health/problems";
-import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import type { ConnectorContext, SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
@@ -15,16 +15,53 @@ import type { TableName } from "../binlog/statements.ts";
 import { type CatalogTable, fullTableName, isDefinitionHidden, type SpecialColumnRoles } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
-import { MysqlRecordBuilder } from "../records/change-records.ts";
+import { MysqlRecordBuilder, type MysqlRecordSettings } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
 import type { MysqlTableMapping, TableMappingSettings } from "../records/table-mapping.ts";
-import { capturedTableFilter, type mysqlSettingDefinitions, trustedEngineFilter } from "../settings.ts";
+import {
+  capturedTableFilter,
+  isSnapshotEnabled,
+  type mysqlSettingDefinitions,
+  trustedEngineFilter,
+} from "../settings.ts";
 import { ColumnTypeHistory } from "./column-types.ts";
 
+export type MysqlConnectorContext = ConnectorContext<typeof mysqlSettingDefinitions>;
 export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
 export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
 
-export const topicPrefixOf = ({ config, name }: MysqlSourceContext): string => config["topic.prefix"] ?? name;
+export const topicPrefixOf = ({ config, name }: MysqlConnectorContext): string => config["topic.prefix"] ?? name;
+
+export function createMysqlRecordParts(
+  context: MysqlConnectorContext,
+  { flavor, version, raise }: Pick<MysqlRecordSettings, "flavor" | "version" | "raise">,
+): Pick<MysqlSourceRun, "shapeSettings" | "records"> {
+  const { config, clock } = context;
+  const prefix = topicPrefixOf(context);
+  const shapeSettings: TableMappingSettings = {
+    flavor,
+    prefix,
+    // The settings allow only the names of modes.
+    modes: config as unknown as MysqlValueHandlingModes,
+    hasOptionalValues: config.profile === "copy",
+    namesTypes: config["column.propagate.source.type"] !== "",
+    isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
+    keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
+    raise,
+  };
+  const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+  const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
+  const settings = {
+    version,
+    flavor,
+    prefix,
+    hasTombstones,
+    skipped,
+    batchRecordsMax,
+    raise,
+  };
+  return { shapeSettings, records: new MysqlRecordBuilder(settings, () => clock.nowMs()) };
+}
 
 export class MysqlSourceRun {
   readonly context: MysqlSourceContext;
@@ -63,38 +100,22 @@ export class MysqlSourceRun {
 
   /** `version`: the connector's, for the records. */
   constructor(context: MysqlSourceContext, database: MysqlDatabase, version: string, position: MysqlSourcePosition) {
-    const { config, clock } = context;
+    const { config } = context;
     const prefix = topicPrefixOf(context);
     this.context = context;
     this.database = database;
     this.position = position;
     this.problems = problemReporterOf(context);
-    this.columnTypes = new ColumnTypeHistory(context, prefix);
+    this.columnTypes = new ColumnTypeHistory(context, prefix, (table, detail) => {
+      if (this.followsMigrations) this.readAgain(table);
+      else this.problems.raise(createProblem("rows-outdated", table, detail));
+    });
     const { raise } = this.problems;
     this.isRead = capturedTableFilter(config);
     this.#hasTrustedEngine = trustedEngineFilter(config);
-    this.shapeSettings = {
-      flavor: database.flavor,
-      prefix,
-      // The settings allow only the names of modes.
-      modes: config as unknown as MysqlValueHandlingModes,
-      namesTypes: config["column.propagate.source.type"] !== "",
-      isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
-      keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
-      raise,
-    };
-    const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
-    const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
-    const settings = {
-      version,
-      flavor: database.flavor,
-      prefix,
-      hasTombstones,
-      skipped,
-      batchRecordsMax,
-      raise,
-    };
-    this.records = new MysqlRecordBuilder(settings, () => clock.nowMs());
+    const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise });
+    this.shapeSettings = parts.shapeSettings;
+    this.records = parts.records;
     this.#known = new SnapshottedTables(context, prefix);
     this.tables = new Map(this.#known.tables);
     this.hasStoredTables = this.#known.tables !== undefined;
@@ -154,6 +175,18 @@ export class MysqlSourceRun {
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),
     ];
+  }
+
+  /** Whether a table is read again after a statement has changed its rows without row events. */
+  get followsMigrations(): boolean {
+    const { config } = this.context;
+    return config.profile === "copy" && config["snapshot.on.alter"] && isSnapshotEnabled(config);
+  }
+
+  readAgain(table: string): void {
+    this.finish(table);
+    const { unfinished, begun } = this.position;
+    this.position = { ...this.position, unfinished: [...unfinished, table], begun: [...begun, table] };
   }
 
   finish(table: string): void {

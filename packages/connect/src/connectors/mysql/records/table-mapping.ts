@@ -51,6 +51,8 @@ export interface TableMappingSettings {
   readonly modes: MysqlValueHandlingModes;
   /** Whether records without a schema specify the types of their columns. */
   readonly namesTypes: boolean;
+  /** Schemas allow null outside the key, so that they stay compatible when a column is added or renamed. */
+  readonly hasOptionalValues?: boolean;
   isIncluded(column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
@@ -72,7 +74,7 @@ export function buildMysqlTableMapping(
   { database, table }: TableName,
   all: readonly MysqlColumn[],
   roles: SpecialColumnRoles,
-  { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, raise }: TableMappingSettings,
+  { flavor, prefix, modes, namesTypes, hasOptionalValues, isIncluded, keyColumnsOf, raise }: TableMappingSettings,
 ): MysqlTableMapping {
   const name = `${database}.${table}`;
   const topic = sanitizeTopicName(`${prefix}.${name}`);
@@ -89,7 +91,8 @@ export function buildMysqlTableMapping(
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
-      fields.push({ ...withLogicalColumnType(codec.schema), optional: column.isNullable, field: column.name });
+      const optional = column.isNullable || (hasOptionalValues === true && !keys.includes(column.name));
+      fields.push({ ...withLogicalColumnType(codec.schema), optional, field: column.name });
       types.push([column.name, codec.sqlType]);
     } else if (isWritten)
       raise(

@@ -25,6 +25,8 @@ export interface PendingChangesOptions {
   readonly records: PostgresRecordBuilder;
   readonly loading: TablesInSnapshot;
   readonly batchSize: number;
+  /** Compaction keeps only the last record of a row, so that needs all its values. */
+  readonly writesWholeRows?: boolean;
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
   /** `transactionIds`: the query must see them. */
@@ -98,7 +100,7 @@ export class PendingChangeBuffer {
     return columns.flatMap(({ codec, isKey, isReselected }, index) =>
       codec !== undefined &&
       after[index] === undefined &&
-      (isNewRow || isKey || isReselected || !fitsPlaceholder(codec.schema))
+      (isNewRow || this.#options.writesWholeRows || isKey || isReselected || !fitsPlaceholder(codec.schema))
         ? [index]
         : [],
     );

@@ -1,5 +1,5 @@
 /** Builds the parts that turn rows and changes into records from the connector's settings. */
-import type { SourceContext } from "../../../connector/index.ts";
+import type { ConnectorContext, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
@@ -49,7 +49,7 @@ export function createPostgresReaderComponents(
   { database, publication, user }: ReplicationContext,
   { position, address, version, moneyScale }: PartsOptions,
 ): PostgresReaderComponents {
-  const { config, name, clock, sleep } = context;
+  const { config, name, sleep } = context;
   const prefix = topicPrefixOf(config, name);
   const loading = new TablesInSnapshot(position.unfinished);
   const problems = problemReporterOf(context);
@@ -57,28 +57,18 @@ export function createPostgresReaderComponents(
   const survey = new TableDiscovery(context, { database, publication, loading, problems, user });
   const shapes = new TableMappings({
     database,
-    settings: shapeSettings(config, prefix, moneyScale),
+    settings: tableMappingSettingsOf(config, prefix, moneyScale),
     survey,
     isRead: capturedTableFilter(config),
     raise,
   });
-  const records = new PostgresRecordBuilder(
-    {
-      version,
-      prefix,
-      database: address.database,
-      hasTombstones: config["tombstones.on.delete"],
-      placeholder: config["unavailable.value.placeholder"],
-      hasTypesHeader: context.hasTypesHeader === true,
-      raise,
-    },
-    () => clock.nowMs(),
-  );
+  const records = createPostgresRecordBuilder(context, { address, version, raise });
   const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
   const pending = new PendingChangeBuffer({
     records,
     loading,
     skipped,
+    writesWholeRows: config.profile === "copy",
     batchSize: config["max.batch.size"],
     async reselect(rows, transactionIds) {
       if (!(await waitUntilTransactionsVisible(database, transactionIds, sleep)))
@@ -105,7 +95,29 @@ export function createPostgresReaderComponents(
   return { loading, survey, problems, shapes, records, changes };
 }
 
-function shapeSettings(config: PostgresSettings, prefix: string, moneyScale: number): TableMappingSettings {
+export function createPostgresRecordBuilder(
+  { config, name, clock, hasTypesHeader }: ConnectorContext<typeof postgresSettingDefinitions> & InternalSourceContext,
+  { address, version, raise }: Pick<PartsOptions, "address" | "version"> & Pick<ProblemReporter, "raise">,
+): PostgresRecordBuilder {
+  return new PostgresRecordBuilder(
+    {
+      version,
+      prefix: topicPrefixOf(config, name),
+      database: address.database,
+      hasTombstones: config["tombstones.on.delete"],
+      placeholder: config["unavailable.value.placeholder"],
+      hasTypesHeader: hasTypesHeader === true,
+      raise,
+    },
+    () => clock.nowMs(),
+  );
+}
+
+export function tableMappingSettingsOf(
+  config: PostgresSettings,
+  prefix: string,
+  moneyScale: number,
+): TableMappingSettings {
   return {
     prefix,
     // The settings allow only the names of modes.

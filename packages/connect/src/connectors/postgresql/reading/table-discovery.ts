@@ -276,7 +276,9 @@ export class TableDiscovery {
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
-      const cause = found ?? (request && "it was requested");
+      const hasLostRows = this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state);
+      const cause =
+        found ?? (hasLostRows ? "rows were removed without changes" : undefined) ?? (request && "it was requested");
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
         ...partitionWarnings(table, published),
@@ -300,7 +302,8 @@ export class TableDiscovery {
       if (isInterrupted && mark.key.length + customKey.length === 0)
         this.#context.logger.warn(interruptedSnapshotWarning(name));
       const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
-      const isRekeyed = canTruncate || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
+      const isRekeyed =
+        canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);
       if (cause !== undefined) {
@@ -388,7 +391,7 @@ export class TableDiscovery {
       if (!existing.has(name)) problems.raise(droppedTableProblem(name));
       const table = current.get(name);
       const remaining = new Set(table?.partitions.map((partition) => partition.id));
-      if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
+      if (!this.#followsLostRows && table?.id === id && partitions.some(([each]) => !remaining.has(each)))
         problems.raise(droppedTablePartitionProblem(table));
     }
   }
@@ -475,6 +478,11 @@ export class TableDiscovery {
     return this.#context.config["snapshot.mode"].startsWith("initial");
   }
 
+  /** Whether a table is truncated and read again when it has lost rows without change events. */
+  get #followsLostRows(): boolean {
+    return this.#takesSnapshots && this.#context.config.profile === "copy";
+  }
+
   #firstCause({ isToPublish }: DiscoveredTable): string | undefined {
     return this.#takesSnapshots || isToPublish ? "the connector is new" : undefined;
   }
@@ -491,7 +499,7 @@ export class TableDiscovery {
       earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || isRepublished(earlier, state));
     // A truncate record precedes the snapshot of a table without a key.
     const hasKey = tableFingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
-    if (isReplaced && (hasKey || !this.#takesSnapshots)) {
+    if (isReplaced && !this.#followsLostRows && (hasKey || !this.#takesSnapshots)) {
       problems.raise(
         createProblem(
           "rows-not-deleted",
@@ -533,6 +541,17 @@ export class TableDiscovery {
     const remembered = { schema, table, id: mark.id, key, publishedColumns: published?.columns };
     for (const id of [mark.id, ...mark.partitions.map(([each]) => each)]) this.#remembered.set(id, remembered);
   }
+}
+
+/** The table was replaced or not published for some time, or a partition was dropped or detached. */
+function hasRemovedRows(earlier: TableFingerprint, state: CurrentTableDefinition): boolean {
+  if (earlier.entry === null) return false;
+  const remaining = new Set(state.table.partitions.map(({ id }) => id));
+  return (
+    earlier.id !== state.table.id ||
+    isRepublished(earlier, state) ||
+    earlier.partitions.some(([id]) => !remaining.has(id))
+  );
 }
 
 /** Debezium and earlier versions stored no tables. Those that are published count as known. */

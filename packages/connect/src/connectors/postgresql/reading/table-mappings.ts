@@ -50,7 +50,64 @@ export interface TableMappingsOptions {
   readonly raise: RaiseProblem;
 }
 
-export class TableMappings {
+type CatalogOptions = Pick<TableMappingsOptions, "database" | "settings" | "raise">;
+
+/** The part that needs no replication stream. */
+export class CatalogTableMappings {
+  readonly #options: CatalogOptions;
+
+  constructor(options: CatalogOptions) {
+    this.#options = options;
+  }
+
+  /** The columns of a snapshot are those that the table's changes have. */
+  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
+    const { settings, raise } = this.#options;
+    let columns = listedColumnsOf(catalog, table.published?.columns);
+    // A virtual column is never sent.
+    const unsent = columns.filter(
+      ({ isGenerated, isFilled }) => isGenerated && (isFilled || !table.published?.sendsGenerated),
+    );
+    const generated = this.generatedAmong(table, unsent);
+    if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
+      raise(generatedWithoutKeyProblem(table, generated));
+      columns = columns.filter((each) => !unsent.includes(each));
+    }
+    return this.shape(table, table.id, rowLayoutOfCatalog(columns));
+  }
+
+  /** Returns the names of those that records should have, as one text. */
+  generatedAmong(table: TableName, columns: readonly CatalogColumn[]): string {
+    const { isIncluded } = this.#options.settings;
+    return columns
+      .filter(({ name, isGenerated }) => isGenerated && isIncluded(`${formatTableName(table)}.${name}`))
+      .map(({ name }) => name)
+      .join(", ");
+  }
+
+  async shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<PostgresTableMapping> {
+    const { database, settings, raise } = this.#options;
+    // Types are not cached, since an enumeration can get new labels.
+    const catalog = new TypeCatalog(database);
+    const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
+    const texts = settings.namesTypes ? await catalog.textsOf(layout.columns) : [];
+    const shape = buildPostgresTableMapping({ schema, table, tableId }, layout, { byId, texts }, settings);
+    for (const { name, codec } of shape.columns) {
+      const column = `${formatTableName(shape)}.${name}`;
+      if (codec !== undefined || !settings.isIncluded(column)) continue;
+      raise(
+        createProblem(
+          "column-omitted",
+          formatTableName(shape),
+          `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true and request a snapshot, or list it in column.exclude.list.`,
+        ),
+      );
+    }
+    return shape;
+  }
+}
+
+export class TableMappings extends CatalogTableMappings {
   readonly #options: TableMappingsOptions;
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
   /** The last announcement of each relation, and the table to which its changes go. */
@@ -68,23 +125,8 @@ export class TableMappings {
   #formerRoot: TableName | undefined;
 
   constructor(options: TableMappingsOptions) {
+    super(options);
     this.#options = options;
-  }
-
-  /** The columns of a snapshot are those that the table's changes have. */
-  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
-    const { settings, raise } = this.#options;
-    let columns = listedColumnsOf(catalog, table.published?.columns);
-    // A virtual column is never sent.
-    const unsent = columns.filter(
-      ({ isGenerated, isFilled }) => isGenerated && (isFilled || !table.published?.sendsGenerated),
-    );
-    const generated = this.#generatedAmong(table, unsent);
-    if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
-      raise(generatedWithoutKeyProblem(table, generated));
-      columns = columns.filter((each) => !unsent.includes(each));
-    }
-    return this.#shape(table, table.id, rowLayoutOfCatalog(columns));
   }
 
   /** Returns undefined if the relation was not announced, or is not read. */
@@ -174,7 +216,7 @@ export class TableMappings {
       reselectsGenerated: settings.reselectsGenerated,
     });
     if (table !== relation && !fitsPartitionedTable(layout, catalog)) raise(partitionIdentityProblem(table));
-    const shape = await this.#shape(table, table.id, layout);
+    const shape = await this.shape(table, table.id, layout);
     this.#reportGenerated(shape, relation, listedColumnsOf(catalog, listed));
     this.#ofRelations.set(relation.id, shape);
   }
@@ -197,7 +239,7 @@ export class TableMappings {
     );
     const usesPrimaryKey = identity === "key" || !shape.hasCustomKey;
     const inKey = unsent.filter((each) => each.isInIdentityIndex || (each.isPrimaryKey && usesPrimaryKey));
-    const names = this.#generatedAmong(shape, unsent);
+    const names = this.generatedAmong(shape, unsent);
     this.#keyProblems.delete(formatTableName(shape));
     if (inKey.length > 0) {
       this.#keyProblems.set(
@@ -214,35 +256,5 @@ export class TableMappings {
         ),
       );
     } else if (names !== "" && shape.identity.length === 0) raise(generatedWithoutKeyProblem(shape, names));
-  }
-
-  /** Returns the names of those that records should have, as one text. */
-  #generatedAmong(table: TableName, columns: readonly CatalogColumn[]): string {
-    const { isIncluded } = this.#options.settings;
-    return columns
-      .filter(({ name, isGenerated }) => isGenerated && isIncluded(`${formatTableName(table)}.${name}`))
-      .map(({ name }) => name)
-      .join(", ");
-  }
-
-  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<PostgresTableMapping> {
-    const { database, settings, raise } = this.#options;
-    // Types are not cached, since an enumeration can get new labels.
-    const catalog = new TypeCatalog(database);
-    const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
-    const texts = settings.namesTypes ? await catalog.textsOf(layout.columns) : [];
-    const shape = buildPostgresTableMapping({ schema, table, tableId }, layout, { byId, texts }, settings);
-    for (const { name, codec } of shape.columns) {
-      const column = `${formatTableName(shape)}.${name}`;
-      if (codec !== undefined || !settings.isIncluded(column)) continue;
-      raise(
-        createProblem(
-          "column-omitted",
-          formatTableName(shape),
-          `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true and request a snapshot, or list it in column.exclude.list.`,
-        ),
-      );
-    }
-    return shape;
   }
 }

@@ -13,7 +13,7 @@ import type { ChangeOrigin } from "../records/change-records.ts";
 import type { PostgresTableMapping } from "../records/table-mapping.ts";
 import { readPublicationRowFilter } from "../replication/publication.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
-import type { TableMappings } from "./table-mappings.ts";
+import type { CatalogTableMappings } from "./table-mappings.ts";
 
 const batchBytesMax = 4 * 1024 * 1024;
 /** PostgreSQL's errors for a table or schema that does not exist. */
@@ -35,7 +35,7 @@ type Row = Extract<SnapshotEntry, { type: "row" }>;
 export interface SnapshotContext {
   /** Sees the current state of the database. */
   readonly database: PostgresDatabase;
-  readonly shapes: TableMappings;
+  readonly shapes: CatalogTableMappings;
   readonly rowsMax: number;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
   needsTruncate(shape: PostgresTableMapping): Promise<boolean>;

@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
+import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
@@ -38,6 +39,12 @@ export function AddConnectorPage() {
             <Plugins title="From topics to other systems" plugins={plugins} type="sink" />
           </select>
         </LabelledField>
+      )}
+      {plugin === "" && (
+        <>
+          <p>One command copies a whole database to other systems, and keeps the copies equal:</p>
+          <ClusterCommandSnippet words={["connect", "copy", "shop", "postgres://app@db/shop", "--to", "tables"]} />
+        </>
       )}
       {plugin !== "" && <ConnectorForm key={plugin} plugin={plugin} />}
     </>

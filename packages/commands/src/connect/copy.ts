@@ -1,0 +1,133 @@
+/** `samsa connect copy`: creates a source with `profile=copy` and its sinks, and waits for the snapshot. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "commander";
+import { commandLinePrefix } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
+import { printResult } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import {
+  type ConnectorConfig,
+  type ConnectRestClient,
+  type ListedConnector,
+  type WorkerOpener,
+  WorkerResponseError,
+} from "./connect-service.ts";
+import { mostSevereConnectorState } from "./connector-state.ts";
+import { formatConnectorTable } from "./connector-table.ts";
+import { type PlannedConnector, planCopy } from "./copy-plan.ts";
+import { createProgressPrinter, formatCount } from "./progress.ts";
+
+interface CopyOptions {
+  readonly to?: readonly string[];
+  readonly wait: boolean;
+}
+
+interface Validation {
+  readonly configs: readonly { readonly value: { readonly name: string; readonly errors: readonly string[] } }[];
+}
+
+const pollIntervalMs = 1000;
+const sinkStartPollsMax = 10;
+
+const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
+
+export function defineCopyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
+  command
+    .description("copy a database to topics and from there to other systems, and keep the copies equal")
+    .argument("<name>", "the name of the source, and the prefix of its topics")
+    .argument("<database>", "its URL, with postgres://, mysql://, mariadb:// or mongodb://")
+    .argument("[settings...]", "of the source, as key=value")
+    .option(
+      "--to <target>",
+      "tables, or the URL of PostgreSQL, Redis, MongoDB or OpenSearch, optionally as NAME=URL; can be repeated",
+      (target: string, earlier: readonly string[] = []) => [...earlier, target],
+    )
+    .option("--no-wait", "do not wait for the snapshot")
+    .action(async (name: string, url: string, pairs: string[], { to = [], wait }: CopyOptions, called: Command) => {
+      const plan = planCopy({
+        name,
+        url,
+        targets: to,
+        settings: Object.fromEntries(propertiesFromPairsAndFile(pairs)),
+      });
+      await using worker = await open(called, terminal);
+      const { options, service } = worker;
+      const all = await Promise.all([plan.source, ...plan.sinks].map((each) => withStoredSettings(service, each)));
+      const errors = (await Promise.all(all.map((each) => errorsOf(service, each)))).flat();
+      if (errors.length > 0) throw new StartError(`Nothing was changed, because:\n${errors.join("\n")}`);
+      for (const each of all) await service.request("PUT", `${pathOf(each.name)}/config`, each.config);
+      const names = all.map((each) => each.name);
+      const tables = wait ? await waitForSnapshot(service, name, terminal) : undefined;
+      if (tables !== undefined) await subscribeSinks(service, names.slice(1));
+      const connectors = await connectorsNamed(service, names);
+      const done =
+        tables === undefined
+          ? ""
+          : `The topics have the rows of ${formatCount(tables.length, "table")}. To compare the copies: ${commandLinePrefix()} connect verify ${name}\n`;
+      printResult(terminal, options, connectors, () => formatConnectorTable(connectors, Date.now()) + done);
+      const hasFailed = connectors.some((each) => mostSevereConnectorState(each) === "FAILED");
+      if (hasFailed || (wait && tables === undefined)) process.exitCode = 1;
+    });
+}
+
+/** A repetition keeps the settings that were added to a connector meanwhile. */
+async function withStoredSettings(service: ConnectRestClient, planned: PlannedConnector): Promise<PlannedConnector> {
+  const { name, config } = planned;
+  const stored = await service.request<ConnectorConfig>("GET", `${pathOf(name)}/config`).catch((error: unknown) => {
+    if (error instanceof WorkerResponseError && error.status === 404) return undefined;
+    throw error;
+  });
+  if (stored === undefined) return planned;
+  if (stored["connector.class"] !== config["connector.class"])
+    throw new StartError(`${name} is a ${stored["connector.class"]} connector already. Choose another name.`);
+  const { "topics.regex": _, ...withoutTopics } = config;
+  return { name, config: { ...stored, ...(stored.topics || stored["topics.regex"] ? withoutTopics : config) } };
+}
+
+async function errorsOf(service: ConnectRestClient, { name, config }: PlannedConnector): Promise<string[]> {
+  const path = `/connector-plugins/${config["connector.class"]}/config/validate?targets=true`;
+  const { configs } = await service.request<Validation>("PUT", path, { ...config, name });
+  return configs.flatMap(({ value }) => value.errors.map((error) => `${name}, ${value.name}: ${error}`));
+}
+
+async function connectorsNamed(service: ConnectRestClient, names: readonly string[]): Promise<ListedConnector[]> {
+  const all = await service.request<Record<string, ListedConnector>>(
+    "GET",
+    "/connectors?expand=status&expand=progress",
+  );
+  return names.flatMap((name) => all[name] ?? []);
+}
+
+/** Returns the tables, or undefined if the source does not run. */
+async function waitForSnapshot(
+  service: ConnectRestClient,
+  name: string,
+  terminal: Terminal,
+): Promise<readonly string[] | undefined> {
+  const print = createProgressPrinter(terminal);
+  for (; ; await sleep(pollIntervalMs)) {
+    const { tables, unfinished } = await service.request<Record<"tables" | "unfinished", readonly string[]>>(
+      "GET",
+      `${pathOf(name)}/snapshots`,
+    );
+    const [source] = await connectorsNamed(service, [name]);
+    const state = source && mostSevereConnectorState(source);
+    if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
+    if (unfinished.length === 0 && state === "RUNNING") return tables;
+    const rows = formatCount(source.progress?.records ?? 0, "row");
+    const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
+    print(
+      `Snapshot: ${tables.length - unfinished.length} of ${formatCount(tables.length, "table")}, ${rows}.${reason}`,
+    );
+  }
+}
+
+/** A sink would find the new topics only at its next refresh of the metadata. */
+async function subscribeSinks(service: ConnectRestClient, names: readonly string[]): Promise<void> {
+  for (const name of names) await service.request("POST", `${pathOf(name)}/restart?includeTasks=true`);
+  for (let poll = 0; poll < sinkStartPollsMax && names.length > 0; poll++) {
+    await sleep(pollIntervalMs);
+    if ((await connectorsNamed(service, names)).every((each) => mostSevereConnectorState(each) === "RUNNING")) return;
+  }
+}

@@ -1,0 +1,17 @@
+/** Shows the progress of long work on standard error. */
+import type { Terminal } from "../terminal/terminal.ts";
+
+const intervalMs = 3000;
+
+/** The returned function prints a line now and then, and none for work that ends soon. */
+export function createProgressPrinter(terminal: Terminal): (line: string) => void {
+  let [last, lastMs] = ["", Date.now()];
+  return (line) => {
+    if (line === last || Date.now() - lastMs < intervalMs) return;
+    [last, lastMs] = [line, Date.now()];
+    terminal.writeMessage(line);
+  };
+}
+
+export const formatCount = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,0 +1,73 @@
+/** Reads the tables of a MySQL or MariaDB source for a verification. */
+import type { ConnectorContext } from "../../connector/index.ts";
+import type { DatabaseTable, DatabaseTables, OffsetReader, TableRows } from "../../connector/rows/comparable.ts";
+import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
+import { MysqlDatabase } from "./database.ts";
+import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
+import { snapshotChangeOrigin } from "./reading/snapshot.ts";
+import { beginSnapshot } from "./reading/snapshot-start.ts";
+import { createMysqlRecordParts, topicPrefixOf } from "./reading/source-run.ts";
+import { buildMysqlTableMapping } from "./records/table-mapping.ts";
+import {
+  capturedTableFilter,
+  type MysqlServerFlavor,
+  mysqlAddressOf,
+  type mysqlSettingDefinitions,
+} from "./settings.ts";
+
+export async function openMysqlTables(
+  context: ConnectorContext<typeof mysqlSettingDefinitions>,
+  flavor: MysqlServerFlavor,
+  version: string,
+): Promise<DatabaseTables> {
+  const prefix = topicPrefixOf(context);
+  // An idle connection could expire, and one with an unfinished query cannot be used again.
+  const connect = (): Promise<MysqlDatabase> =>
+    MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
+  // The task reports the problems of these tables.
+  const createParts = () => createMysqlRecordParts(context, { flavor, version, raise: () => {} });
+
+  async function open(table: CatalogTable): Promise<TableRows> {
+    await using catalog = await connect();
+    const columns = await readCatalogColumns(catalog, table);
+    const shape = buildMysqlTableMapping(table, columns, table.roles, createParts().shapeSettings);
+    return {
+      keySchema: shape.keySchema,
+      source: undefined,
+      async *read() {
+        await using database = await connect();
+        const { records } = createParts();
+        const origin = snapshotChangeOrigin({ context }, { file: "", pos: 0 });
+        for await (const row of database.rows(table, columns)) {
+          records.add(shape, null, row, origin);
+          if (records.fill >= 0.5) yield records.take();
+        }
+        yield records.take();
+      },
+    };
+  }
+
+  await using database = await connect();
+  const tables = (await readCatalogTables(database)).filter(capturedTableFilter(context.config)).map(
+    (table): DatabaseTable => ({
+      name: fullTableName(table),
+      topic: sanitizeTopicName(`${prefix}.${fullTableName(table)}`),
+      open: () => open(table),
+    }),
+  );
+  const positionIn = (offsetOf: OffsetReader) => sourceOffsetToBinlogPosition(offsetOf({ server: prefix }))?.position;
+  return {
+    tables,
+    unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map(({ name }) => name),
+    async mark() {
+      await using database = await connect();
+      const end = await beginSnapshot(context, database, undefined);
+      return (offsetOf) => {
+        const position = positionIn(offsetOf);
+        return position !== undefined && (isSameBinlogPosition(position, end) || isAtOrAfterPosition(position, end));
+      };
+    },
+    [Symbol.asyncDispose]: async () => {},
+  };
+}

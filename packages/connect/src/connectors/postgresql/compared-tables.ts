@@ -1,0 +1,77 @@
+/** Reads the tables of a PostgreSQL source for a verification. */
+import type { ConnectorContext } from "../../connector/index.ts";
+import type { DatabaseTable, DatabaseTables, OffsetReader } from "../../connector/rows/comparable.ts";
+import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
+import type { PostgresAddress } from "./connections/address.ts";
+import { PostgresDatabase, readMoneyScale } from "./connections/database.ts";
+import { parseLsn } from "./lsn.ts";
+import { sourceOffsetToWalPosition } from "./position.ts";
+import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/reader-components.ts";
+import type { DiscoveredTable } from "./reading/table-discovery.ts";
+import { CatalogTableMappings } from "./reading/table-mappings.ts";
+import { TableSnapshot } from "./reading/table-snapshot.ts";
+import { Publication } from "./replication/publication.ts";
+import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
+
+const rowsMax = 1000;
+
+export async function openPostgresTables(
+  context: ConnectorContext<typeof postgresSettingDefinitions>,
+  address: PostgresAddress,
+  version: string,
+): Promise<DatabaseTables> {
+  const { config, name } = context;
+  const prefix = topicPrefixOf(config, name);
+  await using stack = new AsyncDisposableStack();
+  const database = stack.use(await PostgresDatabase.open(address, name, context.clock));
+  // The task reports the problems of these tables.
+  const raise = (): void => {};
+  const settings = tableMappingSettingsOf(config, prefix, await readMoneyScale(address, name));
+  const shapes = new CatalogTableMappings({ database, settings, raise });
+  const records = createPostgresRecordBuilder(context, { address, version, raise });
+  const publication = await new Publication(database, config["publication.name"]).state();
+
+  async function* read(table: DiscoveredTable) {
+    await using transaction = await PostgresDatabase.beginReading(address, name, context.clock);
+    const snapshot = await TableSnapshot.begin(transaction);
+    let hasEnded = false;
+    for await (const entries of snapshot.read([table], {
+      database,
+      shapes,
+      rowsMax,
+      needsTruncate: async () => false,
+    })) {
+      hasEnded ||= entries.at(-1)?.type === "end";
+      yield entries.flatMap((each) =>
+        each.type === "row" ? records.ofSnapshot(each.shape, each.tuple, each.origin) : [],
+      );
+    }
+    if (!hasEnded) throw new Error("The table was altered or dropped meanwhile, or row-level security hides its rows.");
+  }
+
+  const tables = (await listTables(database)).filter(capturedTableFilter(config)).map((listed): DatabaseTable => {
+    const table = { ...listed, published: publication?.of(listed), isToPublish: false };
+    return {
+      name: formatTableName(table),
+      topic: sanitizeTopicName(`${prefix}.${formatTableName(table)}`),
+      async open() {
+        const { keySchema } = await shapes.ofCatalog(table, await listColumns(database, [table.id]));
+        return { keySchema, source: { schema: table.schema, table: table.table }, read: () => read(table) };
+      },
+    };
+  });
+  const positionIn = (offsetOf: OffsetReader) => sourceOffsetToWalPosition(offsetOf({ server: prefix }));
+  const owned = stack.move();
+  return {
+    tables,
+    unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
+    async mark() {
+      const [end] = await database.query<{ lsn: string }>(
+        "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END)::text AS lsn",
+      );
+      return (offsetOf) => (positionIn(offsetOf)?.lsn ?? 0n) >= parseLsn(end?.lsn ?? "0/0");
+    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}

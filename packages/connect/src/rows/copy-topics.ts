@@ -1,0 +1,177 @@
+/**
+ * The topics of a source with `profile=copy`, which keep the last row of each key for ever.
+ *
+ * A compacted topic refuses a truncate record, and other partitions have no order with it. So it becomes a tombstone for
+ * each key of the topic, which every reader understands. These are committed before the source's offset passes the
+ * truncation, so a restart only repeats them.
+ */
+import { createProblem } from "@samsa/health/problems";
+import { typesHeaderName } from "@samsa/values";
+import { mergedTablesHeaderName } from "../connector/rows/truncate-header.ts";
+import type { StringMap } from "../storage/configurations.ts";
+import type { OutgoingRecord, TransactionSender } from "../tasks/interceptors.ts";
+import type { RoutedRecord } from "../tasks/send-records.ts";
+import type { TaskContext } from "../tasks/task-context.ts";
+import { keyTextOf, readTopicFrom } from "./topic-keys.ts";
+import { isTruncateEvent } from "./truncate-records.ts";
+
+const dayMs = 86_400_000;
+const keyedTopicConfigs: StringMap = {
+  "cleanup.policy": "compact",
+  // Readers of changes get each of them for as long as with the default retention.
+  "min.compaction.lag.ms": String(7 * dayMs),
+  // A sink that is stopped for longer misses deletions.
+  "delete.retention.ms": String(90 * dayMs),
+};
+const keylessTopicConfigs: StringMap = { "cleanup.policy": "delete", "retention.ms": "-1" };
+const tableConfigsOf = (topic: string): StringMap => ({ "samsa.table.name": topic, "samsa.table.latest": "true" });
+
+/** With more, the keys get their tombstones before the topic is read further. */
+const heldKeyBytesMax = 32 * 1024 * 1024;
+const heldKeyOverheadBytes = 100;
+const tombstonesPerTransactionMax = 20_000;
+
+type Header = { readonly key: string; readonly value: Uint8Array | null };
+
+const headersOf = ({ record }: RoutedRecord): readonly Header[] => (record.headers ?? []) as readonly Header[];
+const isTruncation = ({ given }: OutgoingRecord): boolean => given !== undefined && isTruncateEvent(given.value);
+
+export class CopyTopics {
+  readonly #context: TaskContext;
+  readonly #writtenTopics: readonly string[];
+  /** Whether the last records of each topic have keys. */
+  readonly #hasKeys = new Map<string, boolean>();
+
+  constructor(context: TaskContext, writtenTopics: readonly string[]) {
+    this.#writtenTopics = writtenTopics;
+    this.#context = context;
+  }
+
+  configsOf(topic: string): StringMap {
+    const retention = this.#hasKeys.get(topic) === false ? keylessTopicConfigs : keyedTopicConfigs;
+    return { ...retention, ...(this.#hasTables && tableConfigsOf(topic)) };
+  }
+
+  get #hasTables(): boolean {
+    return this.#context.configuration.own["iceberg.tables"] === true;
+  }
+
+  /** Gives a table to the topics that the source has written before `iceberg.tables` was set. */
+  async prepare(): Promise<void> {
+    const { kafka, configuration } = this.#context;
+    if (!this.#hasTables) return;
+    const { configs } = kafka.admin();
+    for (const name of this.#writtenTopics.filter(
+      (each) => each !== configuration.framework["errors.deadletterqueue.topic.name"],
+    )) {
+      const [found] = await configs.describe([{ type: "topic", name }], { keys: ["samsa.table.name"] });
+      if (found === undefined || found.error !== undefined || found.configs[0]?.value) continue;
+      const [altered] = await configs.alter([{ type: "topic", name, set: tableConfigsOf(name) }]);
+      if (altered?.error !== undefined) throw altered.error;
+    }
+  }
+
+  /** Returns the records without truncate records of tables with a key, and with the tombstones that replace them. */
+  async beforeSend(records: readonly OutgoingRecord[], send: TransactionSender): Promise<OutgoingRecord[]> {
+    const result: OutgoingRecord[] = [];
+    for (const each of records) {
+      const { topic, record, given } = each;
+      if (isTruncation(each)) {
+        const unsent = result.filter((earlier) => earlier.topic === topic);
+        for (const replacement of await this.#truncate(each, unsent, send)) result.push(replacement);
+        continue;
+      }
+      const hasKey = (record.key ?? null) !== null;
+      const hadKeys = this.#hasKeys.get(topic);
+      if (given !== undefined && (hadKeys === undefined || (hadKeys && !hasKey))) await this.#configure(topic, hasKey);
+      result.push(each);
+    }
+    return result;
+  }
+
+  /** An existing topic is not compacted afterwards, because that would drop its truncate records. */
+  async #configure(topic: string, hasKeys: boolean): Promise<void> {
+    const { kafka, configuration, problems } = this.#context;
+    this.#hasKeys.set(topic, hasKeys);
+    if (["cleanup.policy", "retention.ms"].some((key) => key in configuration.newTopicSettingsOf(topic).configs))
+      return;
+    const { configs } = kafka.admin();
+    const [found] = await configs.describe([{ type: "topic", name: topic }], {
+      keys: Object.keys(keylessTopicConfigs),
+    });
+    if (found === undefined || found.error !== undefined) return;
+    const { "cleanup.policy": policy, "retention.ms": retentionMs } = Object.fromEntries(
+      found.configs.map(({ name, value }) => [name, value]),
+    );
+    if (policy === "compact" ? hasKeys : retentionMs === "-1" && (hasKeys || policy === "delete")) return;
+    const set = hasKeys ? { "retention.ms": "-1" } : keylessTopicConfigs;
+    const [altered] = await configs.alter([{ type: "topic", name: topic, set }]);
+    if (altered?.error === undefined) return;
+    const pairs = Object.entries(set).map((pair) => pair.join("="));
+    const detail = `The topic ${topic} does not keep all rows, and the worker cannot change that: samsa configs alter topic ${topic} ${pairs.join(" ")}`;
+    problems.raise(createProblem("risky-setting", topic, detail));
+  }
+
+  /** Deletes the committed keys, and returns what deletes those of `unsent`. */
+  async #truncate(
+    truncation: OutgoingRecord,
+    unsent: readonly OutgoingRecord[],
+    send: TransactionSender,
+  ): Promise<OutgoingRecord[]> {
+    const { topic } = truncation;
+    if (headersOf(truncation).some(({ key }) => key === mergedTablesHeaderName)) {
+      const detail = `A table of ${topic} was truncated or is read again, but copies keep its earlier rows, because several tables write to that topic.`;
+      this.#context.problems.raise(createProblem("rows-not-deleted", topic, detail));
+      return [];
+    }
+    const hasKeylessRows = await this.#deleteCommittedKeys(topic, send);
+    const keyed = unsent.filter(({ record }) => (record.key ?? null) !== null);
+    const tombstones = keyed.map((each): OutgoingRecord => {
+      const headers = headersOf(each).filter(({ key }) => key === typesHeaderName);
+      return { topic, given: undefined, record: { ...each.record, value: null, headers } };
+    });
+    return hasKeylessRows || keyed.length < unsent.length ? [...tombstones, truncation] : tombstones;
+  }
+
+  /** Returns whether the topic has records without a key. */
+  async #deleteCommittedKeys(topic: string, send: TransactionSender): Promise<boolean> {
+    const { kafka, signal } = this.#context;
+    /** A key can be in several partitions after some were added. The values are the header `samsa.types`. */
+    const live = new Map<number, Map<string, readonly Header[]>>();
+    let headers: readonly Header[] = [];
+    let heldBytes = 0;
+    let hasKeylessRows = false;
+    const flush = async (): Promise<void> => {
+      let tombstones: RoutedRecord[] = [];
+      for (const [partition, keys] of live)
+        for (const [key, headers] of keys) {
+          const record = { key: Buffer.from(key, "latin1"), value: null, partition, headers };
+          if (tombstones.push({ topic, record }) < tombstonesPerTransactionMax) continue;
+          await send(tombstones);
+          tombstones = [];
+        }
+      if (tombstones.length > 0) await send(tombstones);
+      live.clear();
+      heldBytes = 0;
+    };
+    for await (const batch of readTopicFrom(kafka, topic, [], signal)) {
+      for (const { key, value, partition, headerList } of batch) {
+        hasKeylessRows ||= key === null;
+        if (key === null) continue;
+        const keys = live.get(partition) ?? new Map<string, readonly Header[]>();
+        live.set(partition, keys);
+        const types = headerList.findLast((header) => header.key === typesHeaderName)?.value;
+        if (!types) headers = [];
+        else if (!headers[0]?.value || Buffer.compare(types, headers[0].value) !== 0)
+          headers = [{ key: typesHeaderName, value: Buffer.from(types) }];
+        const { size } = keys;
+        if (value === null) keys.delete(keyTextOf(key));
+        else keys.set(keyTextOf(key), headers);
+        heldBytes += (keys.size - size) * (key.length + heldKeyOverheadBytes);
+      }
+      if (heldBytes > heldKeyBytesMax) await flush();
+    }
+    await flush();
+    return hasKeylessRows;
+  }
+}

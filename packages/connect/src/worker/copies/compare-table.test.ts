@@ -1,0 +1,91 @@
+/** Comparisons of a table with a copy that is behind, differs, or changes meanwhile. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { RecordBytes } from "../../connector/rows/comparable.ts";
+import { compareTable, differencesMax, type TableAndCopy, withoutChangedRows } from "./compare-table.ts";
+
+const recordOf = ([key, value]: readonly [string, string]): RecordBytes => ({
+  key: Buffer.from(key),
+  value: Buffer.from(value),
+  headerList: [],
+});
+
+/** A change reaches the topic, and then the copy, only when the comparison waits for that. */
+function openTable(rows: number) {
+  const source = new Map(Array.from({ length: rows }, (_, id) => [String(id), "old"]));
+  const copy = new Map(source);
+  const unread: [string, string][] = [];
+  const topic: [string, string][] = [];
+  const hooks = { beforeRead: (): void => {} };
+  let applied = 0;
+  const end = () => [{ topic: "t", partition: 0, offset: topic.length }];
+  const sides: TableAndCopy = {
+    async *readSource() {
+      hooks.beforeRead();
+      yield Array.from(source, recordOf);
+    },
+    copy: {
+      expected: (records) => records.map(({ key, value }) => ({ name: String(key), content: String(value) })),
+      async *stored() {
+        yield Array.from(copy, ([name, content]) => ({ name, content }));
+      },
+      keyOf: (name) => [name],
+    },
+    async waitForCopy() {
+      for (const [key, value] of topic.slice(applied)) copy.set(key, value);
+      applied = topic.length;
+      return end();
+    },
+    async waitForSource() {
+      topic.push(...unread.splice(0));
+      return end();
+    },
+    async *readTopic([from]) {
+      yield topic.slice(from?.offset).map(recordOf);
+    },
+  };
+  const change = (key: string, value: string): void => {
+    source.set(key, value);
+    unread.push([key, value]);
+  };
+  return { sides, copy, change, hooks };
+}
+
+const differencesOf = async (sides: TableAndCopy): Promise<string[]> =>
+  (await compareTable(sides)).differences.map(({ kind, name }) => `${kind} ${name}`).sort();
+
+test("a comparison names changed, missing and extra rows, and two rows that have swapped their values", async () => {
+  const { sides, copy, change } = openTable(1000);
+  change("5", "new");
+  assert.deepEqual(await differencesOf(sides), []);
+  copy.set("5", "old").set("6", "new").set("x", "old").delete("7");
+  assert.deepEqual(await differencesOf(sides), ["changed 5", "changed 6", "extra x", "missing 7"]);
+});
+
+test("a row that changes during each attempt is counted, and hides no real difference", async () => {
+  const { sides, copy, change, hooks } = openTable(10);
+  let version = 0;
+  hooks.beforeRead = () => change("1", String(version++));
+  copy.delete("2");
+  const { differences, changing } = await compareTable(sides);
+  assert.deepEqual([differences.map(({ name }) => name), changing], [["2"], 1]);
+});
+
+test("a repair leaves out a row that has changed since its comparison", async () => {
+  const { sides, copy, change } = openTable(2);
+  copy.clear();
+  const { differences, position } = await compareTable(sides);
+  change("0", "newer");
+  await sides.waitForSource();
+  assert.deepEqual(
+    (await withoutChangedRows(sides, differences, position)).map(({ name }) => name),
+    ["1"],
+  );
+});
+
+test("a comparison with too many differences ends, and says that it is not complete", async () => {
+  const { sides, copy } = openTable(differencesMax + 1);
+  copy.clear();
+  const { differences, isComplete } = await compareTable(sides);
+  assert.deepEqual([differences.length, isComplete], [differencesMax, false]);
+});

@@ -1,0 +1,128 @@
+/** Finds the copies of a source's table: the row sinks of its topic, and its Iceberg table. */
+import {
+  type ConnectorConfiguration,
+  readConnectorConfiguration,
+} from "../../configuration/connector-configuration.ts";
+import type { SettingDefinitions } from "../../connector/index.ts";
+import type { ComparableSink, ComparedTable, RecordBytes, TargetTableRows } from "../../connector/rows/comparable.ts";
+import { fetchGroupOffsets } from "../../connector/topics/group-offsets.ts";
+import type { RowChange } from "../../connectors/row-changes/row-change.ts";
+import { sinkGroupId } from "../../tasks/sink-task.ts";
+import { createConnectorContext } from "../../tasks/task-context.ts";
+import { compileRegex } from "../../transforms/patterns.ts";
+import type { WorkerContext } from "../connector-setup.ts";
+import { createRowDecoder } from "./record-bytes.ts";
+
+export interface OpenCopy extends AsyncDisposable {
+  readonly rows: TargetTableRows<RecordBytes>;
+}
+
+export interface Copy {
+  readonly name: string;
+  /** Replaces the secrets in a message. */
+  readonly hide: (text: string) => string;
+  /** Returns the offsets before which the copy has all records, by their partitions. */
+  offsets(): Promise<ReadonlyMap<number, number>>;
+  /** `sample`: a row of the table, unless it is empty. Returns why the copy cannot be compared, if it cannot. */
+  open(table: ComparedTable, sample: RecordBytes | undefined): Promise<OpenCopy | string>;
+}
+
+export interface SkippedCopy {
+  readonly name: string;
+  readonly reason: string;
+}
+
+export async function findCopies(
+  setup: WorkerContext,
+  topic: string,
+  signal: AbortSignal,
+): Promise<(Copy | SkippedCopy)[]> {
+  const copies: (Copy | SkippedCopy)[] = [];
+  for (const name of setup.storage.configurations.names.toSorted()) {
+    const { config = {}, target } = setup.storage.configurations.get(name) ?? {};
+    if (setup.plugins.connector(config["connector.class"] ?? "")?.type !== "sink") continue;
+    const sink = await readConnectorConfiguration(config, setup);
+    const { topics = [], "topics.regex": regex } = sink.framework;
+    if (!(regex ? compileRegex(regex).matches(topic) : topics.includes(topic))) continue;
+    const reason = reasonToSkip(sink);
+    if (reason !== undefined) copies.push({ name, reason });
+    else copies.push(sinkCopy(setup, { name, sink, topic, signal, isStarted: target === "STARTED" }));
+  }
+  return [...copies, ...(await tableCopies(setup, topic))];
+}
+
+function reasonToSkip({ connector, framework, own }: ConnectorConfiguration): string | undefined {
+  if (!("openTarget" in connector)) return "It does not keep the latest rows.";
+  if (framework.transforms.length > 0) return "It transforms the rows.";
+  return own["tables.merge"] === true ? "It merges several tables." : undefined;
+}
+
+interface SinkOfTopic {
+  readonly name: string;
+  readonly sink: ConnectorConfiguration;
+  readonly topic: string;
+  readonly signal: AbortSignal;
+  readonly isStarted: boolean;
+}
+
+function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }: SinkOfTopic): Copy {
+  return {
+    name,
+    hide: sink.hide,
+    async offsets() {
+      const all = await fetchGroupOffsets(setup.kafka, sinkGroupId(name, sink.framework));
+      return new Map(all.flatMap((each) => (each.topic === topic ? [[each.partition, each.offset]] : [])));
+    },
+    async open(table, sample) {
+      if (!isStarted) throw new Error(`It does not run: samsa connect resume ${name}`);
+      if (sink.errors.length > 0) throw new Error("Its configuration has errors.");
+      const context = createConnectorContext({ ...setup, configuration: sink, connectorName: name, signal });
+      await using stack = new AsyncDisposableStack();
+      const target = stack.use(
+        await (sink.connector as unknown as ComparableSink<SettingDefinitions, RowChange>).openTarget(context),
+      );
+      if (table.key.length === 0 && !target.comparesKeylessRows) return "The table has no key.";
+      const own = target.nameOf(table);
+      const other = topicsOfTarget(setup, name).find(
+        (each) => each !== topic && target.nameOf({ topic: each, source: undefined }) === own,
+      );
+      if (other !== undefined) return `The topic ${other} also writes to ${own}.`;
+      const decode = createRowDecoder(sink, table);
+      // Converters can change the names of columns.
+      const [first] = await decode(sample === undefined ? [] : [sample]);
+      const key = [...(first?.key?.keys() ?? table.key)];
+      const rows = await target.open({ ...table, key, columns: [...(first?.row?.keys() ?? key)] });
+      const owned = stack.move();
+      return {
+        rows: { ...rows, expected: async (records) => rows.expected(await decode(records)) },
+        [Symbol.asyncDispose]: () => owned.disposeAsync(),
+      };
+    },
+  };
+}
+
+/** Those of the sink, and of others with the same target and names. A repair would delete their rows as extra ones. */
+function topicsOfTarget({ storage: { configurations, statuses } }: WorkerContext, sink: string): string[] {
+  const targetOf = (name: string): string =>
+    String(
+      Object.entries(configurations.get(name)?.config ?? {})
+        .filter(([key]) => /^url$|\.format$/.test(key))
+        .sort(),
+    );
+  return configurations.names.flatMap((name) => (targetOf(name) === targetOf(sink) ? statuses.topics(name) : []));
+}
+
+async function tableCopies({ kafka, openTopicTable }: WorkerContext, topic: string): Promise<(Copy | SkippedCopy)[]> {
+  const keys = ["samsa.table.name"];
+  const [found] = await kafka.admin().configs.describe([{ type: "topic", name: topic }], { keys });
+  const tableName = found?.error === undefined ? found?.configs[0]?.value : undefined;
+  if (!tableName) return [];
+  const name = "tables";
+  const table = openTopicTable?.(tableName);
+  if (table === undefined) return [{ name, reason: "The node of this worker runs no tables server." }];
+  const open: Copy["open"] = async ({ key }, sample) => {
+    const rows = key.length === 0 ? "The table has no key." : await table.open(sample);
+    return typeof rows === "string" ? rows : { rows, [Symbol.asyncDispose]: async () => {} };
+  };
+  return [{ name, hide: String, offsets: table.offsets, open }];
+}

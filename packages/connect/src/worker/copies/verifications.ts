@@ -1,0 +1,115 @@
+/** The verifications of a worker, one for each source. Clients poll them, because they can take hours. */
+import type { Timer } from "@samsa/env";
+import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import { ConnectError, messageWithCauses } from "../../connect-error.ts";
+import type { ComparableSource, DatabaseTables } from "../../connector/rows/comparable.ts";
+import type { ConfiguredConnector } from "../../storage/configurations.ts";
+import { createConnectorContext } from "../../tasks/task-context.ts";
+import { formatConfigurationErrors } from "../check-configuration.ts";
+import type { WorkerContext } from "../connector-setup.ts";
+import { type VerificationOptions, verifyTable } from "./verification.ts";
+import type { CopyResult, VerificationReport } from "./verification-report.ts";
+
+/** A verification ends, and its result is dropped, if nobody asks for it for so long. */
+const unpolledMsMax = 60_000;
+
+export interface VerificationRequest {
+  readonly repairs: boolean;
+  /** Empty for all. */
+  readonly tables: readonly string[];
+  /** Rejects if the user may not read the topics. */
+  authorize(topics: readonly string[]): Promise<void>;
+}
+
+interface Running {
+  readonly report: { -readonly [Field in keyof VerificationReport]: VerificationReport[Field] };
+  readonly topics: readonly string[];
+  readonly stop: AbortController;
+  timer?: Timer;
+}
+
+export class Verifications {
+  readonly #setup: WorkerContext;
+  readonly #running = new Map<string, Running>();
+
+  constructor(setup: WorkerContext) {
+    this.#setup = setup;
+  }
+
+  /** It replaces an earlier verification of the source. Rejects with ConnectError. */
+  async start(connector: ConfiguredConnector, request: VerificationRequest): Promise<VerificationReport> {
+    const { name } = connector;
+    const stop = new AbortController();
+    await using stack = new AsyncDisposableStack();
+    const { source, database } = await this.#open(connector, stop.signal);
+    stack.use(database);
+    const unknown = request.tables.find((table) => !database.tables.some((each) => each.name === table));
+    if (unknown !== undefined) throw new ConnectError(400, `${name} does not read the table ${unknown.slice(0, 200)}.`);
+    const tables = database.tables.filter((each) => request.tables.length === 0 || request.tables.includes(each.name));
+    const topics = tables.map(({ topic }) => topic);
+    await request.authorize(topics);
+    this.#end(name);
+    const id = Buffer.from(this.#setup.world.random.bytes(8)).toString("hex");
+    const report: Running["report"] = { id, is_done: false, activity: "starting", rows: 0, results: [] };
+    this.#running.set(name, { report, topics, stop });
+    const { repairs } = request;
+    const options = { setup: this.#setup, name, source, database, repairs, signal: stop.signal, progress: report };
+    const owned = stack.move();
+    const run = async (): Promise<void> => {
+      await using _ = owned;
+      const results: CopyResult[] = [];
+      for (const table of tables) results.push(...(await verifyTable(options, table)));
+      report.results = results;
+    };
+    void run()
+      .catch((error: unknown) => Object.assign(report, { error: source.hide(messageWithCauses(error)) }))
+      .finally(() => Object.assign(report, { is_done: true }));
+    return this.poll(name, id).report;
+  }
+
+  /** Throws ConnectError. */
+  poll(name: string, id: string): Pick<Running, "report" | "topics"> {
+    const running = this.#running.get(name);
+    if (running?.report.id !== id)
+      throw new ConnectError(
+        404,
+        `The verification of ${name} has ended: another one has begun, or its source has moved.`,
+      );
+    running.timer?.cancel();
+    running.timer = this.#setup.world.clock.setTimer(unpolledMsMax, () => this.#end(name));
+    return running;
+  }
+
+  /** Returns the source's tables, and those whose snapshot is not complete. Rejects with ConnectError. */
+  async snapshotsOf(connector: ConfiguredConnector): Promise<Record<"tables" | "unfinished", readonly string[]>> {
+    await using database = (await this.#open(connector, new AbortController().signal)).database;
+    const unfinished = database.unfinished((partition) => this.#setup.storage.offsets.get(connector.name, partition));
+    return { tables: database.tables.map(({ name }) => name), unfinished };
+  }
+
+  close(): void {
+    for (const name of this.#running.keys()) this.#end(name);
+  }
+
+  async #open(
+    { name, config }: ConfiguredConnector,
+    signal: AbortSignal,
+  ): Promise<Pick<VerificationOptions, "source" | "database">> {
+    const source = await readConnectorConfiguration(config, this.#setup);
+    if (!("openTables" in source.connector))
+      throw new ConnectError(400, `${name} is a ${config["connector.class"]} connector, not the source of a database.`);
+    if (source.errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(source.errors));
+    const context = createConnectorContext({ ...this.#setup, configuration: source, connectorName: name, signal });
+    const database: DatabaseTables = await (source.connector as ComparableSource).openTables(context).catch((error) => {
+      throw new ConnectError(500, `The tables could not be listed: ${source.hide(messageWithCauses(error))}`);
+    });
+    return { source, database };
+  }
+
+  #end(name: string): void {
+    const { stop, timer } = this.#running.get(name) ?? {};
+    stop?.abort();
+    timer?.cancel();
+    this.#running.delete(name);
+  }
+}
