@@ -14,9 +14,34 @@ const deadlineMs = 19 * 60_000;
 const concurrency = 2;
 const hashLength = 7;
 
-const { values } = parseArgs({ options: { share: { type: "string" }, list: { type: "boolean" } } });
-const head = () => execFileSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
-const commit = (values.share ?? head()).slice(0, hashLength);
+const usage = `.ci/run                  npm test, the core of the other tiers, and this commit's share of the rest
+.ci/run --share COMMIT   only the share of that commit, without retries or a deadline
+.ci/run --list           prints the core and the share`;
+
+/** A hash need not be in this clone. */
+function hashOf(revision: string): string {
+  if (/^[0-9a-f]{7,}$/.test(revision)) return revision;
+  return execFileSync("git", ["rev-parse", "--verify", revision], { cwd: root, encoding: "utf8", stdio: "pipe" });
+}
+
+function argumentsOrExit(): { commit: string; isList: boolean; isShareOnly: boolean } {
+  try {
+    const { values } = parseArgs({
+      options: { share: { type: "string" }, list: { type: "boolean" }, help: { type: "boolean", short: "h" } },
+    });
+    if (values.help) {
+      console.log(usage);
+      process.exit(0);
+    }
+    const commit = hashOf(values.share ?? "HEAD").slice(0, hashLength);
+    return { commit, isList: values.list === true, isShareOnly: values.share !== undefined };
+  } catch (error) {
+    console.error(`${(error as Error).message.trim()}\n\n${usage}`);
+    process.exit(2);
+  }
+}
+
+const { commit, isList, isShareOnly } = argumentsOrExit();
 const share = shareOf(commit);
 const howToRepeat = `To repeat the share: .ci/run --share ${commit}`;
 
@@ -47,11 +72,11 @@ async function runEverything(): Promise<StepResult[]> {
   return [...quick, ...(await runSteps(retried, { concurrency }))];
 }
 
-if (values.list) {
+if (isList) {
   list("core", core);
   list(`share of ${commit}`, share);
 } else {
-  const results = await (values.share === undefined ? runEverything() : runShare());
+  const results = await (isShareOnly ? runShare() : runEverything());
   recordTimes(results);
   report(".ci/run", results);
   console.log(howToRepeat);
