@@ -687,18 +687,6 @@ const cases: Cases = {
 };
 
 const mariadbCases: Cases = {
-  async "the status names a rollback to a savepoint whose name a trigger has also used"(services) {
-    const tables = `${keyed("t", 1)} CREATE TABLE m (id int) ENGINE MyISAM;
-      CREATE TRIGGER marks AFTER INSERT ON t FOR EACH ROW SAVEPOINT a`;
-    const shop = await Shop.create(services, "nested", tables);
-    await shop.add({ "table.include.list": "nested.t" });
-    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
-    await shop.sql.query(
-      "BEGIN; DELETE FROM t; SAVEPOINT a; INSERT INTO t VALUES (2); INSERT INTO m VALUES (1); ROLLBACK TO a; COMMIT",
-    );
-    await shop.untilStatus(/^RUNNING A transaction has set the savepoint a twice/);
-  },
-
   async "a snapshot during XA transactions has each committed row, also without the privilege for a lock"(services) {
     for (const name of ["locked", "unlocked"]) {
       const shop = await Shop.create(services, name, "CREATE TABLE t (id int PRIMARY KEY)");

@@ -210,20 +210,6 @@ test("the MongoDB sink deletes only the document with the exact key in a collect
   await remove("cased");
 });
 
-test("the MongoDB sink reports a key such as 1.0 in a topic with several partitions", async () => {
-  await collection("equal", "items").insertOne({ _id: new Double(1) } as Document);
-  const sql = postgres.connect("postgres");
-  await sql.unsafe("CREATE TABLE amounts (id numeric PRIMARY KEY); INSERT INTO amounts VALUES (1.0)");
-  await sql.end();
-  const topics = ["equal.equal.items", "scaled.public.amounts"];
-  await kafka.admin().topics.create(topics.map((name) => ({ name, partitions: 2 })));
-  await add("equal", "mongodb", { url: mongo.url("equal"), "document.format": "string" });
-  await add("scaled", "postgresql", { url: postgres.url("postgres"), "table.include.list": "public.amounts" });
-  await add("equal-copy", "mongodb-sink", { url: mongo.url("equal-copy"), topics: topics.join() });
-  for (const topic of topics) await statusMatches(worker, "equal-copy", new RegExp(`${topic} has several partitions`));
-  await remove("equal", "scaled", "equal-copy");
-});
-
 test("the MongoDB sink treats keys with the same values under different field names as different keys", async () => {
   await using producer = kafka.producer();
   await producer.send("pairs", { key: '{"from":1,"to":2}', value: "{}" });

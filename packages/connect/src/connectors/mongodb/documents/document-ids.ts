@@ -23,17 +23,5 @@ export function parseDocumentId(driver: MongoDriver, text: string): unknown {
   return json.test(text) ? parseExtendedJson(driver, text) : text;
 }
 
-function idAsJson(driver: MongoDriver, id: unknown, mode: "normalized" | "relaxed"): string {
-  return new ExtendedJsonWriter(driver, mode).write(asBsonDocument(Buffer.from(driver.BSON.serialize({ id }))));
-}
-
 export const normalizedDocumentIdText = (driver: MongoDriver, id: unknown): string =>
-  idAsJson(driver, id, "normalized");
-
-/** Whether the text is a key of Debezium's form that differs from the keys of equal ids, as 1.0 does from 1. */
-export function isUnnormalizedDocumentKey(driver: MongoDriver, text: string): boolean {
-  if (!/\d\.\d|"\$(?:numberDecimal|symbol)"/.test(text)) return false;
-  const id = parseDocumentId(driver, text);
-  const normalized = normalizedDocumentIdText(driver, id);
-  return normalized !== idAsJson(driver, id, "relaxed") && normalized !== `{"id": ${text}}`;
-}
+  new ExtendedJsonWriter(driver, "normalized").write(asBsonDocument(Buffer.from(driver.BSON.serialize({ id }))));

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import * as driver from "mongodb";
 import { validateMongoUrl } from "../connection.ts";
 import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
-import { isUnnormalizedDocumentKey, parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
+import { parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
 import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
 
 const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" | "normalized" = "strict"): string =>
@@ -52,15 +52,6 @@ test("normalized Extended JSON has one text for values that MongoDB treats as eq
   ]);
   assert.deepEqual([texts.length, new Set(texts).size], [groups.length, groups.length]);
   for (const text of texts) assert.equal(jsonOf(bytesOf(text), "normalized"), text);
-});
-
-test("isUnnormalizedDocumentKey is true for Debezium's keys of equal ids, and false for row keys and fractions", () => {
-  const others = ["1.0", "-0.0", "1.0E10", '{"a": [2.0]}', '{"$numberDecimal": "0.10"}', '{"$symbol": "a"}'];
-  const normalized = ["1", "7.5", "1.0E21", '"1.0"', "v1.0", '{"a": {"$numberDecimal": "1E-1"}}'];
-  assert.deepEqual(
-    [...others, ...normalized].filter((text) => isUnnormalizedDocumentKey(driver, text)),
-    others,
-  );
 });
 
 test("BSON values that the MongoDB driver cannot write are converted to JSON, and converting them back throws", () => {

@@ -16,7 +16,6 @@ import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-ma
 import { listTopicPartitions } from "../../../connector/topics/topic-records.ts";
 import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { rowSink } from "../../../rows/row-sink.ts";
-import { reportUnorderedEqualKeys } from "../../row-changes/equal-keys.ts";
 import {
   hasMergedTables,
   mergedTablesReason,
@@ -174,8 +173,6 @@ class MongoWriter {
     const onMissingValues = () => this.#report(missingToastValuesProblem(collection));
     const target = { driver: this.#connection.driver, database: this.#database, collection, onMissingValues };
     const writes = changes.map((change) => this.#documents.writeOf(change));
-    const unnormalized = writes.filter(({ hasUnnormalizedKey }) => hasUnnormalizedKey).map(({ change }) => change);
-    reportUnorderedEqualKeys(this.#context.kafka, unnormalized, (problem) => this.#report(problem));
     await this.#idTypes.check(target, writes);
     await writeDocuments(target, writes);
   }

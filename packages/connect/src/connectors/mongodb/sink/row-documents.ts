@@ -19,12 +19,11 @@ import {
 import { RecordRefused } from "../../../connector/index.ts";
 import { requireWellFormedText } from "../../../connector/values/well-formed-text.ts";
 import { parseJsonOrRejectRecord } from "../../row-changes/document.ts";
-import { hasUnnormalizedNumberKey } from "../../row-changes/equal-keys.ts";
 import { hasRepeatedName } from "../../row-changes/repeated-names.ts";
 import type { Row, RowChange, TypedColumnValue } from "../../row-changes/row-change.ts";
 import { formatTypedValue, resolveAmbiguousDecimals } from "../../row-changes/typed-text.ts";
 import type { MongoDriver } from "../connection.ts";
-import { isUnnormalizedDocumentKey, normalizedDocumentIdText, parseDocumentId } from "../documents/document-ids.ts";
+import { normalizedDocumentIdText, parseDocumentId } from "../documents/document-ids.ts";
 import { type BsonDocument, parseExtendedJson, toBsonDate } from "../documents/json-to-bson.ts";
 
 export interface DocumentWrite {
@@ -34,8 +33,6 @@ export interface DocumentWrite {
   readonly idText: string;
   /** The columns that give a row its id. */
   readonly idColumns?: Row | undefined;
-  /** An equal `_id` can have another key, and so another partition. */
-  readonly hasUnnormalizedKey: boolean;
   /** Undefined for a deletion. */
   readonly document: BsonDocument | undefined;
   /** The fields that keep their stored values. */
@@ -101,15 +98,12 @@ export class RowToDocumentConverter {
   /** Throws RecordRefused. */
   writeOf(change: RowChange): DocumentWrite {
     try {
-      const { key, record } = change;
+      const { record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
       const isCopied = change.source?.connector === "mongodb";
       const write = isCopied ? this.#copied(change) : this.#ofRow(change, location);
       requireWellFormedTexts(write.document ?? write.id);
-      const hasUnnormalizedKey = isCopied
-        ? isUnnormalizedDocumentKey(this.#driver, String(key?.get("id")?.value))
-        : hasUnnormalizedNumberKey(change);
-      return { change, idText: normalizedDocumentIdText(this.#driver, write.id), hasUnnormalizedKey, ...write };
+      return { change, idText: normalizedDocumentIdText(this.#driver, write.id), ...write };
     } catch (error) {
       throw new RecordRefused(change.record, messageOf(error));
     }

@@ -162,7 +162,7 @@ export class BinlogEventGroupReader {
 }
 
 /** The server compares the names of savepoints without case and accents. */
-export const foldSavepointName = (name: string): string =>
+const foldSavepointName = (name: string): string =>
   name.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
 
 const isHarmless = (event: BinlogEvent): boolean =>

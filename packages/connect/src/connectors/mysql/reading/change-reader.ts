@@ -12,7 +12,7 @@ import type {
   CommittedTransactionReader,
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
-import { foldSavepointName, unknownBinlogEventError } from "../binlog/event-groups.ts";
+import { unknownBinlogEventError } from "../binlog/event-groups.ts";
 import {
   type BinlogStatement,
   hasUndecodedName,
@@ -65,8 +65,6 @@ export class BinlogChangeReader {
   readonly #created = new Set<string>();
   /** The tables that statements have created, altered, renamed or dropped, until `checkRedefinedTables`. */
   readonly #redefined = new Map<string, TableName>();
-  /** The savepoints of the current transaction. True if a name was set more than once. */
-  readonly #savepoints = new Map<string, boolean>();
   #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
   /** An offset within a transaction that it does not name, until the first transaction is read. */
   #unverifiedStart: BinlogPosition | undefined;
@@ -198,7 +196,6 @@ export class BinlogChangeReader {
     const { events: firstEvent = 0 } = reading.position;
     let toSkip = reading.position.rows;
     let rows = 0;
-    this.#savepoints.clear();
     for await (const each of events) {
       const { event } = each;
       // A rollback does not undo a statement on a table without transactions.
@@ -278,10 +275,9 @@ export class BinlogChangeReader {
       case "harmless":
       case "commit":
       case "rollback":
-        return;
       case "savepoint":
       case "rollbackTo":
-        return this.#noteSavepoint(statement.type, foldSavepointName(statement.name));
+        return;
       case "create":
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
@@ -325,19 +321,6 @@ export class BinlogChangeReader {
         // Such as the call of a function, which names no table.
         return this.#reportPossibleLoss("A statement", at);
     }
-  }
-
-  /** Triggers and functions have their own savepoints, but the binlog has them like those of the transaction. */
-  #noteSavepoint(type: "savepoint" | "rollbackTo", name: string): void {
-    if (type === "savepoint") this.#savepoints.set(name, this.#savepoints.has(name));
-    else if (this.#savepoints.get(name))
-      this.#reading.problems.raise(
-        createProblem(
-          "risky-setting",
-          "savepoints",
-          `A transaction has set the savepoint ${name} twice and rolled back to it. If a trigger or function has set it, topics can have changes that were rolled back: rename that savepoint.`,
-        ),
-      );
   }
 
   #stored(tables: readonly TableName[]): TableName[] {
