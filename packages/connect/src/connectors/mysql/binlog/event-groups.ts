@@ -162,8 +162,7 @@ export class BinlogEventGroupReader {
 }
 
 /** The server compares the names of savepoints without case and accents. */
-const foldSavepointName = (name: string): string =>
-  name.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
+const foldSavepointName = (name: string): string => name.normalize("NFD").replaceAll(/\p{M}/gu, "").toLowerCase();
 
 const isHarmless = (event: BinlogEvent): boolean =>
   (event.type === "statement" ? event.statement : event).type === "harmless";

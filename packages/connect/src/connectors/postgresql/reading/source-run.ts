@@ -5,7 +5,6 @@
  * committed offset before it is published, so a connector that is killed between the two reads its rows later; only the
  * loop in `#follow` yields batches, so their positions never go back.
  */
-
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
 import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
@@ -261,7 +260,6 @@ export class PostgresSourceRun {
     }
     loading.beginRows();
     for (const table of tables) running.problems.beginSnapshot(formatTableName(table));
-    for (const table of tables) shapes.reportKeyProblem(table);
     const entries = snapshot.read(tables, {
       database,
       shapes,

@@ -110,9 +110,9 @@ export class CatalogTableMappings {
 export class TableMappings extends CatalogTableMappings {
   readonly #options: TableMappingsOptions;
   readonly #ofRelations = new Map<number, PostgresTableMapping>();
+  /** By relation. Each change raises its problem, so a snapshot ends it only until the next one. */
+  readonly #keyProblems = new Map<number, Problem>();
   /** The last announcement of each relation, and the table to which its changes go. */
-  /** By table, as of its last announcement. */
-  readonly #keyProblems = new Map<string, Problem>();
   readonly #announcements = new Map<
     number,
     { readonly relation: PgoutputRelation; readonly root: TableName & { readonly id: number } }
@@ -136,6 +136,8 @@ export class TableMappings extends CatalogTableMappings {
       this.#options.raise(droppedTablePartitionProblem(this.#formerRoot));
     this.#formerRoot = undefined;
     this.#announcedRoot = undefined;
+    const problem = message === "change" ? this.#keyProblems.get(relationId) : undefined;
+    if (problem !== undefined) this.#options.raise(problem);
     return this.#ofRelations.get(relationId);
   }
 
@@ -200,6 +202,7 @@ export class TableMappings extends CatalogTableMappings {
     const { database, survey, settings, isRead, raise } = this.#options;
     const remembered = survey.remembered(relation.id);
     this.#announcements.set(relation.id, { relation, root });
+    this.#keyProblems.delete(relation.id);
     const table = root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
       this.#ofRelations.delete(relation.id);
@@ -221,16 +224,10 @@ export class TableMappings extends CatalogTableMappings {
     this.#ofRelations.set(relation.id, shape);
   }
 
-  /** A snapshot must not end a problem whose cause remains. */
-  reportKeyProblem(table: TableName): void {
-    const problem = this.#keyProblems.get(formatTableName(table));
-    if (problem !== undefined) this.#options.raise(problem);
-  }
-
   /** Reports the generated columns that PostgreSQL does not send, unless a query can find them. */
   #reportGenerated(
     shape: PostgresTableMapping,
-    { columns, identity }: PgoutputRelation,
+    { id, columns, identity }: PgoutputRelation,
     catalog: readonly CatalogColumn[],
   ): void {
     const { settings, raise } = this.#options;
@@ -240,19 +237,14 @@ export class TableMappings extends CatalogTableMappings {
     const usesPrimaryKey = identity === "key" || !shape.hasCustomKey;
     const inKey = unsent.filter((each) => each.isInIdentityIndex || (each.isPrimaryKey && usesPrimaryKey));
     const names = this.generatedAmong(shape, unsent);
-    this.#keyProblems.delete(formatTableName(shape));
-    if (inKey.length > 0) {
-      this.#keyProblems.set(
-        formatTableName(shape),
-        generatedKeyProblem(shape, inKey.map(({ name }) => name).join(", ")),
-      );
-      this.reportKeyProblem(shape);
-    } else if (names !== "" && !settings.reselectsGenerated) {
+    if (inKey.length > 0)
+      this.#keyProblems.set(id, generatedKeyProblem(shape, inKey.map(({ name }) => name).join(", ")));
+    else if (names !== "" && !settings.reselectsGenerated) {
       raise(
         createProblem(
           "column-omitted",
           formatTableName(shape),
-          `Changes of ${formatTableName(shape)} lack the generated columns ${names}. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
+          `Changes of $formatTableName(shape)lack the generated columns $names. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
         ),
       );
     } else if (names !== "" && shape.identity.length === 0) raise(generatedWithoutKeyProblem(shape, names));
