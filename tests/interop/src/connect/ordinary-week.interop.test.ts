@@ -242,6 +242,33 @@ test("snapshots end the problems of their tables, and samsa health acknowledge e
   await eventually(async () => assert.deepEqual(await findings(), []));
 });
 
+test("incidents in MySQL raise their problems, which end with their remedies", async () => {
+  const until = (code: string, isRaised: boolean) =>
+    eventually(async () => {
+      const all = await request(connectPort, "GET", "/samsa/problems");
+      assert.equal(all.includes(`"${code}"`), isRaised, all);
+    });
+  const snapshot = () => request(connectPort, "POST", "/connectors/crm/snapshots", { table: "crm.notes" });
+  await inMysql("CREATE TABLE crm.notes (id int PRIMARY KEY, s text) ENGINE=MyISAM");
+  await until("changes-not-logged", true);
+  await inMysql(
+    "ALTER TABLE crm.notes ENGINE=InnoDB; INSERT INTO crm.notes VALUES (1, '__debezium_unavailable_value')",
+  );
+  await until("changes-not-logged", false);
+  await until("values-changed", true);
+  await inMysql("UPDATE crm.notes SET s = 'text'").then(snapshot);
+  await until("values-changed", false);
+
+  await request(connectPort, "PUT", "/connectors/crm/stop");
+  await eventually(async () => assert.match(await request(connectPort, "GET", "/connectors/crm/status"), /STOPPED/));
+  await snapshot();
+  await inMysql("DROP TABLE crm.notes");
+  await request(connectPort, "PUT", "/connectors/crm/resume");
+  await until("snapshot-cancelled", true);
+  await request(connectPort, "DELETE", "/samsa/problems/crm?code=snapshot-cancelled");
+  await until("snapshot-cancelled", false);
+});
+
 interface Incident {
   readonly name: string;
   /** Runs in a new database with the tables `a` and `b`, before its connector exists. */
@@ -281,6 +308,21 @@ const incidents: readonly Incident[] = [
     config: { "reselect.generated.columns": "false" },
     cause: "INSERT INTO b VALUES (2)",
     code: "column-omitted",
+  },
+  {
+    name: "a key column that does not exist",
+    config: { "message.key.columns": "public.b:id,region" },
+    code: "key-incomplete",
+    remedy: ["ALTER TABLE b ADD region text, REPLICA IDENTITY FULL"],
+  },
+  {
+    name: "a generated key column",
+    before:
+      "CREATE TABLE c (id int NOT NULL, twice int GENERATED ALWAYS AS (id * 2) STORED PRIMARY KEY); CREATE PUBLICATION own",
+    config: { "publication.name": "own" },
+    cause: "INSERT INTO c VALUES (1)",
+    code: "keys-collide",
+    remedy: ["ALTER TABLE c DROP twice, ADD PRIMARY KEY (id)", "c"],
   },
 ];
 
