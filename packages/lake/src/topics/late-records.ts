@@ -33,7 +33,7 @@ interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
 
 /**
  * Returns the records without those whose key was deleted later, and the properties that their commit sets. The metadata
- * must have the `earlierReleaseDeletionProperties`. Rejects like `TopicReader.read`.
+ * must have the `earlierReleaseDeletions`. Rejects like `TopicReader.read`.
  */
 export async function withoutLateRecordsOfDeletedKeys(
   { metadata, index }: LatestRowsTable,

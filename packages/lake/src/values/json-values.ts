@@ -1,7 +1,8 @@
 /** Records whose values are JSON, or whatever else a topic without schemas contains. */
 import type { RawRecord } from "@samsa/client/internals";
-import { isRawJsonNumber, JsonScanner, parseExactJson, parseFloatExactly, typesHeaderName } from "@samsa/values";
+import { JsonScanner, typesHeaderName } from "@samsa/values";
 import { type DecodedValue, RawJsonText } from "../columns/decoded-record.ts";
+import { printedAgain } from "../compat/legacy-mapping.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 
 const replacement = "\ufffd";
@@ -51,15 +52,6 @@ function readName(position: number): string {
   if (position < recentNamesMax && name.length <= recentNameLengthMax && (recent === undefined || ++misses % 64 === 0))
     recentNames[position] = { name, quoted: Buffer.from(JSON.stringify(name)) };
   return name;
-}
-
-/** The text that tables of earlier releases have: as JavaScript prints it, except for numbers that it would round. */
-function printedAgain(text: string): string {
-  return JSON.stringify(parseExactJson(text), (_, value: unknown) =>
-    isRawJsonNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
-      ? (parseFloatExactly(value.rawJSON, "float64") ?? value)
-      : value,
-  );
 }
 
 /** Keys that are no text are in base64. */

@@ -31,10 +31,10 @@ import {
   RawJsonText,
   UnconvertibleFieldValue,
 } from "../columns/decoded-record.ts";
+import { legacySchemaOf } from "../compat/legacy-mapping.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { decodeJsonValue, headersToJson, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
 import { decodeKeyFields, describeKeyFormat, keyStructTypeOf, keyWithoutWindow } from "./key-fields.ts";
-import { toLegacyTypeMapping } from "./legacy-mapping.ts";
 import {
   asStructType,
   type RecordFieldTypes,
@@ -366,6 +366,14 @@ function keyFormOf(record: RawRecord, header: RecordTypes | undefined, hasSchema
   if (record.value === null || (record.key === null && header?.key !== undefined)) return undefined;
   const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaPrefixOf(record, "key");
   return reference ? `schema ${reference.key}` : describeKeyFormat(record.key, header);
+}
+
+function toLegacyTypeMapping(value: SchemaDecodedValue): DecodedValue {
+  const schema = legacySchemaOf(value.type, "json" in value);
+  if ("json" in value) return { ...decodeJsonValue(value.json, 1), expected: schema?.expected, hasSchema: true };
+  const text = () => printJson(value.plain);
+  if (schema === undefined) return { ...decodeJsonValue(Buffer.from(text()), 1), hasSchema: true };
+  return { fields: structFieldsOf(value.plain, schema.struct), types: schema.types, hasSchema: true, text };
 }
 
 /** What a table of an earlier release does not apply, but reports. */

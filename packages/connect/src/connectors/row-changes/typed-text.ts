@@ -12,7 +12,6 @@ import {
   isPlainObject,
   type PlainObject,
   parseDecimal,
-  shortestFloat32,
   type TimeType,
   type Type,
   typeOfConnectLogicalName,
@@ -130,11 +129,4 @@ export function resolveAmbiguousDecimals(
     type === undefined ? isFromDebezium || isTargetNumeric : type.kind === "numeric" || type.kind === "decimal";
   if (!isDecimal || !isVariableDecimal(value) || typeof value.value !== "string") return value;
   return { ...value, value: Buffer.from(value.value, "base64") };
-}
-
-/** The first release read a binary float32 with the digits of a double. Returns undefined unless these differ. */
-export function widenedFloat32(value: unknown, schema: Schema | undefined): number | undefined {
-  if (schema?.type !== "float" || typeof value !== "number") return undefined;
-  const widened = Math.fround(value);
-  return shortestFloat32(widened) === value && widened !== value ? widened : undefined;
 }

@@ -16,7 +16,8 @@ import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { repeatedNamesProblem } from "../row-changes/repeated-names.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";
 import { missingToastValuesProblem } from "../row-changes/row-settings.ts";
-import { ambiguousDecimalsProblem, widenedFloat32 } from "../row-changes/typed-text.ts";
+import { widenedFloat32 } from "../../compat/float-keys.ts";
+import { ambiguousDecimalsProblem } from "../row-changes/typed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;
 

@@ -1,12 +1,9 @@
 /** The columns of tables without the property `samsa.columns`, which earlier releases created. They are all flat. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isNestedType, mapTypeMembers, printJson, type StructType, type Type } from "@samsa/values";
+import { isNestedType, isRawJsonNumber, mapTypeMembers, parseExactJson, parseFloatExactly, type StructType, type Type } from "@samsa/values";
 import type { PrimitiveType } from "../columns/column.ts";
 import { toIcebergPrimitiveType } from "../columns/column-types.ts";
-import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
-import { decodeJsonValue } from "./json-values.ts";
-import { structFieldsOf } from "./typed-fields.ts";
-import type { SchemaDecodedValue } from "./value-reader.ts";
+import type { FieldTypes } from "../columns/decoded-record.ts";
 
 /** The JSON of the codec's plain value, with bytes in base64. */
 const printed: Type = { kind: "json", encoding: "inline" };
@@ -20,16 +17,12 @@ interface FlatSchema {
 
 const flatSchemas = new WeakMap<Type, FlatSchema | undefined>();
 
-export function toLegacyTypeMapping(value: SchemaDecodedValue): DecodedValue {
-  if (!flatSchemas.has(value.type)) flatSchemas.set(value.type, flatSchemaOf(value.type, "json" in value));
-  const schema = flatSchemas.get(value.type);
-  if ("json" in value) return { ...decodeJsonValue(value.json, 1), expected: schema?.expected, hasSchema: true };
-  const text = () => printJson(value.plain);
-  if (schema === undefined) return { ...decodeJsonValue(Buffer.from(text()), 1), hasSchema: true };
-  return { fields: structFieldsOf(value.plain, schema.struct), types: schema.types, hasSchema: true, text };
+/** Undefined if the schema has a union or a recursion anywhere. Then all fields have JSON's own types. */
+export function legacySchemaOf(type: AnnotatedType, isJson: boolean): FlatSchema | undefined {
+  if (!flatSchemas.has(type)) flatSchemas.set(type, flatSchemaOf(type, isJson));
+  return flatSchemas.get(type);
 }
 
-/** Undefined if the schema has a union or a recursion anywhere. Then all fields have JSON's own types. */
 function flatSchemaOf(type: AnnotatedType, isJson: boolean): FlatSchema | undefined {
   if (type.kind !== "struct" || (isJson ? type.fields.some((field) => field.type.kind === "union") : isOpen(type)))
     return undefined;
@@ -76,4 +69,13 @@ function flatType(type: Type): Type {
     default:
       return type;
   }
+}
+
+/** The text that tables of earlier releases have: as JavaScript prints it, except for numbers that it would round. */
+export function printedAgain(text: string): string {
+  return JSON.stringify(parseExactJson(text), (_, value: unknown) =>
+    isRawJsonNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
+      ? (parseFloatExactly(value.rawJSON, "float64") ?? value)
+      : value,
+  );
 }
