@@ -10,9 +10,9 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { PluginRegistry } from "../configuration/plugins.ts";
 import { noSecretProviders } from "../configuration/secrets.ts";
 import type { Schema, SinkRecord, SourceOffset, SourcePartition } from "../connector/index.ts";
+import { hasMergedTables, sinkRecordToRowChange } from "../connector/rows/row-change.ts";
 import { builtInConnectors } from "../connectors/built-in.ts";
 import { tableTopicsHaveRecords } from "../connectors/debezium/earlier-rows.ts";
-import { hasMergedTables, sinkRecordToRowChange } from "../connectors/row-changes/row-change.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { keyFormatsConnectorName } from "../storage/notes.ts";
 import { SourceOffsetStore } from "../storage/offsets.ts";

@@ -5,7 +5,14 @@ import { type Clock, sleep } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
 import { TypesHeaderReader, typesHeaderName } from "@samsa/values";
 import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
-import { type SinkConnector, type SinkDefinition, type SinkPartition, sink } from "../connector/connector.ts";
+import {
+  type OpenSink,
+  type SinkConnector,
+  type SinkDefinition,
+  type SinkPartition,
+  sink,
+} from "../connector/connector.ts";
+import type { SinkContext } from "../connector/context.ts";
 import type { ComparableSink } from "../connector/rows/comparable.ts";
 import type { MarkingSink } from "../connector/rows/target-mark.ts";
 import type { SettingDefinitions } from "../connector/settings.ts";
@@ -18,6 +25,7 @@ import type { TaskContext } from "../tasks/task-context.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import { AddedPartitionChecker } from "./added-partitions.ts";
 import { reportLateStart } from "./late-start.ts";
+import { SinkRows } from "./row-writer.ts";
 import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";
 import { TargetLossDetector } from "./target-losses.ts";
 import { createTransformCheck } from "./truncate-records.ts";
@@ -27,10 +35,15 @@ const batchGapMsMax = 30_000;
 
 export function rowSink<const Definitions extends SettingDefinitions>(
   target: RowTarget,
-  definition: SinkDefinition<Definitions> & Partial<ComparableSink<Definitions>>,
+  definition: Omit<SinkDefinition<Definitions>, "open" | "write"> &
+    Partial<ComparableSink<Definitions>> & {
+      open(context: SinkContext<Definitions>, rows: SinkRows): OpenSink | Promise<OpenSink>;
+    },
 ): SinkConnector<Definitions> {
   const intercept = (context: TaskContext, parts: SinkTaskParts) => new RowInterceptor(context, parts, target);
-  return Object.assign(sink(definition), { intercept });
+  const open = (context: SinkContext<Definitions>) =>
+    definition.open(context, new SinkRows(context, target.formatSetting));
+  return Object.assign(sink({ ...definition, open }), { intercept });
 }
 
 class RowInterceptor implements SinkInterceptor {

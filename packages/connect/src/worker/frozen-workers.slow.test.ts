@@ -65,11 +65,13 @@ for (const [name, what, committed] of [
       { formatSetting: "topics" },
       {
         config: rowSinkSettings,
-        write() {
-          const isFirst = writes++ === 0;
-          writing.resolve();
-          return isFirst ? back.promise : undefined;
-        },
+        open: () => ({
+          write() {
+            const isFirst = writes++ === 0;
+            writing.resolve();
+            return isFirst ? back.promise : undefined;
+          },
+        }),
       },
     );
     await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });

@@ -1,6 +1,14 @@
 /** The columns of tables without the property `samsa.columns`, which earlier releases created. They are all flat. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isNestedType, isRawJsonNumber, mapTypeMembers, parseExactJson, parseFloatExactly, type StructType, type Type } from "@samsa/values";
+import {
+  isNestedType,
+  isRawJsonNumber,
+  mapTypeMembers,
+  parseExactJson,
+  parseFloatExactly,
+  type StructType,
+  type Type,
+} from "@samsa/values";
 import type { PrimitiveType } from "../columns/column.ts";
 import { toIcebergPrimitiveType } from "../columns/column-types.ts";
 import type { FieldTypes } from "../columns/decoded-record.ts";

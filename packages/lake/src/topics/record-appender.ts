@@ -5,6 +5,7 @@ import { problemKey } from "@samsa/health/problems";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { evolveColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
+import { earlierReleaseDeletions } from "../compat/earlier-deletions.ts";
 import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { disambiguateBinaryKeys } from "../latest/key-encodings.ts";
@@ -29,13 +30,17 @@ import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
 import { JsonToParquetScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
+import { appliedDeletionsOf, deletionsProperty } from "./applied-deletions.ts";
 import { commitWarningProperties } from "./commit-warnings.ts";
 import { compactionLossProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
-import { earlierReleaseDeletions } from "../compat/earlier-deletions.ts";
-import { appliedDeletionsOf, deletionsProperty } from "./applied-deletions.ts";
 import { withoutLateRecordsOfDeletedKeys } from "./late-records.ts";
-import { type PartitionPositions, partitionPositionProperties, partitionPositionsOf, type TableProgress } from "./positions.ts";
+import {
+  type PartitionPositions,
+  partitionPositionProperties,
+  partitionPositionsOf,
+  type TableProgress,
+} from "./positions.ts";
 import { recreatedTableProperties } from "./recreated-tables.ts";
 import { tableProblemsOf } from "./table-problems.ts";
 import type { TopicReader, TopicReadResult } from "./topic-reader.ts";

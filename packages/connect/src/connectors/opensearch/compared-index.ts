@@ -1,8 +1,8 @@
 /** Reads the index of a table for a verification. */
 import { getOwnField } from "@samsa/values";
 import type { ComparedTable, TargetTableRows } from "../../connector/rows/comparable.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
-import type { RowChange } from "../row-changes/row-change.ts";
 import { documentContentOf, splitKeyText, unescapeKeyText } from "../row-names/compared-documents.ts";
 import { documentIdOfKey } from "./document-names.ts";
 import { toSearchableValue } from "./field-types.ts";

@@ -1,6 +1,6 @@
 /** The type of a field in an index, by the type of its column, and the form of the values that it can search. */
 import { isPlainObject, type Type } from "@samsa/values";
-import type { TypedColumnValue } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import { formatTypedValue, isUnnamedDecimalType } from "../row-changes/typed-text.ts";
 import type { DocumentFields } from "../row-names/row-writes.ts";
 

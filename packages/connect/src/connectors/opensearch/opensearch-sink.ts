@@ -11,26 +11,23 @@
  */
 
 import { createProblem, type Problem } from "@samsa/health/problems";
-import { placeholderPredicate, printJson } from "@samsa/values";
+import { printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 import type { SinkTarget } from "../../connector/rows/comparable.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
-import type { MarkingSink, TargetMarks } from "../../connector/rows/target-mark.ts";
-import { problemReporterOf } from "../../problems/problem-reporter.ts";
-import { rowSink } from "../../rows/row-sink.ts";
-import { validateHttpUrl } from "../http/http-endpoint.ts";
-import { rowToDocument } from "../row-changes/document.ts";
 import {
   defaultKeyColumnName,
   hasMergedTables,
-  mergedTablesReason,
   type RowChange,
-  sinkRecordToRowChange,
   withKeyColumns,
-} from "../row-changes/row-change.ts";
+} from "../../connector/rows/row-change.ts";
+import type { MarkingSink, TargetMarks } from "../../connector/rows/target-mark.ts";
+import { rowSink } from "../../rows/row-sink.ts";
+import { keptRowsProblem, type RowWriter, type SinkRows } from "../../rows/row-writer.ts";
+import { validateHttpUrl } from "../http/http-endpoint.ts";
+import { rowToDocument } from "../row-changes/document.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { applyRowChanges, keptRowsProblem } from "../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -112,46 +109,44 @@ export const opensearchSink = rowSink(
         [Symbol.asyncDispose]: async () => {},
       };
     },
-    open(context): FingerprintingSink & MarkingSink {
-      const writer = new SearchWriter(context as Context);
+    open(context, rows): FingerprintingSink & MarkingSink {
+      const writer = new SearchWriter(context as Context, rows);
       return {
         needsFingerprints: true,
         targetMarks: writer.marks,
-        write: (records) => writer.write(records).catch(refuseStackOverflow),
+        write: (records) => rows.write(records, writer).catch(refuseStackOverflow),
       };
     },
   },
 );
 
-class SearchWriter {
+class SearchWriter implements RowWriter {
+  readonly #rows: SinkRows;
   readonly marks: TargetMarks;
+  readonly truncatesPartitions = true;
   readonly #context: Context;
   readonly #api: OpenSearchApi;
   readonly #store: RowDocumentStore;
   readonly #indexes = new Map<string, OpenSearchIndex>();
 
-  constructor(context: Context) {
+  constructor(context: Context, rows: SinkRows) {
+    this.#rows = rows;
     const { config } = context;
     this.#context = context;
     this.#api = new OpenSearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.marks = createIndexMarks(this.#api, context.clock, (name) => this.#indexNamed(name));
     this.#store = {
-      isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-      report: (problem) => this.#report(problem),
+      isPlaceholder: rows.isPlaceholder,
+      report: this.#rows.report,
       keepsFields: false,
       read: (names) => this.#api.documents(names.map(splitDocumentName)),
     };
   }
 
-  async write(records: readonly SinkRecord[]): Promise<void> {
-    const decodesKeys = this.#context.config["decode.keys"];
-    const changes = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
-    const writeRows = async (run: readonly RowChange[]): Promise<void> => {
-      const rows: ChangeWithRowName[] = [];
-      for (const change of run) rows.push(...(await this.#named(change)));
-      await this.#writeRows(rows);
-    };
-    await applyRowChanges(changes, writeRows, (change) => this.#truncate(change));
+  async writeRows(changes: readonly RowChange[]): Promise<void> {
+    const rows: ChangeWithRowName[] = [];
+    for (const change of changes) rows.push(...(await this.#named(change)));
+    await this.#writeRows(rows);
   }
 
   async #named(change: RowChange): Promise<ChangeWithRowName[]> {
@@ -160,7 +155,7 @@ class SearchWriter {
     const { key, record } = change;
     await index.generationOf(record);
     if (key === undefined && change.altersRow) {
-      this.#report(
+      this.#rows.report(
         createProblem(
           "key-missing",
           index.name,
@@ -169,7 +164,7 @@ class SearchWriter {
       );
     }
     if (key === undefined) return [{ change, name: nameOf(index.idWithoutKey(record)), escapedName: undefined }];
-    index.reportIfChangesCanMiss(this.#store.report);
+    index.reportIfChangesCanMiss(this.#rows.report);
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
@@ -191,7 +186,7 @@ class SearchWriter {
       }
       const keyless = ofIndex.filter(({ change }) => change.key === undefined);
       versioned.push(...ofIndex.filter(({ change }) => change.key !== undefined));
-      for (const [write, target] of await index.locateWithoutKey(keyless, this.#store.report))
+      for (const [write, target] of await index.locateWithoutKey(keyless, this.#rows.report))
         versioned.push(retarget(write, target));
     }
     const outdated = await this.#send(versioned);
@@ -231,7 +226,7 @@ class SearchWriter {
       const { key, record } = write.change;
       if (key !== undefined) continue;
       if (!isVersionOfOtherRecord(version, record)) repeated.push(write);
-      else displaced.push(retarget(write, this.#indexOf(write.change).displace(record, this.#store.report)));
+      else displaced.push(retarget(write, this.#indexOf(write.change).displace(record, this.#rows.report)));
     }
     await this.#send(displaced);
     if (repeated.length > 0) await this.#context.confirmOwnership();
@@ -281,7 +276,7 @@ class SearchWriter {
     const changes = new Map<number, ChangeWithRowName[]>();
     for (const later of await this.#context.readAhead(record, offsets)) {
       try {
-        const change = sinkRecordToRowChange(later, this.#context.config["decode.keys"]);
+        const [change] = this.#rows.changesOf([later]);
         if (change === undefined || this.#indexOf(change) !== index) continue;
         if (change.isTruncate && !hasMergedTables(change, this.#context.config["index.format"]))
           changes.set(later.offset, [{ change, name: index.name, escapedName: undefined }]);
@@ -296,7 +291,7 @@ class SearchWriter {
 
   /** Whether the later change takes large values from the stored document, and the write would change one of them. */
   async #needsLargeValues(later: RowChange, { name, document }: RowDocumentWrite): Promise<boolean> {
-    const unchanged = later.row === undefined ? [] : rowToDocument(later.row, this.#store.isPlaceholder).unchanged;
+    const unchanged = later.row === undefined ? [] : rowToDocument(later.row, this.#rows.isPlaceholder).unchanged;
     if (unchanged.length === 0) return false;
     const [stored] = await this.#store.read([name]);
     return unchanged.some((column) => printJson(stored?.[column] ?? null) !== printJson(document?.[column] ?? null));
@@ -323,10 +318,10 @@ class SearchWriter {
       }
       if (result?.type === "refused") throw new RecordRefused(write.change.record, result.reason);
       if (write.change.key === undefined && (result?.type === "outdated" || result?.hasReplaced))
-        this.#indexOf(write.change).reportIfUnreadable(this.#store.report);
+        this.#indexOf(write.change).reportIfUnreadable(this.#rows.report);
       if (result?.type === "outdated") outdated.set(write, result.version);
       else if (result?.hasReplaced && expectsNoDocument(write)) {
-        this.#report(
+        this.#rows.report(
           createProblem(
             "records-reordered",
             write.change.topic,
@@ -335,27 +330,18 @@ class SearchWriter {
         );
       }
     }
-    for (const [index, own] of ingested) await index.verifyLocations(own, this.#store.report);
+    for (const [index, own] of ingested) await index.verifyLocations(own, this.#rows.report);
     return outdated;
   }
 
   /** Deletes the documents that the topic has written before this record. */
-  async #truncate(change: RowChange): Promise<void> {
+  async truncate(change: RowChange): Promise<string | undefined> {
     const { record } = change;
     const index = this.#indexOf(change);
-    if (hasMergedTables(change, this.#context.config["index.format"])) {
-      return this.#report(
-        createProblem(
-          "rows-not-deleted",
-          index.name,
-          `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
-        ),
-      );
-    }
     const version = documentVersionOf(await index.generationOf(record), record.offset);
-    index.reportIfChangesCanMiss(this.#store.report);
+    index.reportIfChangesCanMiss(this.#rows.report);
     if (await this.#api.isFilteredAlias(index.name))
-      this.#report(
+      this.#rows.report(
         keptRowsProblem(
           index.name,
           record.topic,
@@ -399,13 +385,13 @@ class SearchWriter {
       await this.#api.bulk(actions);
     }
     // If the table has no key, documents with a key belong to other tables.
-    if (hasKeyless || !hasUnknown) return;
-    const problem = keptRowsProblem(
-      index.name,
-      record.topic,
-      `the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`,
-    );
-    this.#report(problem);
+    return hasKeyless || !hasUnknown ? undefined : "several topics or partitions write to it";
+  }
+
+  keptRowsProblem(change: RowChange, reason: string): Problem {
+    const { name } = this.#indexOf(change);
+    const outcome = `the index ${name} keeps its earlier rows, because ${reason}. Delete the documents of rows that no longer exist.`;
+    return keptRowsProblem(name, change.record.topic, outcome);
   }
 
   /** Returns the ids of documents without a key that belong to records after this one in its partition. */
@@ -438,11 +424,7 @@ class SearchWriter {
       canTableNamesCollide(format, isMerged) &&
       writes.some(({ change }) => change.key !== undefined)
     )
-      this.#report(tableNameCollisionProblem(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
-  }
-
-  #report(problem: Problem): void {
-    problemReporterOf(this.#context).raise(problem);
+      this.#rows.report(tableNameCollisionProblem(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
   }
 
   #indexOf(change: RowChange): OpenSearchIndex {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Type } from "@samsa/values";
-import type { RowChange } from "../row-changes/row-change.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { planRowWrites } from "../row-names/row-writes.ts";
 import { OpenSearchIndex } from "./search-index.ts";
 

@@ -7,7 +7,7 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
-import type { TypedColumnValue } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import type { TargetColumn } from "./target-columns.ts";
 import { significantDigitsOf } from "./widening.ts";
 

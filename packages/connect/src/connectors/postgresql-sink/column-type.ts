@@ -1,8 +1,8 @@
 /** Chooses the SQL type of a new column. */
 import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import { logicalTypeNames } from "../../connector/values/logical-names.ts";
-import type { TypedColumnValue } from "../row-changes/row-change.ts";
 
 /** For the names of schemas that specify more than a type of `values` can. */
 const typesByName: ReadonlyMap<string | undefined, string> = new Map([

@@ -1,8 +1,8 @@
 /** Reads a table for a verification. PostgreSQL converts the source's values to the types of its columns, as in a write. */
 import type { Sql } from "postgres";
 import type { ComparedTable, TargetRow, TargetTableRows } from "../../connector/rows/comparable.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import type { RowChange } from "../row-changes/row-change.ts";
 import { rowsAsRecordset } from "./row-statements.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { readTargetColumns, type TargetColumn } from "./target-columns.ts";

@@ -3,7 +3,7 @@
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { isPlainObject, printUnquotedJson } from "@samsa/values";
 import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
-import { defaultKeyColumnName, type RowChange } from "../row-changes/row-change.ts";
+import { defaultKeyColumnName, type RowChange } from "../../connector/rows/row-change.ts";
 import { numberColumns, toPostgresValue } from "./sql-value.ts";
 import type { TargetColumns } from "./target-columns.ts";
 

@@ -1,17 +1,16 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to the rows in topics. */
 
-import { placeholderPredicate } from "@samsa/values";
 import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { isTopicCompacted } from "../../connector/topics/topic-records.ts";
-import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { rowSink } from "../../rows/row-sink.ts";
+import type { SinkRows } from "../../rows/row-writer.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { createPostgresSilenceProbe } from "../postgresql/connections/silence-probe.ts";
-import { type RowChange, sinkRecordToRowChange } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { rejectIfSilent } from "../silent-connection.ts";
@@ -124,7 +123,7 @@ interface Target {
   readonly writers: TableWriters;
   readonly tables: Tables;
   readonly isReplica: boolean;
-  readonly decodesKeys: boolean;
+  readonly rows: SinkRows;
 }
 
 export const postgresqlSink = rowSink(
@@ -153,11 +152,11 @@ export const postgresqlSink = rowSink(
         [Symbol.asyncDispose]: () => sql.end({ timeout: 0 }),
       };
     },
-    async open(context): Promise<FingerprintingSink> {
+    async open(context, rows): Promise<FingerprintingSink> {
       const { config, name } = context;
       const sql = await connect(context);
       const probe = createPostgresSilenceProbe(sql, () => connect(context), context.clock);
-      const report = problemReporterOf(context).raise;
+      const { report, isPlaceholder } = rows;
       const offsets = new SinkOffsetsTable(name, context as typeof context & SinkTopicAccess, report);
       const format = config["table.name.format"] || "${schema}.${table}";
       const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
@@ -170,10 +169,9 @@ export const postgresqlSink = rowSink(
         await sql.end({ timeout: 0 });
         throw error;
       }
-      const decodesKeys = config["decode.keys"];
       const options: TargetTableOptions = {
-        isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
-        decodesKeys,
+        isPlaceholder,
+        decodesKeys: config["decode.keys"],
         isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
         filterWritten: (transaction, targets) => writers.filterWritten(transaction, targets),
         isEvolving: config["schema.evolution"] === "basic",
@@ -183,8 +181,7 @@ export const postgresqlSink = rowSink(
       const isReplica = config["session.replication.role"].toLowerCase() === "replica";
       return {
         needsFingerprints: true,
-        write: (records) =>
-          rejectIfSilent(write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }), probe),
+        write: (records) => rejectIfSilent(write(sql, records, { offsets, writers, tables, isReplica, rows }), probe),
         offsets: (partitions) => rejectIfSilent(offsets.read(sql, partitions), probe),
         onRevoked: (partitions) => offsets.forget(partitions),
         close: () => sql.end({ timeout: 0 }),
@@ -194,14 +191,13 @@ export const postgresqlSink = rowSink(
 );
 
 async function write(sql: Sql, records: readonly SinkRecord[], target: Target, isRetry = false): Promise<void> {
-  const { offsets, writers, tables, isReplica, decodesKeys } = target;
+  const { offsets, writers, tables, isReplica, rows } = target;
   try {
     await sql.begin(async (transaction) => {
       const moneyScale = await configureTransaction(transaction);
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       await offsets.requireAcknowledged(transaction);
-      const unwritten = await offsets.unwritten(transaction, records);
-      const changes = unwritten.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
+      const changes = rows.changesOf(await offsets.unwritten(transaction, records));
       for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable, moneyScale);

@@ -2,7 +2,7 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { parseFloatExactly, shortestFloat32HalfUp } from "@samsa/values";
-import type { TypedColumnValue } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import {
   formatTypedValue,
   isAmbiguousDecimal,

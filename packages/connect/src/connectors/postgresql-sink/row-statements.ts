@@ -3,8 +3,8 @@
 import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import { printJson, printUnquotedJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
+import type { Row, TypedColumnValue } from "../../connector/rows/row-change.ts";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import type { Row, TypedColumnValue } from "../row-changes/row-change.ts";
 import { ambiguousDecimalsProblem } from "../row-changes/typed-text.ts";
 import {
   base64TextsProblem,

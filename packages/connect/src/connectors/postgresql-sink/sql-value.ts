@@ -13,7 +13,7 @@ import {
   shortestFloat32,
   UnconvertibleValue,
 } from "@samsa/values";
-import type { TypedColumnValue } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import {
   convertOrRejectRecord,
   formatTypedValue,

@@ -1,7 +1,7 @@
 /** PostgreSQL cuts the names of tables and columns to 63 bytes, without an error. */
 import { RecordRefused } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
-import type { Row, RowChange } from "../row-changes/row-change.ts";
+import type { Row, RowChange } from "../../connector/rows/row-change.ts";
 
 const nameBytesMax = 63;
 

@@ -3,8 +3,8 @@ import type { Kafka } from "@samsa/client";
 import type { RaiseProblem } from "@samsa/health/problems";
 import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
+import { hasMergedTables, mergedTablesReason, type RowChange } from "../../connector/rows/row-change.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
 import { tableNameCollisionProblem } from "../row-names/collisions.ts";
 
 const table = "samsa_connect_tables";

@@ -3,6 +3,7 @@
 import type { RaiseProblem } from "@samsa/health/problems";
 import type { ISql, TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import {
   formatTableName,
   quoteIdentifier,
@@ -10,7 +11,6 @@ import {
   type TableName,
 } from "../postgresql/catalog/table-catalog.ts";
 import { withTypeParts } from "../postgresql/catalog/type-catalog.ts";
-import type { RowChange } from "../row-changes/row-change.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
 import { fitsColumnType, isStoredExactly, widerColumnType } from "./widening.ts";

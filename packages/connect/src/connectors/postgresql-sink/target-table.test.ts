@@ -5,7 +5,7 @@ import type { RaiseProblem } from "@samsa/health/problems";
 import { supersededHeaderName } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import type { SinkRecord } from "../../connector/index.ts";
-import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
+import { sinkRecordToRowChange } from "../../connector/rows/row-change.ts";
 import { TargetTable } from "./target-table.ts";
 
 /** Returns the result of a query on a plain table with these columns. */

@@ -4,9 +4,6 @@ import { createProblem } from "@samsa/health/problems";
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
-import { physicalTableFieldName } from "../../connector/rows/source-table.ts";
-import { hasSupersededHeader } from "../../connector/rows/superseded-header.ts";
-import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import {
   defaultKeyColumnName,
   type Row,
@@ -14,7 +11,10 @@ import {
   type TypedColumnValue,
   withKeyColumns,
   withSourceTypes,
-} from "../row-changes/row-change.ts";
+} from "../../connector/rows/row-change.ts";
+import { physicalTableFieldName } from "../../connector/rows/source-table.ts";
+import { hasSupersededHeader } from "../../connector/rows/superseded-header.ts";
+import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { missingToastValuesProblem } from "../row-changes/row-settings.ts";
 import {
   hasConflictingKeyField,

@@ -2,8 +2,8 @@
 import { printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import type { ComparedTable, TargetRow, TargetTableRows } from "../../connector/rows/comparable.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
-import type { RowChange } from "../row-changes/row-change.ts";
 import { documentContentOf, splitKeyText, unescapeKeyText } from "../row-names/compared-documents.ts";
 import { type DocumentFields, forbiddenDocument } from "../row-names/row-writes.ts";
 import { redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";

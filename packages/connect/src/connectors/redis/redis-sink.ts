@@ -2,22 +2,16 @@
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
 
 import { createProblem, type Problem } from "@samsa/health/problems";
-import { placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
+import { printJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
-import { type ConnectorContext, RecordRefused, type SinkContext, type SinkRecord } from "../../connector/index.ts";
+import { type ConnectorContext, RecordRefused, type SinkContext } from "../../connector/index.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import type { MarkingSink } from "../../connector/rows/target-mark.ts";
 import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
-import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { rowSink } from "../../rows/row-sink.ts";
-import {
-  hasMergedTables,
-  mergedTablesReason,
-  type RowChange,
-  sinkRecordToRowChange,
-} from "../row-changes/row-change.ts";
+import { keptRowsProblem, type RowWriter, type SinkRows } from "../../rows/row-writer.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { applyRowChanges, keptRowsProblem } from "../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
@@ -87,9 +81,9 @@ export const redisSink = rowSink(
         [Symbol.asyncDispose]: async () => redis.disconnect(),
       };
     },
-    async open(context): Promise<MarkingSink> {
+    async open(context, rows): Promise<MarkingSink> {
       const redis = await connect(context);
-      const writer = new RedisWriter(redis, context);
+      const writer = new RedisWriter(redis, context, rows);
       const marks = createRedisMarks(redis, context.logger);
       return {
         targetMarks: {
@@ -101,7 +95,7 @@ export const redisSink = rowSink(
         },
         write(records) {
           marks.written.add("database");
-          return reportIfUnresponsive(redis, context, writer.write(records).catch(refuseStackOverflow));
+          return reportIfUnresponsive(redis, context, rows.write(records, writer).catch(refuseStackOverflow));
         },
         close: () => redis.disconnect(),
       };
@@ -151,33 +145,27 @@ async function connect({ config, logger, signal }: ConnectorContext<typeof defin
   }
 }
 
-class RedisWriter {
+class RedisWriter implements RowWriter {
+  readonly #rows: SinkRows;
   readonly #redis: Redis;
   readonly #context: Context;
   readonly #isHash: boolean;
   readonly #replacesHashes: boolean;
-  readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #owners = new KeyPrefixOwners((commands) => this.#run(commands));
   /** A cluster refuses transactions with the keys of several hash slots, even if one node has all of them. */
   #hasSeveralSlots = false;
 
-  constructor(redis: Redis, context: Context) {
+  constructor(redis: Redis, context: Context, rows: SinkRows) {
+    this.#rows = rows;
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
     this.#replacesHashes = this.#isHash && context.config["hash.replace"];
-    this.#isPlaceholder = placeholderPredicate(context.config["unavailable.value.placeholder"]);
   }
 
-  async write(records: readonly SinkRecord[]): Promise<void> {
-    const { "key.format": format, "decode.keys": decodesKeys } = this.#context.config;
-    const changes = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
+  async writeRows(changes: readonly RowChange[]): Promise<void> {
     for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
-    await applyRowChanges(
-      changes,
-      (rows) => this.#writeRows(rows.flatMap((row) => named(row, format))),
-      (change) => this.#truncate(change),
-    );
+    await this.#writeRows(changes.flatMap((change) => named(change, this.#context.config["key.format"])));
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
@@ -195,8 +183,8 @@ class RedisWriter {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
     const isWatched = contested.length > 0 && (await this.#watch(contested));
     const writes = await planRowWrites(changes, {
-      isPlaceholder: this.#isPlaceholder,
-      report: (problem) => this.#report(problem),
+      isPlaceholder: this.#rows.isPlaceholder,
+      report: this.#rows.report,
       keepsFields: this.#isHash && !this.#replacesHashes,
       read: (names) => Promise.all(names.map((name) => readRedisRow(this.#redis, name, this.#isHash))),
     });
@@ -214,7 +202,7 @@ class RedisWriter {
   async #watch(keys: string[]): Promise<boolean> {
     if (!this.#hasSeveralSlots && (await unlessForbidden(this.#redis.watch(keys))) !== undefined) return true;
     const risk = "so two tasks can replace each other's rows whose keys have the same text";
-    this.#report(
+    this.#rows.report(
       this.#hasSeveralSlots
         ? createProblem(
             "risky-setting",
@@ -233,18 +221,18 @@ class RedisWriter {
     return replies !== null;
   }
 
-  async #truncate(change: RowChange): Promise<void> {
+  async truncate(change: RowChange): Promise<string | undefined> {
+    await this.#claim(change);
     const keys = expandTableNameFormat(this.#context.config["key.format"], change);
-    let problem = await this.#findProblem(keys, change);
+    const problem = await this.#findProblem(keys, change);
     if (problem === undefined && (await unlessForbidden(this.#deleteRows(keys, change).then(() => true)))) return;
-    problem ??= "the user may not scan, read or delete them";
-    this.#report(
-      keptRowsProblem(
-        change.topic,
-        change.topic,
-        `Redis keeps its earlier rows, because ${problem}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
-      ),
-    );
+    return problem ?? "the user may not scan, read or delete them";
+  }
+
+  keptRowsProblem(change: RowChange, reason: string): Problem {
+    const keys = redisScanPatternOf(expandTableNameFormat(this.#context.config["key.format"], change));
+    const outcome = `Redis keeps its earlier rows, because ${reason}. Of the keys ${keys}, delete those whose rows no longer exist.`;
+    return keptRowsProblem(change.topic, change.topic, outcome);
   }
 
   async #deleteRows(keys: string, change: RowChange): Promise<void> {
@@ -257,7 +245,7 @@ class RedisWriter {
       await this.#run(Array.from(own, (key) => ["del", key]));
     }
     if (kept === undefined) return;
-    this.#report(
+    this.#rows.report(
       createProblem(
         "rows-not-deleted",
         change.topic,
@@ -270,12 +258,8 @@ class RedisWriter {
   async #findProblem(keys: string, change: RowChange): Promise<string | undefined> {
     const { config, kafka } = this.#context;
     const { originalTopic: own } = change.record;
-    if (hasMergedTables(change, config["key.format"])) return mergedTablesReason;
     if (!/[^\w]$/.test(redisKeyPrefixOf(keys)))
       return "key.format has no prefix that ends with a separator, such as a colon";
-    const [described] = await kafka.admin().topics.describe([own]);
-    if (described?.error !== undefined) throw described.error;
-    if (described?.partitions.length !== 1) return "records of different partitions of the topic are not ordered";
     // The first release did not store the topics of its keys.
     const isAlike = (topic: string): boolean =>
       topic !== own && expandTableNameFormat(config["key.format"], { ...change, topic, source: undefined }) === keys;
@@ -290,11 +274,9 @@ class RedisWriter {
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
     if (other !== undefined && canTableNamesCollide(format, isMerged))
-      this.#report(tableNameCollisionProblem(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
-  }
-
-  #report(problem: Problem): void {
-    problemReporterOf(this.#context).raise(problem);
+      this.#rows.report(
+        tableNameCollisionProblem(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"),
+      );
   }
 
   async #run(commands: readonly RedisCommand[]): Promise<unknown[]> {

@@ -5,8 +5,8 @@
  */
 import { isPlainObject, type PlainObject, parseExactJson, printJson, UnconvertibleValue } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
+import type { Row, TypedColumnValue } from "../../connector/rows/row-change.ts";
 import { hasRepeatedName } from "./repeated-names.ts";
-import type { Row, TypedColumnValue } from "./row-change.ts";
 import {
   convertOrRejectRecord,
   formatTypedValue,

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, parseType, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import { sinkRecordToRowChange } from "../../connector/rows/row-change.ts";
 import { listedTypesLossOf } from "../../connector/values/types.ts";
 import { formatSourceColumnsField } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
 import { formatRowKey, rowToDocument } from "./document.ts";
-import { sinkRecordToRowChange } from "./row-change.ts";
 
 const record = (key: unknown, value: unknown): SinkRecord =>
   ({

@@ -18,8 +18,8 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import { RecordRefused, type Schema } from "../../connector/index.ts";
+import type { TypedColumnValue } from "../../connector/rows/row-change.ts";
 import { logicalTypeNames } from "../../connector/values/logical-names.ts";
-import type { TypedColumnValue } from "./row-change.ts";
 
 const variableDecimal: Type = { kind: "numeric", encoding: "message" };
 const endlessDate: Type = { kind: "date", encoding: "debezium" };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Data, SinkRecord } from "../../connector/index.ts";
-import { sinkRecordToRowChange } from "../row-changes/row-change.ts";
+import { sinkRecordToRowChange } from "../../connector/rows/row-change.ts";
 import { changesWithRowNames, type DocumentFields, planRowWrites, unreadableDocument } from "./row-writes.ts";
 
 async function reported(stored: DocumentFields | undefined, ...texts: readonly (string | null)[]): Promise<string> {

@@ -9,14 +9,14 @@
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { getOwnField, printJson } from "@samsa/values";
+import { widenedFloat32 } from "../../compat/float-keys.ts";
 import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
+import type { Row, RowChange } from "../../connector/rows/row-change.ts";
 import { hasSupersededHeader } from "../../connector/rows/superseded-header.ts";
 import { requireWellFormedText } from "../../connector/values/well-formed-text.ts";
 import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { repeatedNamesProblem } from "../row-changes/repeated-names.ts";
-import type { Row, RowChange } from "../row-changes/row-change.ts";
 import { missingToastValuesProblem } from "../row-changes/row-settings.ts";
-import { widenedFloat32 } from "../../compat/float-keys.ts";
 import { ambiguousDecimalsProblem } from "../row-changes/typed-text.ts";
 
 export type DocumentFields = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The name of a table in a target without schemas. */
-import type { RowChange } from "../row-changes/row-change.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 
 /** Replaces ${topic}, ${schema}, ${table}, and ${key} if there is a `key`. */
 export function expandTableNameFormat(

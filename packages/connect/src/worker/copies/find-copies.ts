@@ -5,8 +5,8 @@ import {
 } from "../../configuration/connector-configuration.ts";
 import type { SettingDefinitions } from "../../connector/index.ts";
 import type { ComparableSink, ComparedTable, RecordBytes, TargetTableRows } from "../../connector/rows/comparable.ts";
+import type { RowChange } from "../../connector/rows/row-change.ts";
 import { fetchGroupOffsets } from "../../connector/topics/group-offsets.ts";
-import type { RowChange } from "../../connectors/row-changes/row-change.ts";
 import { sinkGroupId } from "../../tasks/sink-task.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { compileRegex } from "../../transforms/patterns.ts";

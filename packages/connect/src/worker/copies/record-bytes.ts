@@ -3,7 +3,7 @@ import { typesHeaderName } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
 import type { ComparedTable, RecordBytes } from "../../connector/rows/comparable.ts";
-import { type RowChange, sinkRecordToRowChange } from "../../connectors/row-changes/row-change.ts";
+import { type RowChange, sinkRecordToRowChange } from "../../connector/rows/row-change.ts";
 import { createTypesHeaderCache, DeclaredTypesReader } from "../../tasks/types-header.ts";
 
 export type RecordEncoder = (records: readonly SourceRecord[]) => Promise<RecordBytes[]>;

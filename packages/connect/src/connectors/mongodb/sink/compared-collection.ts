@@ -2,7 +2,7 @@
 import { isPlainObject, parseExactJson, printJson } from "@samsa/values";
 import type { Collection, Document } from "mongodb";
 import type { ComparedTable, TargetRow, TargetTableRows } from "../../../connector/rows/comparable.ts";
-import type { RowChange } from "../../row-changes/row-change.ts";
+import type { RowChange } from "../../../connector/rows/row-change.ts";
 import type { MongoDriver } from "../connection.ts";
 import type { RowToDocumentConverter } from "./row-documents.ts";
 

@@ -7,7 +7,7 @@
 import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import type { Type } from "@samsa/values";
 import type { Document } from "mongodb";
-import type { Row } from "../../row-changes/row-change.ts";
+import type { Row } from "../../../connector/rows/row-change.ts";
 import { type MongoWriteTarget, runWriteCommand } from "./collection-writes.ts";
 import type { DocumentWrite } from "./row-documents.ts";
 

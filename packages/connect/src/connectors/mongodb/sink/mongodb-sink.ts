@@ -4,26 +4,13 @@
 import type { Problem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { Db } from "mongodb";
-import type {
-  ConnectorContext,
-  SettingError,
-  SinkConnector,
-  SinkContext,
-  SinkRecord,
-} from "../../../connector/index.ts";
+import type { ConnectorContext, SettingError, SinkConnector, SinkContext } from "../../../connector/index.ts";
 import type { SinkTarget } from "../../../connector/rows/comparable.ts";
+import type { RowChange } from "../../../connector/rows/row-change.ts";
 import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-mark.ts";
-import { listTopicPartitions } from "../../../connector/topics/topic-records.ts";
-import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { rowSink } from "../../../rows/row-sink.ts";
-import {
-  hasMergedTables,
-  mergedTablesReason,
-  type RowChange,
-  sinkRecordToRowChange,
-} from "../../row-changes/row-change.ts";
+import { keptRowsProblem, type RowWriter, type SinkRows } from "../../../rows/row-writer.ts";
 import { missingToastValuesProblem, rowSinkSettings } from "../../row-changes/row-settings.ts";
-import { applyRowChanges, keptRowsProblem } from "../../row-changes/truncation.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../../row-names/collisions.ts";
 import { expandTableNameFormat } from "../../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
@@ -124,53 +111,49 @@ export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
         [Symbol.asyncDispose]: async () => await connection[Symbol.asyncDispose](),
       };
     },
-    async open(context): Promise<MarkingSink> {
+    async open(context, rows): Promise<MarkingSink> {
       const connection = await connect(context);
-      const writer = new MongoWriter(connection, context);
+      const writer = new MongoWriter(connection, context, rows);
       return {
         targetMarks: writer.marks,
-        write: (records) => writer.write(records),
+        write: (records) => rows.write(records, writer),
         close: async () => await connection[Symbol.asyncDispose](),
       };
     },
   },
 );
 
-class MongoWriter {
+class MongoWriter implements RowWriter {
+  readonly #rows: SinkRows;
   readonly marks: TargetMarks;
   readonly #connection: MongoConnection;
   readonly #database: Db;
   readonly #context: Context;
   readonly #documents: RowToDocumentConverter;
   readonly #claimed = new Set<string>();
-  readonly #idTypes = new IdTypeTracker(topicsCollection, (problem) => this.#report(problem));
+  readonly #idTypes = new IdTypeTracker(topicsCollection, (problem) => this.#rows.report(problem));
 
-  constructor(connection: MongoConnection, context: Context) {
+  constructor(connection: MongoConnection, context: Context, rows: SinkRows) {
     const { config } = context;
+    this.#rows = rows;
     this.#connection = connection;
     this.#database = connection.client.db(databaseOfMongoUrl(config.url));
     this.marks = createCollectionMarks(this.#database, topicsCollection);
     this.#context = context;
-    this.#documents = createDocumentConverter(connection, config, (problem) => this.#report(problem));
+    this.#documents = createDocumentConverter(connection, config, this.#rows.report);
   }
 
-  async write(records: readonly SinkRecord[]): Promise<void> {
-    const { "collection.format": format, "decode.keys": decodesKeys } = this.#context.config;
-    const all = records.flatMap((record) => sinkRecordToRowChange(record, decodesKeys) ?? []);
-    for (const [collection, changes] of Map.groupBy(all, (change) => expandTableNameFormat(format, change))) {
+  async writeRows(all: readonly RowChange[]): Promise<void> {
+    for (const [collection, changes] of Map.groupBy(all, (change) => this.#collectionOf(change))) {
       for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
         if (!this.#claimed.has(`${topic} ${collection}`)) await this.#claim(collection, topic);
-      await applyRowChanges(
-        changes,
-        (rows) => this.#writeRows(collection, rows),
-        (change) => this.#truncate(collection, change),
-      );
+      await this.#writeRows(collection, changes);
       this.marks.written.add(collection);
     }
   }
 
   async #writeRows(collection: string, changes: readonly RowChange[]): Promise<void> {
-    const onMissingValues = () => this.#report(missingToastValuesProblem(collection));
+    const onMissingValues = () => this.#rows.report(missingToastValuesProblem(collection));
     const target = { driver: this.#connection.driver, database: this.#database, collection, onMissingValues };
     const writes = changes.map((change) => this.#documents.writeOf(change));
     await this.#idTypes.check(target, writes);
@@ -188,37 +171,29 @@ class MongoWriter {
       new: true,
     });
     if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
-      this.#report(tableNameCollisionProblem(`the collection ${collection}`, value.topics, "collection.format"));
+      this.#rows.report(tableNameCollisionProblem(`the collection ${collection}`, value.topics, "collection.format"));
     this.#claimed.add(`${topic} ${collection}`);
     return value.topics;
   }
 
-  async #truncate(collection: string, change: RowChange): Promise<void> {
-    const problem = await this.#findProblem(collection, change);
-    if (problem !== undefined)
-      return this.#report(
-        keptRowsProblem(
-          collection,
-          change.topic,
-          `the collection ${collection} keeps its earlier documents, because ${problem}. Delete those whose rows no longer exist.`,
-        ),
-      );
+  async truncate(change: RowChange): Promise<string | undefined> {
+    const collection = this.#collectionOf(change);
+    const own = change.record.originalTopic;
+    const other = (await this.#claim(collection, own)).find((topic) => topic !== own);
+    if (other !== undefined) return `the topic ${other} writes to it, too`;
     const response = await runWriteCommand(this.#database, { delete: collection, deletes: [{ q: {}, limit: 0 }] });
     for (const { errmsg } of response.writeErrors ?? []) throw new Error(errmsg);
+    this.marks.written.add(collection);
+    return undefined;
   }
 
-  /** Returns why the collection may have other documents than the earlier ones of the topic. */
-  async #findProblem(collection: string, change: RowChange): Promise<string | undefined> {
-    const { config, kafka } = this.#context;
-    const own = change.record.originalTopic;
-    if (hasMergedTables(change, config["collection.format"])) return mergedTablesReason;
-    if ((await listTopicPartitions(kafka, own)).length !== 1)
-      return "records of different partitions of the topic are not ordered";
-    const other = (await this.#claim(collection, own)).find((topic) => topic !== own);
-    return other && `the topic ${other} writes to it, too`;
+  keptRowsProblem(change: RowChange, reason: string): Problem {
+    const collection = this.#collectionOf(change);
+    const outcome = `the collection ${collection} keeps its earlier documents, because ${reason}. Delete those whose rows no longer exist.`;
+    return keptRowsProblem(collection, change.topic, outcome);
   }
 
-  #report(problem: Problem): void {
-    problemReporterOf(this.#context).raise(problem);
+  #collectionOf(change: RowChange): string {
+    return expandTableNameFormat(this.#context.config["collection.format"], change);
   }
 }

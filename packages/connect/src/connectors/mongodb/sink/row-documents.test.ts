@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { parseType, type Type } from "@samsa/values";
 import * as driver from "mongodb";
 import type { Data, SinkRecord } from "../../../connector/index.ts";
-import { sinkRecordToRowChange } from "../../row-changes/row-change.ts";
+import { sinkRecordToRowChange } from "../../../connector/rows/row-change.ts";
 import { RowToDocumentConverter } from "./row-documents.ts";
 
 function convert(value: Data, writesDates = true, key: Data = { value: "k" }) {

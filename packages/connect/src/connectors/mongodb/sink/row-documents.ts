@@ -17,10 +17,10 @@ import {
   type Value,
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
+import type { Row, RowChange, TypedColumnValue } from "../../../connector/rows/row-change.ts";
 import { requireWellFormedText } from "../../../connector/values/well-formed-text.ts";
 import { parseJsonOrRejectRecord } from "../../row-changes/document.ts";
 import { hasRepeatedName } from "../../row-changes/repeated-names.ts";
-import type { Row, RowChange, TypedColumnValue } from "../../row-changes/row-change.ts";
 import { formatTypedValue, resolveAmbiguousDecimals } from "../../row-changes/typed-text.ts";
 import type { MongoDriver } from "../connection.ts";
 import { normalizedDocumentIdText, parseDocumentId } from "../documents/document-ids.ts";

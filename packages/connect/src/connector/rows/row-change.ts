@@ -13,17 +13,17 @@ import {
   type Type,
   withoutProtobufWrapper,
 } from "@samsa/values";
-import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
-import { memoize } from "../../connector/memoize.ts";
-import { unquoteJsonString } from "../../connector/rows/quoted-keys.ts";
-import { parseSourceTable, type SourceTable, sourceTypesOf } from "../../connector/rows/source-table.ts";
+import { type Data, RecordRefused, type Schema, type SinkRecord } from "../index.ts";
+import { memoize } from "../memoize.ts";
+import { sinkRecordTypesOf, valueTypeOfConnectData } from "../values/types.ts";
+import { unquoteJsonString } from "./quoted-keys.ts";
+import { parseSourceTable, type SourceTable, sourceTypesOf } from "./source-table.ts";
 import {
   mergedTablesHeaderName,
   shardedTableHeaderName,
   tableHeaderName,
   truncateHeaderName,
-} from "../../connector/rows/truncate-header.ts";
-import { sinkRecordTypesOf, valueTypeOfConnectData } from "../../connector/values/types.ts";
+} from "./truncate-header.ts";
 
 export interface TypedColumnValue {
   readonly value: unknown;
