@@ -13,7 +13,10 @@ export interface PlacedJob {
 }
 
 /** A fetch transfers whole batches, also for one job. `add` limits the size of jobs itself. */
-export const jobProducerOptions = { batchBytes: 16_384, requestBytesMax: 2 ** 30 };
+export const jobProducerOptions: { readonly batchBytes: number; readonly requestBytesMax: number } = {
+  batchBytes: 16_384,
+  requestBytesMax: 2 ** 30,
+};
 const retryMs = 1000;
 const sizeCodes: ReadonlySet<string> = new Set(["MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"]);
 
