@@ -2,6 +2,7 @@
  * `npm run bench -- queue`: the CPU of server and client for each job, beside BullMQ on Redis with AOF, and a worker's
  * memory and lateness beside many delayed jobs.
  */
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { run, startDaemon } from "@samsa/interop-tests/processes";
@@ -9,9 +10,11 @@ import { freePorts } from "@samsa/interop-tests/targets";
 import { measureOnOneBroker } from "./broker-turn.ts";
 import { median } from "./report.ts";
 
-const sizes = { full: { rounds: 3, jobs: 50_000 }, quick: { rounds: 1, jobs: 20_000 } } as const;
+const sizes = {
+  full: { rounds: 3, jobs: 50_000, delayedCounts: [1000, 1_000_000] },
+  quick: { rounds: 1, jobs: 20_000, delayedCounts: [1000] },
+} as const;
 const neededShare = 0.6;
-const delayedCounts = [1000, 1_000_000];
 
 /** Returns the figures that `queue-work.ts` prints. */
 async function work(...args: readonly (string | number)[]): Promise<Readonly<Record<string, number>>> {
@@ -20,8 +23,11 @@ async function work(...args: readonly (string | number)[]): Promise<Readonly<Rec
 }
 
 export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
-  const { rounds, jobs } = sizes[name];
+  const { rounds, jobs, delayedCounts } = sizes[name];
   install(["redis", "bullmq"]);
+  execFileSync(process.execPath, [join(import.meta.dirname, "../../packages/samsa/tools/bundle.ts")], {
+    stdio: "inherit",
+  });
   await measureOnOneBroker("samsa", async ({ pid, setup: { bootstrap, directory } }) => {
     const [port = 0] = await freePorts(1);
     const settings = ["--port", `${port}`, "--bind", "127.0.0.1", "--dir", directory, "--save", ""];
