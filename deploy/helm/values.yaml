@@ -17,6 +17,7 @@ clusterDomain: cluster.local
 
 # Servers on each node, from: registry, connect, sql, tables, web.
 # Several nodes with tables need one location: samsa.tables.location in `config`, such as s3://lake/tables.
+# Otherwise each pod writes its own tables, which are lost with its volume.
 servers: []
 
 # The protocol of the listeners BROKER and CONTROLLER. With PLAINTEXT, every pod that reaches them has full access.
@@ -60,7 +61,7 @@ standby:
 # An existing service account, for example with a role for a bucket.
 serviceAccountName: ""
 
-# Keys of server.properties. They override those of the chart.
+# Keys of server.properties. They override those of the chart. `listeners` applies only with the inter-broker listener.
 config: {}
 # For secrets, such as KAFKA_SAMSA_METRICS_TOKEN, and for keystores.
 extraEnv: []

@@ -104,6 +104,15 @@ volumes:
 {{- else }}{{ . }}{{ end }}
 {{- end }}
 
+{{/* Not empty if each pod would write its own tables. Released values must still install, so it is not refused. */}}
+{{- define "samsa.tablesPerPod" -}}
+{{- $location := get .Values.config "samsa.tables.location" }}
+{{- $isShared := regexMatch "^(s3|https?)://" $location }}
+{{- range .Values.extraVolumeMounts }}{{ if hasPrefix .mountPath (trimPrefix "file://" $location) }}{{ $isShared = true }}{{ end }}{{ end }}
+{{- range .Values.extraEnv }}{{ if eq .name "KAFKA_SAMSA_TABLES_LOCATION" }}{{ $isShared = true }}{{ end }}{{ end }}
+{{- if and (has "tables" .Values.servers) (gt (int .Values.replicas) 1) (not $isShared) }}true{{ end }}
+{{- end }}
+
 {{/* Refuses changes that would lose records or the quorum. */}}
 {{- define "samsa.check" -}}
 {{- $replicas := int .Values.replicas }}
@@ -112,15 +121,6 @@ volumes:
 {{- end }}
 {{- if and (.Values.external).domain (not (.Values.tls).secretName) }}
 {{- fail "external.domain requires tls.secretName, because everybody who reaches the listener would have full access." }}
-{{- end }}
-{{- if and (has "tables" .Values.servers) (gt $replicas 1) }}
-{{- $location := get .Values.config "samsa.tables.location" }}
-{{- $isShared := regexMatch "^(s3|https?)://" $location }}
-{{- range .Values.extraVolumeMounts }}{{ if hasPrefix .mountPath (trimPrefix "file://" $location) }}{{ $isShared = true }}{{ end }}{{ end }}
-{{- range .Values.extraEnv }}{{ if eq .name "KAFKA_SAMSA_TABLES_LOCATION" }}{{ $isShared = true }}{{ end }}{{ end }}
-{{- if not $isShared }}
-{{- fail "Each pod would write its own tables. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts." }}
-{{- end }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $installed := index .metadata.annotations "samsa/controllers" }}

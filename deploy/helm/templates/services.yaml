@@ -30,6 +30,18 @@ spec:
     - { name: kafka, port: 9092 }
     - { name: controller, port: 9093 }
     - { name: metrics, port: 9404 }
+---
+# For the preStop hook: this name resolves only while a pod is ready and not terminating.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-ready
+  labels: {{- include "samsa.selector" . | nindent 4 }}
+spec:
+  clusterIP: None
+  selector: {{- include "samsa.selector" . | nindent 4 }}
+  ports:
+    - { name: kafka, port: 9092 }
 {{- if (.Values.external).domain }}
 {{- range until (int .Values.replicas) }}
 {{- $pod := printf "%s-%d" $.Release.Name . }}

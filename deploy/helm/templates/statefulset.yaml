@@ -1,8 +1,14 @@
 {{- include "samsa.check" . -}}
 {{- $config := include "samsa.config" . | fromYaml }}
+{{- $ownListeners := $config.listeners }}
 {{- range $key, $value := .Values.config }}{{ $_ := set $config $key $value }}{{ end }}
+{{- /* No node starts without its inter-broker listener. 0.5 ignored such a list, and these values must still work. */}}
+{{- $listeners := include "samsa.value" $config.listeners | nospace }}
+{{- if not (contains (printf ",%v:" (get $config "inter.broker.listener.name") | upper) (printf ",%s" $listeners | upper)) }}
+{{- $listeners = $ownListeners }}
+{{- end }}
 {{- $ofBrokers := list }}
-{{- range include "samsa.value" $config.listeners | nospace | splitList "," }}
+{{- range splitList "," $listeners }}
 {{- if not (hasPrefix "CONTROLLER:" .) }}{{ $ofBrokers = append $ofBrokers . }}{{ end }}
 {{- end }}
 {{- $stopWaitSeconds := hasKey .Values "stopWaitSeconds" | ternary .Values.stopWaitSeconds 3600 | int -}}
@@ -88,7 +94,7 @@ spec:
             - { name: metrics, containerPort: 9404 }
           {{- if $stopWaitSeconds }}
           # A rollout only looks at the pods that it has replaced. This pod does not wait if it is not ready itself, or
-          # if the Service is gone, as after `helm uninstall`.
+          # if no pod remains that is ready, as after `helm uninstall` or a scale to 0.
           lifecycle:
             preStop:
               exec:
@@ -100,9 +106,9 @@ spec:
                     import { lookup } from "node:dns/promises";
                     const url = "http://127.0.0.1:9404/readyz";
                     const isOk = (query) => fetch(url + query, { signal: AbortSignal.timeout(10000) }).then(({ ok }) => ok, () => false);
-                    const isInstalled = () => lookup("{{ include "samsa.domain" . }}").then(() => true, ({ code }) => code !== "ENOTFOUND");
+                    const hasReadyPod = () => lookup("{{ .Release.Name }}-ready.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}.").then(() => true, ({ code }) => code !== "ENOTFOUND");
                     const endMs = Date.now() + {{ $stopWaitSeconds }} * 1000;
-                    while (Date.now() < endMs && (await isOk("?caught-up")) && !(await isOk("?others-in-sync")) && (await isInstalled()))
+                    while (Date.now() < endMs && (await isOk("?caught-up")) && !(await isOk("?others-in-sync")) && (await hasReadyPod()))
                       await new Promise((resolve) => setTimeout(resolve, 1000));
                     process.exit(0);
           {{- end }}

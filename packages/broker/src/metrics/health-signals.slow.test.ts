@@ -32,6 +32,25 @@ test("a restarted node reports itself as caught up from the moment its replicas 
   });
 });
 
+test("a planned stop waits for a controller or a replica that is down, but not for a broker without replicas", async () => {
+  const voter = brokerAndControllerRoles;
+  const cluster = new TestCluster({ 1: voter, 2: voter, 3: voter, 4: ["broker"], 5: ["broker"] }, 1);
+  await cluster.settle(async () => {
+    await cluster.start();
+    const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
+    await kafka.admin().topics.create([{ name: "t", assignments: [[1, 4]] }]);
+    const reasonsWithout = async (id: number) => {
+      await cluster.stop(id);
+      await cluster.until(() => cluster.imageOf(1).cluster.broker(id)?.fenced === true);
+      await cluster.until(() => cluster.nodeOf(1).reasonsAgainstReadiness().length === 0);
+      return cluster.nodeOf(1).reasonsAgainstReadiness({ othersInSync: true }).join();
+    };
+    assert.equal(await reasonsWithout(5), "");
+    assert.match(await reasonsWithout(4), /^Node 4 is down[^.]*\.$/);
+    assert.match(await reasonsWithout(3), /Node 3 is down/);
+  });
+});
+
 test("a node's metrics report the free space and the reserve of each disk, and the lag of a voter that is down", async () => {
   const roles = { 1: brokerAndControllerRoles, 2: brokerAndControllerRoles, 3: brokerAndControllerRoles };
   const cluster = new TestCluster(roles, 1, { "samsa.disk.reserve.bytes": "1000000" });

@@ -2,9 +2,9 @@
 import type { NodeServices } from "../handlers/node-services.ts";
 
 /** Returns one sentence for each reason; empty if the node is ready. */
-export function notReadyReasons({ config, partitions, raft, tls, world }: NodeServices): string[] {
-  const expired = tls.expiries.filter(({ expiresMs }) => expiresMs <= world.clock.nowMs());
-  const reasons = expired.map(({ listener }) => `The certificate of ${listener} has expired.`);
+export function notReadyReasons(services: NodeServices): string[] {
+  const { config, partitions, raft } = services;
+  const reasons = expiredCertificateReasons(services);
   const { cluster, provenance } = partitions.visible;
   if (raft.leader.leaderId < 0) reasons.push("This node knows of no active controller.");
   const behind = (raft.quorumHighWatermark ?? 0) - provenance.lastContainedOffset - 1;
@@ -15,6 +15,17 @@ export function notReadyReasons({ config, partitions, raft, tls, world }: NodeSe
   else if (broker.fenced) reasons.push("The controller has fenced the broker, because it receives no heartbeats.");
   else if (broker.inControlledShutdown) reasons.push("The broker is shutting down.");
   return reasons;
+}
+
+/** Empty while one listener for clients works, because an orchestrator would take that one out of service, too. */
+function expiredCertificateReasons({ config, tls, world }: NodeServices): string[] {
+  const expired = tls.expiries
+    .filter(({ expiresMs }) => expiresMs <= world.clock.nowMs())
+    .map(({ listener }) => listener);
+  const isUsable = config.listeners.some(
+    ({ name }) => !config.controllerListenerNames.includes(name) && !expired.includes(name),
+  );
+  return isUsable ? [] : expired.map((listener) => `The certificate of ${listener} has expired.`);
 }
 
 /**
@@ -30,12 +41,12 @@ export function replicasOutOfSyncReasons({ config: { nodeId }, partitions }: Nod
   return behind === 0 ? [] : [`${behind} of this node's replicas are not in sync yet.`];
 }
 
-/** Why a planned stop of this node should wait: another broker is down, or has not caught up with its partitions. */
+/** Why a planned stop of this node should wait: a controller is down, or another replica of its partitions is not in sync. */
 export function otherBrokersBehindReasons({ config: { nodeId }, partitions }: NodeServices): string[] {
   const { cluster, topics } = partitions.visible;
   const behind = new Set<number>();
   for (const { id, fenced, inControlledShutdown } of cluster.brokers.values())
-    if (fenced || inControlledShutdown) behind.add(id);
+    if ((fenced || inControlledShutdown) && cluster.controllers.has(id)) behind.add(id);
   for (const topic of topics.byName.values())
     for (const { replicas, isr, addingReplicas } of topic.partitions.values())
       if (isr.includes(nodeId))

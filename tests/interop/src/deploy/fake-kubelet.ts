@@ -3,7 +3,7 @@
  * /etc/hosts, so it needs a mount namespace of its own.
  */
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Daemon, run, startDaemon } from "../processes.ts";
@@ -32,7 +32,7 @@ interface Pod {
 }
 
 interface RunningPod {
-  readonly pod: Pod;
+  pod: Pod;
   readonly address: string;
   container: Daemon | undefined;
   preStop?: Daemon;
@@ -49,6 +49,7 @@ export interface PodHooks {
 }
 
 const pollMs = 300;
+const hostsBytes = 4096;
 /** Stands for the mount of the chart's Secret, which would need a folder in the machine's /etc. */
 const secretPath = "/etc/samsa/tls";
 
@@ -101,6 +102,10 @@ export class FakeKubelet {
     const { name, uid, deletionTimestamp } = pod.metadata;
     const running = this.#pods.get(uid) ?? (await this.#bind(pod));
     if (deletionTimestamp !== undefined) {
+      if (running.pod.metadata.deletionTimestamp === undefined) {
+        running.pod = pod;
+        this.#writeHosts();
+      }
       const preStop = pod.spec.containers[0].lifecycle?.preStop.exec.command;
       if (preStop !== undefined) {
         running.preStop ??= startDaemon("ip", [
@@ -131,6 +136,7 @@ export class FakeKubelet {
     if (!isReady) await this.#hooks.notReady?.(name, running.address);
     if (isReady === running.isReady) return;
     running.isReady = isReady;
+    this.#writeHosts();
     const conditions = [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: new Date() }];
     await this.#plane.request("PATCH", `pods/${name}/status`, { status: { phase: "Running", conditions } });
   }
@@ -183,12 +189,17 @@ export class FakeKubelet {
   }
 
   #writeHosts(): void {
-    const lines = Array.from(this.#pods.values(), ({ address, pod: { metadata, spec } }) => {
+    const lines = Array.from(this.#pods.values(), ({ address, isReady, pod: { metadata, spec } }) => {
       const domain = `${spec.subdomain}.default.svc.cluster.local`;
-      const services = `${domain} kafka.default.svc.cluster.local ${metadata.name}.example.com`;
+      const ready =
+        isReady && metadata.deletionTimestamp === undefined ? " kafka-ready.default.svc.cluster.local." : "";
+      const services = `${domain} kafka.default.svc.cluster.local ${metadata.name}.example.com${ready}`;
       return `${address} ${metadata.name}.${domain} ${metadata.name}\n${address} ${services}\n`;
     });
-    writeFileSync(join(this.#directory, "hosts"), `127.0.0.1 localhost\n${lines.join("")}`);
+    // It is overwritten and not truncated, because a lookup must never find it empty.
+    const content = `127.0.0.1 localhost\n${lines.join("")}`.padEnd(hostsBytes, "\n");
+    const path = join(this.#directory, "hosts");
+    writeFileSync(path, content, { flag: existsSync(path) ? "r+" : "w" });
   }
 }
 

@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { paths } from "../install.ts";
+import { run } from "../processes.ts";
 
 function runScenario(context: TestContext, file: string): void {
   const directory = mkdtempSync(join(tmpdir(), "samsa-kubernetes-"));
@@ -19,5 +21,18 @@ function runScenario(context: TestContext, file: string): void {
 test("the Helm chart installs, does a rolling restart with slow followers, and scales to four nodes and back without a failed send", (context) =>
   runScenario(context, "helm-scenario.ts"));
 
-test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup", (context) =>
+test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
+
+test("the Helm chart accepts the values of 0.5: tables without a shared location, and listeners that it ignored", async () => {
+  const chart = join(import.meta.dirname, "../../../../deploy/helm");
+  const rendered = async (values: string) => {
+    const args = ["install", "kafka", chart, "--dry-run=client", `--set=image=samsa,${values}`];
+    return String((await run(join(paths.kubernetes, "bin/helm"), args, { env: { KUBECONFIG: "/dev/null" } })).stdout);
+  };
+  const warning = /Each pod writes its own tables/;
+  assert.match(await rendered("servers={tables}"), warning);
+  assert.doesNotMatch(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), warning);
+  assert.match(await rendered("config.listeners=PLAINTEXT://:9092"), /KAFKA_LISTENERS='BROKER:\/\/:9092'/);
+  assert.match(await rendered("config.listeners={BROKER://:9092,USERS://:9094}"), /KAFKA_LISTENERS='BROKER.*,USERS/);
+});

@@ -25,13 +25,14 @@ const plane = await startControlPlane(directory);
 const kubectl = (...args: string[]) => plane.command("kubectl", ...args);
 const erased = new Set<string>();
 let waitCount = 0;
+let isEnding = false;
 
 const kubelet: FakeKubelet = new FakeKubelet(plane, directory, {
   async beforeStart(name) {
     if (erased.delete(name)) rmSync(join(directory, `volume-${name}`), { recursive: true });
   },
   async beforeStop(name) {
-    assert.equal(kubelet.broken.size, 0, `${name} stops while another pod is down`);
+    assert(isEnding || kubelet.broken.size === 0, `${name} stops while another pod is down`);
   },
   waitsToStop: () => void waitCount++,
 });
@@ -52,7 +53,6 @@ async function install(): Promise<void> {
   const files = ["node.pem", "ca.pem", "client.properties"].map((file) => `--from-file=${secure(file)}`);
   await kubectl("create", "secret", "generic", "kafka-tls", ...files);
   await assert.rejects(helm("image=samsa", "external.domain=example.com"), /requires tls.secretName/);
-  await assert.rejects(helm("image=samsa", "servers={tables}"), /Each pod would write its own tables/);
   const security = ["tls.secretName=kafka-tls", "external.domain=example.com", "serviceAccountName=kafka"];
   await helm("image=samsa", ...security, "racks={a,b,c}", `backup.location=${directory}/safe`);
   await kubectl("rollout", "status", "statefulset/kafka");
@@ -94,6 +94,16 @@ async function runBackupJob(): Promise<void> {
   assert.match(String(stdout), /Backup 1 .* is complete/);
 }
 
+/** The other two keep their quorum, and would wait for the first one. */
+async function stopAllWithPodDown(): Promise<void> {
+  kubelet.broken.add("kafka-0");
+  await kubectl("wait", "--for=condition=Ready=false", "pod/kafka-0");
+  await eventuallyEquals(async () => /orders/.test(await samsa("topics", "--under-replicated")), true);
+  isEnding = true;
+  await kubectl("scale", "statefulset/kafka", "--replicas=0");
+  await kubectl("wait", "--for=delete", "pod/kafka-1", "pod/kafka-2", "--timeout=3m");
+}
+
 async function scenario(): Promise<void> {
   await install();
   await using kafka = new Kafka({
@@ -133,7 +143,7 @@ async function scenario(): Promise<void> {
 }
 
 try {
-  await Promise.race([kubelet.run(), scenario()]);
+  await Promise.race([kubelet.run(), scenario().then(stopAllWithPodDown)]);
   process.exit(0);
 } catch (error) {
   console.error(kubelet.logs, error);
