@@ -262,6 +262,48 @@ test("a later backup copies only new records, unless the topic was recreated or 
   for (const topic of topics) assert.deepEqual(await restored.read(topic), await old.read(topic), topic);
 });
 
+test("samsa backup --full reuses no object, also if the manifest of a damaged backup was deleted", async () => {
+  await using cluster = await startCluster({}, { orders: 1 });
+  await cluster.send("orders", "a book");
+  const location = newLocation();
+  const { sizeInBytes } = await cluster.json("backup", location);
+  rmSync(join(location, "manifests"), { recursive: true });
+  assert.equal((await cluster.json("backup", location, "--full")).copiedBytes, sizeInBytes);
+});
+
+test("samsa restore --as leaves the groups and the open transaction of the original topic unchanged", async () => {
+  await using cluster = await startCluster({}, { orders: 1 });
+  const { kafka, admin } = cluster;
+  const location = newLocation();
+  const producer = kafka.producer({ transactionalId: "shop" });
+  const commit = (offset: number) => admin.groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset }]);
+  await producer.transaction((transaction) => transaction.send("orders", { value: "committed" }));
+  await commit(1);
+  await producer.transaction(async (transaction) => {
+    await transaction.send("orders", { value: "open" });
+    await cluster.json("backup", location);
+    await commit(2);
+    const restored = await cluster.json("restore", location, "--topics", "orders", "--as", "copy");
+    assert.deepEqual([restored.abortedTransactions, restored.groups], [1, []]);
+    assert.equal(restored.savedOffsets[0].offsets[0].offset, 1);
+    await transaction.send("copy", { value: "later" });
+  });
+  await producer.transaction((transaction) => transaction.send("orders", { value: "last" }));
+  const values = async (topic: string) => {
+    const all: string[] = [];
+    const options = { topics: topic, from: "earliest", until: "end", isolation: "read_committed" } as const;
+    for await (const { value } of kafka.consumer(options)) all.push(String(value));
+    return all;
+  };
+  assert.deepEqual(await values("copy"), ["committed", "later"]);
+  assert.deepEqual((await values("orders")).slice(0, 2), ["committed", "open"]);
+  const offsets = await admin.groups.offsets("billing");
+  assert.deepEqual(
+    offsets.map(({ topic, offset }) => [topic, offset]),
+    [["orders", 2]],
+  );
+});
+
 test("samsa backup warns of a truncated log, and refuses to overwrite backups from a wiped cluster", async () => {
   const [location, data] = [newLocation(), newLocation()];
   let firstBatchBytes: number;

@@ -73,7 +73,7 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     backup,
     warn,
     stored,
-    interrupted: new InterruptedBackups(stored, backup.number),
+    interrupted: new InterruptedBackups(options.full ? new Map() : stored, backup.number),
     leaders: new Set<number>(),
   };
   const holds = new BackupRetentionHolds(client, backup.id);
