@@ -54,11 +54,15 @@ export async function writeInitialVoters(
 }
 
 /** Whether the directory has one initial voter and has never been in an election: its node would found a quorum. */
-export async function isFormattedAsOnlyVoter({ files }: World, metadataDirectory: string): Promise<boolean> {
-  const directory = `${metadataDirectory}/__cluster_metadata-0`;
-  const path = `${directory}/${snapshotFileName({ offset: 0, epoch: 0 })}`;
-  const [snapshot, election] = await Promise.all([files.status(path), files.status(`${directory}/quorum-state`)]);
-  if (snapshot === undefined || election !== undefined) return false;
+export async function isFormattedAsOnlyVoter(world: World, metadataDirectory: string): Promise<boolean> {
+  const election = await world.files.status(`${metadataDirectory}/__cluster_metadata-0/quorum-state`);
+  return election === undefined && (await hasOneInitialVoter(world, metadataDirectory));
+}
+
+/** Whether the directory was formatted with `--standalone`. False once retention has deleted its first snapshot. */
+export async function hasOneInitialVoter({ files }: World, metadataDirectory: string): Promise<boolean> {
+  const path = `${metadataDirectory}/__cluster_metadata-0/${snapshotFileName({ offset: 0, epoch: 0 })}`;
+  if ((await files.status(path)) === undefined) return false;
   const bytes = await files.readWhole(path);
   const { controlRecords } = withErrorLocation(path, () => decodeSnapshot(bytes, noRecords));
   return controlRecords.some((record) => record.type === "voters" && record.voters.length === 1);

@@ -1,6 +1,7 @@
 export { readBootstrapCheckpoint } from "./bootstrap-checkpoint.ts";
 export {
   formatMetadataDirectory,
+  hasOneInitialVoter,
   type InitialVoter,
   isFormattedAsOnlyVoter,
   writeInitialVoters,

@@ -94,8 +94,10 @@ export async function runStartCommand(file: string | undefined, given: StartOpti
       import("./start-join.ts"),
       import("../start/join-cluster.ts"),
     ]);
-    const joined = await joinCluster(createRealWorld({ logger }), joinRequestOf(file, { ...options, join }));
-    return await runNode(joined, options, run);
+    // The first node of a cluster names itself in this key, and keeps its overrides when it is replaced.
+    const kept = options.override?.filter((each) => !each.startsWith("controller.quorum.bootstrap.servers=")) ?? [];
+    const joining = { ...options, join, override: kept };
+    return await runNode(await joinCluster(createRealWorld({ logger }), joinRequestOf(file, joining)), joining, run);
   } catch (error) {
     // Programs that parse the JSON log read nothing else. For users, the message on standard error is enough.
     if (given.logFormat === "json") logFailure(logger, error);

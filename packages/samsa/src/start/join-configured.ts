@@ -9,7 +9,7 @@ import { withKafka } from "@samsa/commands/connection";
 import type { World } from "@samsa/env";
 import { readMetaProperties } from "@samsa/log";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { storedRecordFiles } from "@samsa/raft";
+import { hasOneInitialVoter, storedRecordFiles } from "@samsa/raft";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { type JoinConnection, joinConnectionOptions, readJoinTarget, refuseFixedVoters } from "./join-target.ts";
@@ -39,7 +39,7 @@ export async function joinWithConfiguration(
   // The metadata log has the addresses of the voters, so later starts need no running cluster.
   const stored = await explainStartFailures(world, config, () => storedRecordFiles(world, directory));
   if (stored.length > 0) {
-    if (request.replaces !== undefined) await refuseOtherCluster(world, config, request);
+    await refuseOtherCluster(world, config, request);
     return [];
   }
   const { clusterId, controllers, usedIds } = await withKafka(joinConnectionOptions(request), async (kafka) => {
@@ -59,15 +59,31 @@ export async function joinWithConfiguration(
   return [`controller.quorum.bootstrap.servers=${controllers.map(({ address }) => address).join()}`];
 }
 
-/** The node may have started a cluster of its own on the new disk, which must not pass for a replacement. */
-async function refuseOtherCluster(world: World, config: BrokerConfig, request: JoinConnection): Promise<void> {
+/**
+ * The node may have started a cluster of its own on the new disk, which must not pass for a member of this one. In a
+ * container that cluster has the same id, so the directory's id decides.
+ */
+async function refuseOtherCluster(world: World, config: BrokerConfig, request: ConfiguredJoinRequest): Promise<void> {
   const directory = metadataLogDirectory(config);
-  const own = (await readMetaProperties(world, directory))?.clusterId;
+  const isFounder = await hasOneInitialVoter(world, directory);
+  if (!isFounder && request.replaces === undefined) return;
   const options = { ...joinConnectionOptions(request), timeout: otherClusterTimeoutMs };
   // After a power failure, the other nodes may be waiting for this one.
-  const described = await withKafka(options, (kafka) => kafka.admin().cluster.describe()).catch(() => undefined);
-  if (described !== undefined && described.clusterId !== own)
-    throw new StartError(
-      `${directory} belongs to the cluster ${own}, but ${request.bootstrap} to ${described.clusterId}. --replace needs an empty directory.`,
-    );
+  const found = await withKafka(options, async (kafka) => {
+    const { cluster } = kafka.admin();
+    return {
+      ...(await cluster.describe({ includeFenced: true })),
+      quorum: await cluster.quorum().catch(() => undefined),
+    };
+  }).catch(() => undefined);
+  if (found === undefined) return;
+  const own = await readMetaProperties(world, directory);
+  const nodeId = config.number("node.id");
+  const voter = found.quorum?.voters.find(({ id }) => id === nodeId);
+  const isMember =
+    voter === undefined ? found.brokers.some(({ id }) => id === nodeId) : voter.directoryId === own?.directoryId;
+  if (found.clusterId === own?.clusterId && (!isFounder || found.quorum === undefined || isMember)) return;
+  throw new StartError(
+    `${directory} belongs to another cluster than ${request.bootstrap}. If this node has created it on a new disk, clients may have written to it: save their records with samsa backup. Then empty the directory, and start with --join again.`,
+  );
 }

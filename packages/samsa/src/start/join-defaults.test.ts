@@ -29,3 +29,15 @@ test("a joining node inherits the settings that clients notice, but not those of
   const admin = { configs: { describe: async () => [{ configs }] } };
   assert.deepEqual([...(await fetchInheritedDefaults(admin as never, 1, new Map())).keys()], shared);
 });
+
+test("a joining node does not inherit the Java plug-ins of an Apache Kafka broker", async () => {
+  const configs = [
+    { name: "group.consumer.assignors", value: "uniform, com.example.Assignor" },
+    { name: "replica.selector.class", value: "org.apache.kafka.common.replica.RackAwareReplicaSelector" },
+  ].map((config) => ({ ...config, source: "STATIC_BROKER_CONFIG" }));
+  const admin = { configs: { describe: async () => [{ configs }] } };
+  assert.deepEqual(
+    [...(await fetchInheritedDefaults(admin as never, 1, new Map())).keys()],
+    ["replica.selector.class"],
+  );
+});

@@ -33,7 +33,7 @@ export async function fetchInheritedDefaults(admin: Admin, broker: number, overr
     const isOwn = source === "STATIC_BROKER_CONFIG" || source === "DYNAMIC_BROKER_CONFIG";
     // A copied key in milliseconds would take precedence over an override in hours.
     const isOverridden = timeUnitSynonyms(name).some((key) => key !== name && overrides.has(key));
-    const isShared = sharedKeys.includes(name) || name.startsWith("group.");
+    const isShared = (sharedKeys.includes(name) || name.startsWith("group.")) && !namesPlugIn(name, value ?? "");
     if (isOwn && value !== null && !isOverridden && isShared) defaults.set(name, value);
   }
   return defaults;
@@ -70,4 +70,10 @@ export async function fetchInheritedTableSettings(
       `This cluster writes tables, for example of topic ${table.name}, but this node does not have their location. It deletes no records of their topics, and a table is not written while this node leads its first partition. Start it with --tables and the folder, bucket or catalog of the other nodes`,
     );
   return new Map();
+}
+
+/** A broker of Apache Kafka may have a Java class of its own, with which this node would not start. */
+function namesPlugIn(key: string, value: string): boolean {
+  const isForeign = (name: string) => name.includes(".") && !name.trim().startsWith("org.apache.kafka.");
+  return /\.(?:class|assignors)\b/.test(key) && value.split(",").some(isForeign);
 }

@@ -40,7 +40,12 @@ export async function readJoinTarget(
   if (request.isController && level < lowestMetadataVersion) throw tooOld;
   const [{ clusterId, brokers }, quorum] = await Promise.all([
     admin.cluster.describe({ includeFenced: true }),
-    admin.cluster.quorum(),
+    admin.cluster.quorum().catch((error: unknown) => {
+      if (!KafkaError.is(error) || !error.retriable) throw error;
+      throw new StartError(
+        `The cluster at ${bootstrap} has no active controller: ${error.message}\nStart a majority of its voters first. If their disks are lost, restore a backup into a new cluster.`,
+      );
+    }),
   ]).catch((error: unknown) => {
     throw KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION" ? tooOld : error;
   });

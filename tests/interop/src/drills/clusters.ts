@@ -6,7 +6,7 @@ import { Kafka } from "@samsa/client";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import type { Daemon } from "../processes.ts";
 import { freePorts } from "../targets.ts";
-import { drill } from "./drill.ts";
+import { drill, startThreeNodes } from "./drill.ts";
 import { assertKeys, readKeys } from "./steady-producer.ts";
 
 drill("clusters", "each node is replaced, restarted and removed while a producer keeps running", async (drill) => {
@@ -24,7 +24,10 @@ drill("clusters", "each node is replaced, restarted and removed while a producer
   };
   const inDirectory = (id: number) => ["--override", `log.dirs=data-${id}`];
   const joining = ["--join", address(1), "--controller"];
-  await drill.samsa(["storage", "format", "--standalone", "-t", "5L6g3nShT-eMCtK--X86sw", "-c", fileOf(1)]);
+  const format = ["storage", "format", "--standalone", "-t", "5L6g3nShT-eMCtK--X86sw", "-c", fileOf(1)];
+  /** Where the producer does not find the second cluster. */
+  const atOtherPorts = ["--override", `listeners=PLAINTEXT://${address(4)},CONTROLLER://${address(4, 1)}`];
+  await drill.samsa(format);
   const nodes = new Map<number, Daemon>([[1, await drill.startNode(["start", fileOf(1)])]]);
   await samsa(["topics", "create", "orders", "--partitions", "3"]);
   // Node 2 has no file of its own.
@@ -50,6 +53,10 @@ drill("clusters", "each node is replaced, restarted and removed while a producer
         .catch(() => undefined)
     )?.voters ?? [];
 
+  await samsa([...check(1), "--wait"]);
+  await nodes.get(1)?.end("SIGTERM");
+  nodes.set(1, await drill.startNode(["start", fileOf(1), "--join", address(2)]));
+
   for (const id of [1, 2, 3]) {
     await samsa([...check(id), "--wait"]);
     const before = (await voters()).find((voter) => voter.id === id)?.directoryId;
@@ -60,6 +67,12 @@ drill("clusters", "each node is replaced, restarted and removed while a producer
       assert.match(await drill.samsa(["start", fileOf(1)], { exitCodes: [1] }), /--join HOST:PORT --replace 1/);
       const refused = await drill.samsa(["start", fileOf(1), "--join", address(2)], { exitCodes: [1] });
       assert.match(refused, /Is its disk mounted\?.*--replace 1/);
+      // A container formats its new volume by itself, with the id of the cluster.
+      await drill.samsa(format);
+      await (await drill.startNode(["start", fileOf(1), ...atOtherPorts])).end("SIGKILL");
+      const replacing = ["start", fileOf(1), "--join", address(2), "--replace", "1"];
+      assert.match(await drill.samsa(replacing, { exitCodes: [1] }), /belongs to another cluster/);
+      rmSync(join(drill.directory, "data-1"), { recursive: true });
     }
     const args =
       id === 2
@@ -81,4 +94,22 @@ drill("clusters", "each node is replaced, restarted and removed while a producer
   const end = await producer.stop();
   assertKeys(await readKeys(address(1), "orders"), 0, end);
   assert.deepEqual((await voters()).map(({ id }) => id).sort(), [1, 2]);
+});
+
+drill("clusters", "a first node without a file is replaced with its overrides, and starts as before", async (drill) => {
+  const { nodes, address, argsOf, brokers, samsa } = await startThreeNodes(drill);
+  const producer = await drill.startProducer(brokers, "orders");
+  await samsa([...drill.stated("samsa health --without 1 --erase"), "--wait"]);
+  await nodes.get(1)?.end("SIGKILL");
+  rmSync(join(drill.directory, "data-1"), { recursive: true });
+  const [, ...replacing] = drill.stated("samsa start --join 10.0.0.2:9092 --replace 1", {
+    "10.0.0.2:9092": address(2),
+  });
+  const node = await drill.startNode([...argsOf(1), ...replacing]);
+  await samsa(["health", "--without", "2", "--erase", "--wait"]);
+  await node.end("SIGTERM");
+  await drill.startNode(argsOf(1));
+  await samsa(["health", "--without", "2", "--erase", "--wait"]);
+  const end = await producer.stop();
+  assertKeys(await readKeys(address(1), "orders"), 0, end);
 });

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import type { KafkaOptions } from "@samsa/client";
 import { type Daemon, type RunOptions, run, startDaemon } from "../processes.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
 import { FailingBucket } from "./failing-bucket.ts";
@@ -28,6 +29,28 @@ export async function startCluster(drill: Drill, name: string) {
   const samsa = (args: readonly string[], options?: Parameters<Drill["samsa"]>[1]) =>
     drill.samsa([...args, "--bootstrap-server", brokers], options);
   return { node, brokers, samsa };
+}
+
+/** Three voters without files, started as clusters.md states it for several machines. Their data is in `data-ID`. */
+export async function startThreeNodes(drill: Drill) {
+  const ports = await freePorts(6);
+  const address = (id: number, offset = 0) => `127.0.0.1:${ports[2 * (id - 1) + offset]}`;
+  const argsOf = (id: number) => [
+    ...["start", "--override", `log.dirs=data-${id}`],
+    ...["--override", `listeners=PLAINTEXT://${address(id)},CONTROLLER://${address(id, 1)}`],
+    ...(id === 1
+      ? ["--override", `controller.quorum.bootstrap.servers=${address(1, 1)}`]
+      : ["--join", address(1), "--controller"]),
+  ];
+  const nodes = new Map<number, Daemon>();
+  for (const id of [1, 2, 3]) {
+    const node = await drill.startNode(argsOf(id));
+    if (id > 1) await node.printed(/now a voter/);
+    nodes.set(id, node);
+  }
+  const brokers = [1, 2, 3].map((id) => address(id)).join();
+  const samsa = (args: readonly string[]) => drill.samsa([...args, "--bootstrap-server", brokers]);
+  return { nodes, address, argsOf, brokers, samsa };
 }
 
 export class Drill implements AsyncDisposable {
@@ -73,8 +96,8 @@ export class Drill implements AsyncDisposable {
   }
 
   /** Resolves when its first record is acknowledged. */
-  async startProducer(brokers: string, topic: string): Promise<SteadyProducer> {
-    const producer = new SteadyProducer(brokers, topic);
+  async startProducer(brokers: string, topic: string, options?: Partial<KafkaOptions>): Promise<SteadyProducer> {
+    const producer = new SteadyProducer(brokers, topic, options);
     this.#producers.push(producer);
     await producer.progress();
     return producer;

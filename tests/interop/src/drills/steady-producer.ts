@@ -1,7 +1,7 @@
 /** An application that keeps writing during a drill. The keys of its records are 0, 1, 2 and so on. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Kafka, silentLogger } from "@samsa/client";
+import { Kafka, type KafkaOptions, silentLogger } from "@samsa/client";
 import { eventuallyEquals } from "../connect/conditions.ts";
 
 const intervalMs = 20;
@@ -11,8 +11,8 @@ export class SteadyProducer {
   readonly #sending: Promise<void>;
   #isStopped = false;
 
-  constructor(brokers: string, topic: string) {
-    this.#sending = this.#send(brokers, topic);
+  constructor(brokers: string, topic: string, options: Partial<KafkaOptions> = {}) {
+    this.#sending = this.#send({ ...options, brokers }, topic);
     this.#sending.catch(() => {});
   }
 
@@ -29,8 +29,8 @@ export class SteadyProducer {
     return this.acknowledgedCount;
   }
 
-  async #send(brokers: string, topic: string): Promise<void> {
-    await using kafka = new Kafka({ brokers, logger: silentLogger });
+  async #send(options: KafkaOptions, topic: string): Promise<void> {
+    await using kafka = new Kafka({ ...options, logger: silentLogger });
     const producer = kafka.producer();
     for (; !this.#isStopped; await sleep(intervalMs)) {
       await producer.send(topic, { key: String(this.acknowledgedCount), value: "an order" });
@@ -40,8 +40,8 @@ export class SteadyProducer {
 }
 
 /** The keys of a topic's records, in ascending order. */
-export async function readKeys(brokers: string, topic: string): Promise<number[]> {
-  await using kafka = new Kafka({ brokers, logger: silentLogger });
+export async function readKeys(brokers: string, topic: string, options: Partial<KafkaOptions> = {}): Promise<number[]> {
+  await using kafka = new Kafka({ ...options, brokers, logger: silentLogger });
   const keys: number[] = [];
   for await (const { key } of kafka.consumer({ topics: topic, from: "earliest", until: "end" })) keys.push(Number(key));
   return keys.sort((one, other) => one - other);
