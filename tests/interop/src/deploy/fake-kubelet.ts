@@ -92,6 +92,9 @@ export class FakeKubelet {
     writeFileSync(join(this.#directory, "samsa"), `#!/bin/sh\nexec ${node} ${args.join(" ")} "$@"\n`, { mode: 0o755 });
     this.#writeHosts();
     await run("mount", ["--bind", join(this.#directory, "hosts"), "/etc/hosts"]);
+    // There is no DNS server here, so an unknown name would be a temporary failure.
+    writeFileSync(join(this.#directory, "nsswitch.conf"), "hosts: files\n");
+    await run("mount", ["--bind", join(this.#directory, "nsswitch.conf"), "/etc/nsswitch.conf"]);
     for (; ; await sleep(pollMs)) {
       const { items } = await this.#plane.request<{ items: Pod[] }>("GET", "pods");
       await Promise.all(items.map((pod) => this.#reconcile(pod)));
