@@ -34,6 +34,32 @@ const sinksByScheme: readonly (readonly [RegExp, string])[] = [
   [/^https?:\/\//i, "opensearch"],
 ];
 
+/** The server and database of a URL, without its login and options. A URL can have several hosts and references. */
+function addressOf(url: string): string {
+  const [, host = "", path = ""] =
+    /^(?:[\w+]+:\/\/)?(?:.*@)?([^/?]*)\/?([^?]*)/s.exec(url.replace(/\?[^@]*$/, "")) ?? [];
+  return `${host.toLowerCase().replace(/:(?:5432|3306|6379|27017)$/, "")}/${path}`;
+}
+
+/**
+ * A repetition keeps the settings that were added to a connector meanwhile. Throws StartError if it has another address,
+ * because its offsets would leave the earlier rows out.
+ */
+export function withStoredSettings(planned: PlannedConnector, stored: ConnectorConfig | undefined): PlannedConnector {
+  const { name, config } = planned;
+  if (stored === undefined) return planned;
+  if (stored["connector.class"] !== config["connector.class"])
+    throw new StartError(`${name} is a ${stored["connector.class"]} connector already. Choose another name.`);
+  if (addressOf(stored.url ?? "") !== addressOf(config.url ?? "")) {
+    const other = "topics.regex" in config ? "Give the new target a name: --to NAME=URL" : "Choose another name.";
+    throw new StartError(
+      `${name} exists already, with another server or database. ${other}\nIf that has only moved, first change the url of ${name}.`,
+    );
+  }
+  const { "topics.regex": _, ...withoutTopics } = config;
+  return { name, config: { ...stored, ...(stored.topics || stored["topics.regex"] ? withoutTopics : config) } };
+}
+
 /** Throws StartError. Its messages have no URL, which can have a password. */
 export function planCopy({ name, url, targets, settings }: CopyRequest): CopyPlan {
   const sourceClass = sourcesByScheme.find(([scheme]) => scheme.test(url))?.[1];
@@ -49,7 +75,7 @@ export function planCopy({ name, url, targets, settings }: CopyRequest): CopyPla
         throw new StartError(
           "--to takes tables, or a URL that begins with postgres://, redis://, mongodb://, or https:// for OpenSearch.",
         );
-      if (sinkUrl === url) throw new StartError("--to names the database itself.");
+      if (addressOf(sinkUrl) === addressOf(url)) throw new StartError("--to names the database itself.");
       return {
         name: ownName ?? `${name}-${sinkClass.replace("-sink", "")}`,
         config: {

@@ -15,7 +15,7 @@ import {
 } from "./connect-service.ts";
 import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
-import { type PlannedConnector, planCopy } from "./copy-plan.ts";
+import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
 import { createProgressPrinter, formatCount } from "./progress.ts";
 
 interface CopyOptions {
@@ -45,15 +45,22 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
     )
     .option("--no-wait", "do not wait for the snapshot")
     .action(async (name: string, url: string, pairs: string[], { to = [], wait }: CopyOptions, called: Command) => {
+      const given = Object.fromEntries(propertiesFromPairsAndFile(pairs));
+      await using worker = await open(called, terminal);
+      const { options, service } = worker;
+      // A later sink needs the topics that the source has.
+      const prefix = (await storedConfigOf(service, name))?.["topic.prefix"];
       const plan = planCopy({
         name,
         url,
         targets: to,
-        settings: Object.fromEntries(propertiesFromPairsAndFile(pairs)),
+        settings: { ...(prefix && { "topic.prefix": prefix }), ...given },
       });
-      await using worker = await open(called, terminal);
-      const { options, service } = worker;
-      const all = await Promise.all([plan.source, ...plan.sinks].map((each) => withStoredSettings(service, each)));
+      const all = await Promise.all(
+        [plan.source, ...plan.sinks].map(async (each) =>
+          withStoredSettings(each, await storedConfigOf(service, each.name)),
+        ),
+      );
       const errors = (await Promise.all(all.map((each) => errorsOf(service, each)))).flat();
       if (errors.length > 0) throw new StartError(`Nothing was changed, because:\n${errors.join("\n")}`);
       for (const each of all) await service.request("PUT", `${pathOf(each.name)}/config`, each.config);
@@ -71,18 +78,11 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
     });
 }
 
-/** A repetition keeps the settings that were added to a connector meanwhile. */
-async function withStoredSettings(service: ConnectRestClient, planned: PlannedConnector): Promise<PlannedConnector> {
-  const { name, config } = planned;
-  const stored = await service.request<ConnectorConfig>("GET", `${pathOf(name)}/config`).catch((error: unknown) => {
+function storedConfigOf(service: ConnectRestClient, name: string): Promise<ConnectorConfig | undefined> {
+  return service.request<ConnectorConfig>("GET", `${pathOf(name)}/config`).catch((error: unknown) => {
     if (error instanceof WorkerResponseError && error.status === 404) return undefined;
     throw error;
   });
-  if (stored === undefined) return planned;
-  if (stored["connector.class"] !== config["connector.class"])
-    throw new StartError(`${name} is a ${stored["connector.class"]} connector already. Choose another name.`);
-  const { "topics.regex": _, ...withoutTopics } = config;
-  return { name, config: { ...stored, ...(stored.topics || stored["topics.regex"] ? withoutTopics : config) } };
 }
 
 async function errorsOf(service: ConnectRestClient, { name, config }: PlannedConnector): Promise<string[]> {

@@ -89,3 +89,12 @@ test("a comparison with too many differences ends, and says that it is not compl
   const { differences, isComplete } = await compareTable(sides);
   assert.deepEqual([differences.length, isComplete], [differencesMax, false]);
 });
+
+test("a second row with the key of a source's row is extra, and has that row's record, so a repair deletes no right row", async () => {
+  const { sides } = openTable(1);
+  sides.copy.stored = async function* () {
+    yield ["old", "other"].map((content) => ({ name: "0", content }));
+  };
+  const { differences } = await compareTable(sides);
+  assert.deepEqual(differences, [{ kind: "extra", name: "0", record: recordOf(["0", "old"]) }]);
+});

@@ -31,7 +31,7 @@ export interface TableAndCopy {
 export interface RowDifference {
   readonly kind: "missing" | "changed" | "extra";
   readonly name: string;
-  /** That of the source's row, which an extra row lacks. */
+  /** That of the source's row. An extra row has it only if the copy has its key twice. */
   readonly record: RecordBytes | undefined;
 }
 
@@ -108,6 +108,8 @@ async function findDifferences(
       if (row.mayBeForeign) foreign.add(row.name);
     }
   const differences: RowDifference[] = [];
+  /** The source's rows whose keys the copy has again. A tombstone would delete them in all copies. */
+  const repeated = new Map<string, RecordBytes | undefined>();
   let [bytes, isComplete] = [0, true];
   const add = (difference: RowDifference): void => {
     isComplete &&= !isFull(differences.length, bytes);
@@ -123,9 +125,10 @@ async function findDifferences(
       const equalAt = digests.lastIndexOf(digestOf(row));
       if (equalAt < 0) add({ kind: digests.length > 0 ? "changed" : "missing", name, record: records[at] });
       digests.splice(equalAt, 1);
+      if (digests.length > 0 && records[at]?.key) repeated.set(name, records[at]);
     }
   for (const [name, digests] of stored)
-    if (!foreign.has(name)) for (const _ of digests) add({ kind: "extra", name, record: undefined });
+    if (!foreign.has(name)) for (const _ of digests) add({ kind: "extra", name, record: repeated.get(name) });
   return { differences, isComplete };
 }
 

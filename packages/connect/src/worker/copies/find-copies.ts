@@ -70,11 +70,11 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
     name,
     hide: sink.hide,
     async offsets() {
+      if (!isStarted) throw new Error(`It does not run: samsa connect resume ${name}`);
       const all = await fetchGroupOffsets(setup.kafka, sinkGroupId(name, sink.framework));
       return new Map(all.flatMap((each) => (each.topic === topic ? [[each.partition, each.offset]] : [])));
     },
     async open(table, sample) {
-      if (!isStarted) throw new Error(`It does not run: samsa connect resume ${name}`);
       if (sink.errors.length > 0) throw new Error("Its configuration has errors.");
       const context = createConnectorContext({ ...setup, configuration: sink, connectorName: name, signal });
       await using stack = new AsyncDisposableStack();

@@ -15,7 +15,7 @@ import { sleepOrThrow } from "../../tasks/task-context.ts";
 import type { WorkerContext } from "../connector-setup.ts";
 import { requestSnapshot } from "../request-snapshot.ts";
 import { compareTable, type TableAndCopy, type TableComparison, withoutChangedRows } from "./compare-table.ts";
-import { type Copy, findCopies } from "./find-copies.ts";
+import { type Copy, findCopies, type SkippedCopy } from "./find-copies.ts";
 import { createRecordEncoder, type RecordEncoder, tombstoneOf } from "./record-bytes.ts";
 import type { CopyResult } from "./verification-report.ts";
 
@@ -46,16 +46,23 @@ export async function verifyTable(options: VerificationOptions, table: DatabaseT
   });
   if (source.framework.transforms.length > 0)
     return [resultOf("", { state: "skipped", reason: "The source transforms the rows." })];
+  const verifyCopy = async (copy: Copy | SkippedCopy): Promise<CopyResult> => {
+    if ("reason" in copy) return resultOf(copy.name, { state: "skipped", reason: copy.reason });
+    const outcome = await new CopyVerification(options, table, copy).run().catch((error: unknown): Outcome => {
+      signal.throwIfAborted();
+      return { state: "failed", reason: source.hide(copy.hide(messageWithCauses(error))) };
+    });
+    return resultOf(copy.name, outcome);
+  };
+  const copies = await findCopies(setup, table.topic, signal);
   const results: CopyResult[] = [];
-  for (const copy of await findCopies(setup, table.topic, signal)) {
-    const outcome: Outcome =
-      "reason" in copy
-        ? { state: "skipped", reason: copy.reason }
-        : await new CopyVerification(options, table, copy).run().catch((error: unknown) => {
-            signal.throwIfAborted();
-            return { state: "failed", reason: source.hide(copy.hide(messageWithCauses(error))) };
-          });
-    results.push(resultOf(copy.name, outcome));
+  for (const copy of copies) results.push(await verifyCopy(copy));
+  // A key that is extra in one copy can be that of a right row in another, such as 7.0 and 7.00.
+  const deletedAt = results.findLastIndex(({ differences }) => differences?.some(({ kind }) => kind === "extra"));
+  for (const [at, copy] of copies.entries()) {
+    if (!options.repairs || at >= deletedAt || results[at]?.state === "failed") continue;
+    const again = await verifyCopy(copy);
+    if (again.state !== "equal") results[at] = again;
   }
   return results.length > 0 ? results : [resultOf("", { state: "skipped", reason: "No sink or table has its topic." })];
 }
@@ -109,7 +116,8 @@ class CopyVerification {
 
   /** Returns the comparison after the last repair. */
   async #repair(sides: TableAndCopy, keySchema: Schema | undefined, first: TableComparison): Promise<TableComparison> {
-    const namesOf = ({ differences }: TableComparison): string => String(differences.map(({ name }) => name).sort());
+    const namesOf = ({ differences }: TableComparison): string =>
+      String(differences.map(({ kind, name }) => kind + name).sort());
     const { connector } = this.#options.source;
     let last = first;
     if (keySchema === undefined || (!first.isComplete && "checkSnapshotRequest" in connector)) {
