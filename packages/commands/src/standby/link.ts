@@ -56,13 +56,18 @@ export class Link {
     this.#write(text);
   };
 
-  /** Rejects with `StartError` if the standby is not Samsa, or is the source. */
+  /** Rejects with `StartError` if the source cannot be reached, or if the standby is not Samsa or is the source. */
   async check(): Promise<void> {
     const identityOf = async (client: BackupClient): Promise<string[]> => {
       const { clusterId, brokers } = await client.cluster.uncachedMetadata([], client.deadline());
       // Containers and Helm charts can give two clusters the same id.
       return Array.from(brokers.values(), ({ host, port }) => `${clusterId} ${host}:${port}`);
     };
+    await this.source.kafka.connect().catch((error: unknown) => {
+      throw new StartError(
+        `The source cannot be reached. ${problemOf(error)}\n--from has its address, and --from-config its TLS and login.`,
+      );
+    });
     await this.standby.supportingBrokers();
     const own = await identityOf(this.standby);
     if ((await identityOf(this.source)).some((broker) => own.includes(broker)))

@@ -15,7 +15,7 @@ import { formatTruncatedList } from "../backup/restore-plan.ts";
 import { retentionPauseOf, untilAllBrokersHave } from "../backup/restore-topics.ts";
 import { runningConnectorNames } from "../backup/saved-records.ts";
 import { StartError } from "../calling/start-error.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -81,6 +81,7 @@ export async function promote(
     isForced: last === undefined,
     completeTimestamp: completeMs ?? null,
     incompleteTopics: namesOf((topic) => !isCurrent(topic)),
+    groups: last?.groups.map(({ groupId }) => groupId) ?? null,
     abortedTransactions,
     pausedConnectors,
     pausedRetention: opened.filter(({ retentionResumeMs }) => retentionResumeMs > 0).map(({ name }) => name),
@@ -93,9 +94,12 @@ export async function promote(
       lines.push(
         `Records and group offsets are complete up to ${formatTimestamp(completeMs)}, ${readableDuration(Math.max(0, nowMs - completeMs))} ago. Later ones may be lost.`,
       );
+    // The source hides groups without an error.
+    if (result.groups?.length === 0) lines.push("No group with offsets in these topics is visible in the source.");
     const notes: [readonly string[], string][] = [
+      [result.groups ?? [], "These groups continue at their offsets"],
       [result.incompleteTopics, "These topics were stopped or in their first copy, and may lack more"],
-      [abortedTransactions, "Open transactions were aborted in"],
+      [abortedTransactions, "Open transactions were aborted, so their producers must not commit them in the source"],
       [pausedConnectors, "These connectors are paused. Stop them in the source, then run samsa connect resume NAME"],
       [result.pausedRetention, "Retention resumes within a day in"],
       [
@@ -116,6 +120,7 @@ function refuse(error: unknown): never {
 
 async function lastRounds(terminal: Terminal, link: Link): Promise<Round> {
   await link.check();
+  await refuseOtherSource(link);
   const follower = new Follower(link);
   const first = await completeRound(terminal, link, follower);
   const [problem] = await follower.copySettings();
@@ -134,6 +139,19 @@ async function lastRounds(terminal: Terminal, link: Link): Promise<Round> {
       `Stop the groups that still commit offsets in the source: ${formatTruncatedList(moved.map(({ groupId }) => groupId))}.`,
     );
   return second;
+}
+
+/** A round would copy the topics of a mistaken cluster, and skip the standby's. */
+async function refuseOtherSource({ source, standby, selection }: Link): Promise<void> {
+  const { clusterId } = await source.cluster.uncachedMetadata([], source.deadline());
+  const names = [...(await standby.exportMetadata("any")).standbyTopics]
+    .filter(([, topic]) => topic.source?.startsWith(`${clusterId}/`) === false)
+    .map(([name]) => name)
+    .filter((name) => selection.length === 0 || selection.some((text) => compileAnchoredPattern(text).test(name)));
+  if (names.length > 0)
+    throw new StartError(
+      `These topics are not copies of the cluster at --from: ${formatTruncatedList(names)}. Correct it, or choose other topics with --topics.`,
+    );
 }
 
 /** Repeats rounds while they make progress. Rejects if something stands in the way of a promotion without loss. */

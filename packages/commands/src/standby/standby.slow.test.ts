@@ -125,6 +125,14 @@ async function rangeOf(kafka: Kafka, topic: string): Promise<unknown[]> {
   return [await find("earliest"), await find("latest")];
 }
 
+async function metricsOf({ standby }: Pair): Promise<{ completeMs: number; stopped: number }> {
+  const process = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: 0 };
+  let page = "";
+  for await (const piece of standby.nodeOf(1).metrics(process) ?? []) page += piece;
+  const read = (name: string) => Number(new RegExp(`^samsa_standby_${name} (.+)$`, "m").exec(page)?.[1]);
+  return { completeMs: Math.round(read("complete_timestamp_seconds") * 1000), stopped: read("stopped_topics") };
+}
+
 async function settingOf(admin: Admin, name: string, key: string): Promise<unknown> {
   return (await admin.configs.describe([{ type: "topic", name }], { keys: [key] }))[0]?.configs?.[0]?.value;
 }
@@ -335,7 +343,7 @@ test("a planned promotion refuses while the source has clients, is unreachable o
     isWriting = false;
     await writing;
     pair.source.kill(11);
-    assert.match(await pair.promote("--topics", "payments"), /Nothing is promoted.*--force/s);
+    assert.match(await pair.promote("--topics", "payments"), /promoted. The source cannot be reached.*--force/s);
     assert.deepEqual(await pair.states(), ["orders promoted", "payments copying"]);
     const own = await pair.standby.samsa("standby", "follow", "--from", pair.standby.bootstrapServers.join());
     assert.match(own.stderr, /name the same cluster/);
@@ -399,4 +407,68 @@ test("an emptied source follows its promoted standby, although producer ids of b
     assert.equal(code, 0, stderr);
     await transact(from, "g");
     assert.deepEqual(await read(from, "orders"), ["0@0=a", "0@10=f", "0@12=g", "0@2=b", "0@6=d"]);
+  }));
+
+test("the metrics have the time of the last complete round and the stopped topics, and end with the promotion", () =>
+  withPair(1, async (pair) => {
+    const { clock } = pair.to.cluster.world;
+    for (const name of ["drafts", "orders"]) await pair.create(name);
+    const stop = pair.follow();
+    await pair.until(() => pair.states(), ["drafts following", "orders following"]);
+    assert.equal((await metricsOf(pair)).stopped, 0);
+    await pair.from.admin().topics.delete(["drafts"]);
+    await pair.standby.pause(30_000);
+    await stop();
+    const stoppedMs = clock.nowMs();
+    await pair.standby.pause(30_000);
+    const { completeMs, stopped } = await metricsOf(pair);
+    assert(completeMs <= stoppedMs && completeMs > stoppedMs - 12_000, `${stoppedMs - completeMs} ms`);
+    assert.equal(stopped, 1);
+    await pair.standby.samsa("standby", "promote", "--force");
+    assert.deepEqual(await metricsOf(pair), { completeMs: Number.NaN, stopped: Number.NaN });
+  }));
+
+test("a planned promotion refuses if --from is not the source of the copies, and creates no topics of that cluster", () =>
+  withPair(1, async (pair) => {
+    await pair.create("unrelated");
+    const configs = { "samsa.standby.source": "other-cluster/topic-id" };
+    requireAllSucceeded(await pair.to.admin().topics.create([{ name: "orders", configs }]));
+    for (const selection of [[], ["--topics", "orders"]])
+      assert.match(
+        await pair.promote(...selection),
+        /Nothing is promoted.*not copies of the cluster at --from: orders/,
+      );
+    assert.deepEqual(await pair.states(), ["orders copying"]);
+  }));
+
+test("a planned promotion names the groups that move, and aborts an open transaction without its offsets", () =>
+  withPair(1, async (pair) => {
+    const { from, to } = pair;
+    for (const name of ["input", "lonely", "output"]) await pair.create(name);
+    await pair.write("input", ["a", "b"]);
+    await commit(from, "job", "input", 1);
+    const sent = Promise.withResolvers<void>();
+    const open = from.producer({ transactionalId: "job" }).transaction(async (transaction) => {
+      await transaction.send("output", { value: "open" });
+      const group = { groupId: "job", memberId: "", instanceId: null, generation: -1 };
+      await transaction.commitOffsets(group, [{ topic: "input", partition: 0, offset: 2 }]);
+      sent.resolve();
+      await new Promise(() => {});
+    });
+    open.catch(sent.reject);
+    await sent.promise;
+    assert.match(await pair.promote("--topics", "lonely"), /No group with offsets in these topics is visible/);
+    assert.match(await pair.promote(), /continue at their offsets: job\.\n.*must not commit.*output-0/);
+    await to.producer({ transactionalId: "job" }).transaction((again) => again.send("output", { value: "b" }));
+    assert.deepEqual(await read(to, "output"), ["0@2=b"]);
+    assert.deepEqual(await offsetsOf(to, "job"), [1]);
+  }));
+
+test("a marker of the cluster's own producer takes no offset in a topic that is being restored", () =>
+  withPair(1, async ({ to }) => {
+    const [admin, name, key] = [to.admin(), "orders", "samsa.restore.unfinished"];
+    requireAllSucceeded(await admin.topics.create([{ name, configs: { [key]: "backup" } }]));
+    await admin.transactions.abort({ topic: name, partition: 0, producerId: 5, producerEpoch: 0, coordinatorEpoch: 0 });
+    requireAllSucceeded(await admin.configs.alter([{ type: "topic", name, remove: [key] }]));
+    assert.deepEqual(await rangeOf(to, name), [0, 0]);
   }));

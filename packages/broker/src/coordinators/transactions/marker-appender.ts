@@ -41,7 +41,7 @@ export class TransactionMarkerAppender {
     const leaderError = partition.checkLeader(-1);
     if (leaderError !== errorCode.NONE) return leaderError;
     // A marker would take the offset of a copied record. This cluster's producers have written nothing there.
-    if (partition.log.config.isStandby)
+    if (partition.log.config.isBeingRestored)
       return marker.producerId < remappedProducerIdBase ? errorCode.NONE : partition.checkRestored();
     if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
     admission.transactionEnds(marker.producerId);

@@ -141,7 +141,7 @@ async function shakeHands(connection: BrokerConnection, mechanism: string): Prom
   const offered = await connection.call(handshakeApi, () => ({ mechanism }));
   if (offered.errorCode === errorCode.NONE) return;
   const where = formatBrokerAddress(connection.address);
-  const message = `${where} does not support ${mechanism}; it supports: ${offered.mechanisms.join(", ")}`;
+  const message = `${where} does not support ${mechanism}; it supports: ${offered.mechanisms.join(", ") || "no SASL login"}`;
   throw new KafkaError("UNSUPPORTED_SASL_MECHANISM", message);
 }
 
