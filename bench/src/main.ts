@@ -20,6 +20,7 @@
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
  *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]
  *   npm run bench -- backup           MB/s and memory of a backup and a restore, for 1 GB and 10 GB; [quick]
+ *   npm run bench -- standby          CPU beside MirrorMaker 2, memory, and the lag with 1,000 partitions; [quick]
  *   npm run bench -- web              memory and CPU of web pages that wait for records; [quick]
  *   npm run bench -- codec            our codecs against other npm clients'
  *   npm run bench -- import           what importing `samsa` and startNode() cost
@@ -55,6 +56,12 @@ switch (name) {
     const { runBackupBench } = await import("./backup.ts");
     useTemporaryDirectory();
     await runBackupBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "standby": {
+    const { runStandbyBench } = await import("./standby.ts");
+    useTemporaryDirectory();
+    await runStandbyBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "groups": {

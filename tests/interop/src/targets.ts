@@ -53,8 +53,8 @@ export function kafkaConnectWorker(configFile: string, program: ConnectProgram =
 }
 
 /** MirrorMaker 2 with the workers that it starts itself. */
-export function kafkaMirrorMaker(configFile: string): [string, string[]] {
-  return connectProgram("org.apache.kafka.connect.mirror.MirrorMaker", configFile);
+export function kafkaMirrorMaker(configFile: string, program: ConnectProgram = {}): [string, string[]] {
+  return connectProgram("org.apache.kafka.connect.mirror.MirrorMaker", configFile, program);
 }
 
 function connectProgram(
