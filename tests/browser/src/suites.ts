@@ -15,5 +15,7 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
     const name = basename(file);
     const suite = { name, file, brokers: ["samsa", "apache-kafka"] } as const;
     if (core.includes(name)) return { ...suite, needs: ["chromium"], core: true };
+    // Only Samsa can be a standby.
+    if (name === "standby") return { ...suite, needs: ["chromium"], brokers: ["samsa"] };
     return { ...suite, needs: ["chromium", "kafka", ...(otherNeeds[name] ?? [])] };
   });

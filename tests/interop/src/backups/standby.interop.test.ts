@@ -1,4 +1,4 @@
-/** `samsa standby` with real processes: Apache Kafka as the source, and a source with TLS and logins. */
+/** `samsa standby` with real processes: Apache Kafka is the source. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -67,13 +67,10 @@ async function readWithKcat(
   return lines.filter((line) => line !== "").toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
 }
 
-for (const [version, nodes] of [
-  [olderKafkaVersion, 1],
-  [kafkaVersion, 3],
-] as const)
-  test(`Kafka ${version} is copied with its offsets under transactional load, through kills of the follower${nodes > 1 ? " and of leaders on both sides" : ""}`, async (context) => {
-    const { source, standby, from, to, follow, promote } = await startPair(context, nodes, version);
-    await from.admin().topics.create([{ name: "orders", partitions: 3, replicationFactor: nodes }]);
+for (const version of [olderKafkaVersion, kafkaVersion])
+  test(`Kafka ${version} is copied with its offsets under transactional load, through kills of the follower and of leaders on both sides`, async (context) => {
+    const { source, standby, from, to, follow, promote } = await startPair(context, 3, version);
+    await from.admin().topics.create([{ name: "orders", partitions: 3, replicationFactor: 3 }]);
     let follower = follow();
     let committed = 0;
     let isWriting = true;
@@ -109,9 +106,9 @@ for (const [version, nodes] of [
       ] as const) {
         await progress();
         const leader = (await kafka.admin().topics.describe(["orders"]))[0]?.partitions?.[0]?.leader ?? -1;
-        if (nodes > 1) await cluster.kill(leader);
+        await cluster.kill(leader);
         await progress();
-        if (nodes > 1) await cluster.start(leader, kind);
+        await cluster.start(leader, kind);
         await cluster.whenInSync(kafka, ["orders"]);
         await follower.end("SIGKILL");
         await progress();
