@@ -10,7 +10,7 @@ export interface GroupOffsets extends GroupBackup {
 }
 
 /** The groups that could be read. `onError` gets the reasons for the others. */
-export async function readGroups(
+async function readGroups(
   admin: Admin,
   onError: (error: unknown) => void,
   isWanted: (groupId: string) => boolean = () => true,

@@ -1,3 +1,4 @@
+/** Float keys as the first release wrote them. */
 import { shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../connector/index.ts";
 
