@@ -38,7 +38,8 @@ test("each guide has tested steps, unless it is listed here", () => {
   const examplesInOtherTests = ["client", "moving", "streams", "streams-examples", "streams-processors", "testing"];
   const needOtherSystems = ["docker", "platforms", "production", "apache-kafka"];
   const withoutSteps = ["concepts", "health", "server-access", "streams-running"];
-  const listed = [...examplesInOtherTests, ...needOtherSystems, ...withoutSteps];
+  const runAsDrills = ["standby"];
+  const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))
     assert(stepsOf(read(page)).length > 0 || listed.includes(basename(page, ".md")), page);
 });
