@@ -64,10 +64,12 @@ export function initialOffsetProperties(starts: ReadonlyMap<number, number>): Re
   return { [initialOffsetsProperty]: JSON.stringify([...starts]) };
 }
 
-/** Whether the table is still empty, and its topic had lost records when the table was created. */
+/** Whether the table has read nothing yet, and its topic had lost records by then. A commit can have only offsets. */
 export function beginsAfterDeletedRecords(metadata: TableMetadata): boolean {
   const starts: [number, number][] = JSON.parse(metadata.properties[initialOffsetsProperty] ?? "[]");
-  return committedOffsetsOf(metadata).size === 0 && starts.some(([, offset]) => offset > 0);
+  const committed = committedOffsetsOf(metadata);
+  const hasRead = starts.some(([partition, offset]) => (committed.get(partition) ?? 0) > offset);
+  return !hasRead && starts.some(([, offset]) => offset > 0);
 }
 
 /** A partition without an initial offset is newer than the table, or was offline. It counts from offset 0. */
