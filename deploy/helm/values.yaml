@@ -17,7 +17,6 @@ clusterDomain: cluster.local
 
 # Servers on each node, from: registry, connect, sql, tables, web.
 # Several nodes with tables need one location: samsa.tables.location in `config`, such as s3://lake/tables.
-# Otherwise each pod writes its own tables, which are lost with its volume.
 servers: []
 
 # The protocol of the listeners BROKER and CONTROLLER. With PLAINTEXT, every pod that reaches them has full access.

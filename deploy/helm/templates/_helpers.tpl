@@ -104,7 +104,7 @@ volumes:
 {{- else }}{{ . }}{{ end }}
 {{- end }}
 
-{{/* Not empty if each pod would write its own tables. Released values must still install, so it is not refused. */}}
+{{/* Not empty if each pod would write its own tables. A release that runs this way can still be upgraded. */}}
 {{- define "samsa.tablesPerPod" -}}
 {{- $location := get .Values.config "samsa.tables.location" }}
 {{- $isShared := regexMatch "^(s3|https?)://" $location }}
@@ -121,6 +121,9 @@ volumes:
 {{- end }}
 {{- if and (.Values.external).domain (not (.Values.tls).secretName) }}
 {{- fail "external.domain requires tls.secretName, because everybody who reaches the listener would have full access." }}
+{{- end }}
+{{- if and .Release.IsInstall (include "samsa.tablesPerPod" .) }}
+{{- fail "Each pod would write its own tables. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts." }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $installed := index .metadata.annotations "samsa/controllers" }}

@@ -24,15 +24,15 @@ test("the Helm chart installs, does a rolling restart with slow followers, and s
 test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
 
-test("the Helm chart accepts the values of 0.5: tables without a shared location, and listeners that it ignored", async () => {
+test("the Helm chart upgrades tables without a shared location but does not install them, and accepts the listeners that 0.5 ignored", async () => {
   const chart = join(import.meta.dirname, "../../../../deploy/helm");
-  const rendered = async (values: string) => {
-    const args = ["install", "kafka", chart, "--dry-run=client", `--set=image=samsa,${values}`];
+  const rendered = async (values: string, ...options: string[]) => {
+    const args = ["template", "kafka", chart, `--set=image=samsa,${values}`, ...options];
     return String((await run(join(paths.kubernetes, "bin/helm"), args, { env: { KUBECONFIG: "/dev/null" } })).stdout);
   };
-  const warning = /Each pod writes its own tables/;
-  assert.match(await rendered("servers={tables}"), warning);
-  assert.doesNotMatch(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), warning);
+  await assert.rejects(rendered("servers={tables}"), /Each pod would write its own tables/);
+  assert.match(await rendered("servers={tables}", "--is-upgrade"), /kind: StatefulSet/);
+  assert.match(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), /s3:\/\/lake\/t/);
   assert.match(await rendered("config.listeners=PLAINTEXT://:9092"), /KAFKA_LISTENERS='BROKER:\/\/:9092'/);
   assert.match(await rendered("config.listeners={BROKER://:9092,USERS://:9094}"), /KAFKA_LISTENERS='BROKER.*,USERS/);
 });
