@@ -244,7 +244,7 @@ export class TableMappings extends CatalogTableMappings {
         createProblem(
           "column-omitted",
           formatTableName(shape),
-          `Changes of $formatTableName(shape)lack the generated columns $names. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
+          `Changes of ${formatTableName(shape)} lack the generated columns ${names}. Set reselect.generated.columns=true and request a snapshot, or list them in column.exclude.list.`,
         ),
       );
     } else if (names !== "" && shape.identity.length === 0) raise(generatedWithoutKeyProblem(shape, names));
