@@ -109,6 +109,11 @@ export const suites: readonly Suite[] = [
   { name: "database-setups", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "database-events", needs: ["postgres-server"], brokers: ["samsa"], core: true },
   { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"], brokers: ["samsa"] },
+  {
+    name: "verified-copies",
+    needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"],
+    brokers: ["samsa"],
+  },
   { name: "database-partitions", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-names", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "database-truncates", needs: ["postgres-server"], brokers: ["samsa"] },
