@@ -238,7 +238,7 @@ else {
       await context.test(`the data flow graph leads to the error of the retrying Redis sink, by ${input}`, async () => {
         const page = await openPage("/topics");
         await activate(page, link(page, "Data flow"));
-        await activate(page, page.getByRole("link", { name: "Connector Retrying cache" }));
+        await activate(page, page.getByRole("link", { name: "Redis Retrying cache" }));
         await page.getByRole("region", { name: "State" }).getByText("Redis cannot be reached").waitFor();
         await activate(page, link(page, "topic TOTALS"));
         await page.getByRole("navigation", { name: "Neighbours" }).getByText("Retrying").waitFor();

@@ -121,6 +121,8 @@ test("samsa health finds no problem on a development node, and reports failed co
       assert.match(finding.cause, /^The connector copy has failed: .*orders/);
       await admin.records.delete([{ topic: "orders", partition: 0, offset: 1 }]);
       await operator.follow(finding);
+      // The repair has deleted a record that the sink never stored.
+      await operator.follow(await operator.finds("records-missed"));
       await operator.finds();
     },
   );
@@ -133,6 +135,7 @@ test("samsa health finds no problem on a development node, and reports failed co
     const finding = await operator.finds("query-failed");
     assert.match(await operator.follow(finding), /ERROR/);
     await admin.topics.create([{ name: "clicks" }]);
+    await operator.follow(await operator.finds("log-replaced"));
     await operator.finds();
   });
 

@@ -147,8 +147,9 @@ test("every Prometheus metric has samples, and the values match the generated lo
     for (const name of names.split(" "))
       if ((await valuesOf(`${prefix}_${name}`)).length === 0) missing.push(`${prefix}_${name}`);
   assert.deepEqual(missing, []);
-  assert.deepEqual(await valuesOf('sum(kafka_server_brokertopicmetrics_messagesin_total{topic="orders"})'), [1000]);
-  assert.deepEqual(await valuesOf('sum(kafka_topic_partition_current_offset{topic="orders"})'), [1000]);
+  // Prometheus scrapes each node at another time.
+  for (const name of ["kafka_server_brokertopicmetrics_messagesin_total", "kafka_topic_partition_current_offset"])
+    await until(`1,000 records in ${name}`, async () => (await valuesOf(`sum(${name}{topic="orders"})`))[0] === 1000);
   assert.deepEqual(await valuesOf("sum(kafka_controller_kafkacontroller_activecontrollercount)"), [1]);
 });
 
