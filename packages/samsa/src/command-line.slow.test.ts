@@ -56,7 +56,7 @@ test("samsa storage generates a cluster id, formats and describes directories, a
     "server.properties",
   );
   assert.equal(
-    byNpm.stderr.split("\n")[1],
+    byNpm.stderr.trimEnd().split("\n").at(-1),
     `  npx samsa storage format --config ${config} --cluster-id "$(npx samsa storage random-uuid)" --standalone`,
   );
   const undecided = samsa("storage", "format", "-c", config, "-t", id.output.trim());
