@@ -82,6 +82,8 @@ export async function buildClientForPages(outdir) {
     dir: outdir,
     format: "esm",
     chunkFileNames: "[name]-[hash].js",
+    // What every page loads is one file, which compresses better than twenty.
+    codeSplitting: { groups: [{ name: "core", tags: ["$initial"] }] },
     minify: "dce-only",
     comments: false,
   });
