@@ -9,8 +9,16 @@ import type { Page } from "playwright-core";
 /** More than the number of focusable elements on any tested page. */
 const stepsMax = 80;
 
+/** A colour in the middle of an animation says nothing about the page's contrast. */
+const stopAnimations = `{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync("*, *::before, *::after { animation: none !important; transition: none !important; }");
+  document.adoptedStyleSheets.push(sheet);
+}`;
+
 export async function checkAccessibility(page: Page): Promise<void> {
   await page.evaluate(axe.source);
+  await page.evaluate(stopAnimations);
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     for (const width of [1280, 390]) {
