@@ -157,7 +157,7 @@ export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
     }
 
     async function crashBeforeWork(): Promise<void> {
-      stage.explain("Ada reads the next order. This time she tells the broker first, and cooks later.");
+      stage.explain("Ada reads the next order. This time she tells the broker before she cooks.");
       const order = await take();
       await commit(order);
       await stage.pause(`The broker has noted that the ${order.value} is made. Ada has only just begun.`);
