@@ -2,6 +2,7 @@
  * Runs a push query. Its graph runs in this process only, with its state in memory, and reads the topics itself. So it
  * starts immediately, and leaves nothing in the cluster.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
@@ -71,6 +72,8 @@ export async function* runPushQuery(
   const driver = test(builder, { keepsWritten: false });
   const sources = sourcesReadByStep(step);
   const starts = startsOf(sources, from);
+  const envelopeTopics = new Set(sources.filter(({ envelope }) => envelope === "DEBEZIUM").map(({ topic }) => topic));
+  let previous: ResultRow[] = [];
   let count = 0;
   try {
     for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal, log })) {
@@ -83,8 +86,11 @@ export async function* runPushQuery(
         driver.topic(topic, raw).send(record);
         while (topicsToCheck.length > 0) await checkCompaction(topicsToCheck.pop() as string);
         const emitted = results.splice(0);
+        // A database's deletion is a change event and then a tombstone.
+        const isRepeated = !value && envelopeTopics.has(topic) && isDeepStrictEqual(emitted, previous);
+        previous = emitted;
         // Old records were only read to build the tables.
-        if (isOld && from === "latest") continue;
+        if (isRepeated || (isOld && from === "latest")) continue;
         for (const result of emitted) {
           yield result;
           if (++count >= limit) return;

@@ -84,3 +84,21 @@ test("a query returns a table's tombstone with its key and window", async () => 
     "SELECT id, WINDOWSTART, SUM(v) FROM sums WINDOW TUMBLING (SIZE 4 MILLISECONDS) GROUP BY id HAVING SUM(v) > 0 EMIT CHANGES LIMIT 2;";
   assert.deepEqual(await changes(sums), [{ columns: [7, 4, 1] }, { columns: [7, 4, null], isDeletion: true }]);
 });
+
+test("a push query over change events returns each deletion once, with or without its tombstone", async () => {
+  await service.execute(
+    "CREATE TABLE db (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='db', PARTITIONS=1, FORMAT='JSON', ENVELOPE='DEBEZIUM');",
+    session,
+  );
+  const send = (id: number, op?: string) => {
+    const event = { op, source: {}, before: null, after: op === "c" ? { id, v: 5 } : null };
+    const value = op === undefined ? null : Buffer.from(JSON.stringify(event));
+    return producer.send("db", { key: Buffer.from(JSON.stringify({ id })), value });
+  };
+  await Promise.all([send(1, "c"), send(2, "c"), send(1, "d"), send(1), send(2), send(3, "c")]);
+  assert.deepEqual((await changes("SELECT * FROM db EMIT CHANGES LIMIT 5;")).slice(2), [
+    { columns: [1, null], isDeletion: true },
+    { columns: [2, null], isDeletion: true },
+    { columns: [3, 5] },
+  ]);
+});
