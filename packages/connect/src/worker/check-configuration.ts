@@ -25,6 +25,10 @@ export async function validateConfiguration(
     setup.logger.warn(hide(`The connector ${name} ignores ${setting}. ${message}`));
   const loops = connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : [];
   const errors = loops.map((each) => ({ ...each, message: hide(each.message) }));
+  if (checksTargets && configuration.own["iceberg.tables"] === true && (await lacksTablesLocation(setup))) {
+    const message = "No broker writes tables. Start a node with --tables LOCATION.";
+    errors.push({ setting: "iceberg.tables", message });
+  }
   const check = connector.check?.bind(connector) ?? (checksTargets ? targetCheckOf(connector) : undefined);
   if (errors.length > 0 || check === undefined) return errors;
   const late = new AbortController();
@@ -39,6 +43,15 @@ export async function validateConfiguration(
   } finally {
     timer.cancel();
   }
+}
+
+/** A broker that does not show its settings may have one. */
+async function lacksTablesLocation({ kafka }: WorkerContext): Promise<boolean> {
+  const { cluster, configs } = kafka.admin();
+  const { brokers } = await cluster.describe();
+  const resources = brokers.map(({ id }) => ({ type: "broker", name: String(id) }) as const);
+  const described = await configs.describe(resources, { keys: ["samsa.tables.location"] });
+  return described.every((broker) => broker.configs?.length === 0);
 }
 
 /** A row sink can be created while its target is down, so this check is only made on request. */
