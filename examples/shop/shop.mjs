@@ -47,7 +47,8 @@ async function runShop(cleanups, signal) {
 
   const { samsa, addresses, firstRecordOf } = await startSamsa(cleanups, folder, process.argv.slice(2), signal);
 
-  await samsa("connect", "copy", "shop", postgres.url, "table.include.list=public.orders", "--to", "tables");
+  const settings = ["table.include.list=public.orders", "value.converter=avro"];
+  await samsa("connect", "copy", "shop", postgres.url, ...settings, "--to", "tables");
   // This drops the replication slot, which would keep the database's log for ever.
   cleanups.defer(() => samsa("connect", "remove", "shop"));
   // SQL takes the columns and their types from a record.
