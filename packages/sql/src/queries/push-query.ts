@@ -2,7 +2,6 @@
  * Runs a push query. Its graph runs in this process only, with its state in memory, and reads the topics itself. So it
  * starts immediately, and leaves nothing in the cluster.
  */
-import { isDeepStrictEqual } from "node:util";
 import type { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
@@ -14,6 +13,7 @@ import { keyWithoutWindow, loadRecordSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { ResultRow } from "../service/engine.ts";
 import type { DataSource } from "../sources/source.ts";
+import { isSameValue } from "../values/comparing.ts";
 import { createCompactionCheck } from "./running/compacted-topics.ts";
 import { readTopicRecords, type StartPositions } from "./topic-records.ts";
 
@@ -36,6 +36,10 @@ function startsOf(sources: readonly DataSource[], from: PushQueryOptions["from"]
 }
 
 const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uint8Array> };
+
+function isDeletedIn(rows: readonly ResultRow[], { columns, isDeletion }: ResultRow): boolean {
+  return isDeletion === true && rows.some((row) => row.isDeletion && isSameValue(row.columns, columns));
+}
 
 /** A slow consumer pauses the reading of the topics, so rows do not accumulate. */
 export async function* runPushQuery(
@@ -87,7 +91,7 @@ export async function* runPushQuery(
         while (topicsToCheck.length > 0) await checkCompaction(topicsToCheck.pop() as string);
         const emitted = results.splice(0);
         // A database's deletion is a change event and then a tombstone.
-        const isRepeated = !value && envelopeTopics.has(topic) && isDeepStrictEqual(emitted, previous);
+        const isRepeated = !value && envelopeTopics.has(topic) && emitted.every((row) => isDeletedIn(previous, row));
         previous = emitted;
         // Old records were only read to build the tables.
         if (isRepeated || (isOld && from === "latest")) continue;
