@@ -22,9 +22,9 @@ export function drill(page: string, title: string, body: (drill: Drill) => Promi
 }
 
 /** One node without TLS, with its data in the folder `name`. */
-export async function startCluster(drill: Drill, name: string) {
+export async function startCluster(drill: Drill, name: string, args: readonly string[] = []) {
   const [port] = await freePorts(2);
-  const node = await drill.startNode(["start", "--port", String(port), "--override", `log.dirs=${name}`]);
+  const node = await drill.startNode(["start", "--port", String(port), "--override", `log.dirs=${name}`, ...args]);
   const brokers = `127.0.0.1:${port}`;
   const samsa = (args: readonly string[], options?: Parameters<Drill["samsa"]>[1]) =>
     drill.samsa([...args, "--bootstrap-server", brokers], options);
@@ -81,16 +81,17 @@ export class Drill implements AsyncDisposable {
     return `${stdout}${stderr}`;
   }
 
-  /** Starts `samsa`, which is killed at the end of the drill. */
-  spawn(args: readonly string[]): Daemon {
-    const daemon = startDaemon(...samsaCommand(args), this.#processOptions());
+  /** Starts `samsa`, which is killed at the end of the drill. `launcher`: a command that executes its arguments. */
+  spawn(args: readonly string[], launcher: readonly string[] = []): Daemon {
+    const [command = "", ...words] = [...launcher, ...samsaCommand(args).flat()];
+    const daemon = startDaemon(command, words, this.#processOptions());
     this.#daemons.push(daemon);
     return daemon;
   }
 
   /** `args` begin with `start`. Resolves when the node is ready. */
-  async startNode(args: readonly string[]): Promise<Daemon> {
-    const node = this.spawn([...args, ...withoutPorts]);
+  async startNode(args: readonly string[], launcher?: readonly string[]): Promise<Daemon> {
+    const node = this.spawn([...args, ...withoutPorts], launcher);
     await node.printed(/Samsa is ready/, 120_000);
     return node;
   }

@@ -2,8 +2,10 @@
 import "./backups.ts";
 import "./balancer.ts";
 import "./clusters.ts";
+import "./connect-workers.ts";
 import "./diskless.ts";
 import "./health.ts";
+import "./mirroring.ts";
 import "./security.ts";
 import "./tiered-storage.ts";
 import "./standby.ts";
