@@ -580,7 +580,9 @@ const cases: Cases = {
       `(SELECT GROUP_CONCAT(CHAR(${first} + n USING ${set}) ORDER BY n) FROM ${numbersTableSql(count)})`;
     const rows = sets.flatMap(({ Charset: set, Maxlen: bytes }) => {
       const firsts = /^u[tc]/.test(set) ? [] : [0, ...(bytes > 2 ? [bytes > 3 ? 0x8431_0000 : 0x8f_0000] : [])];
-      const codes = firsts.map((first) => codesOf(set, first, bytes > 1 ? 0xffff : 0xff));
+      // MySQL 9 refuses invalid codes in ascii.
+      const singleCount = set === "ascii" && mysqlVersion?.startsWith("9") ? 0x7f : 0xff;
+      const codes = firsts.map((first) => codesOf(set, first, bytes > 1 ? 0xffff : singleCount));
       return [`CONVERT(@all USING ${set})`, ...codes].map((text): [string, string] => [`in_${set}`, text]);
     });
     rows.push(["choice", "'〜'"], ["choices", "'é,€'"]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtInConnectors } from "@samsa/connect";
 import { RecordRefused, type Schema, type SinkConnector, type SinkRecord } from "@samsa/connect/connector";
-import { silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import { parseExactJson, printJson } from "@samsa/values";
 import type { Sql } from "postgres";
 import { PostgresServer } from "./postgres-server.ts";
@@ -145,6 +145,7 @@ test("the PostgreSQL sink stores each value equal in a column of any type, or re
     name: "cells",
     config,
     logger: silentLogger,
+    clock: createRealWorld({ logger: silentLogger }).clock,
     problems: { raise: reportProblem },
     writtenPartitions,
   } as never);
