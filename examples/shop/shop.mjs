@@ -57,7 +57,7 @@ async function runShop(cleanups, signal) {
   await samsa(
     "sql",
     "--execute",
-    "CREATE TABLE totals AS SELECT city, COUNT(*) AS orders, SUM(price) AS total FROM orders GROUP BY city;",
+    "CREATE TABLE totals WITH (VALUE_FORMAT='JSON') AS SELECT city, COUNT(*) AS orders, SUM(price) AS total FROM orders GROUP BY city;",
   );
   await samsa("connect", "add", "cache", "redis", `url=${redis.url}`, "topics=TOTALS");
   const page = await servePage(cleanups, addresses.web);
