@@ -15,8 +15,6 @@ export interface Step {
   readonly timeoutMs?: number;
   /** A failed step runs once more at the end, alone. Its first failure is printed in any case. */
   readonly isRetried?: boolean;
-  /** A failure is printed, but does not change the exit code. */
-  readonly mayFail?: boolean;
   /** Since the start of this process. A step that has not ended by then is stopped, and reported as "no time". */
   readonly deadlineMs?: number;
 }
@@ -75,10 +73,8 @@ export function report(title: string, results: readonly StepResult[]): void {
   for (const name of ["tests", "suites", "pass", "fail", "cancelled", "skipped", "todo"])
     console.log(`ℹ ${name} ${total(name, results)}`);
   console.log(`ℹ duration_ms ${Math.round(performance.now())}`);
-  const hasFailed = failed.some(({ step }) => step.mayFail !== true);
-  const exceptions = failed.length > 0 ? `, except for ${failed.length} on trial` : "";
-  console.log(hasFailed ? `${title} FAILED` : `${title} passed${exceptions}`);
-  if (hasFailed) process.exitCode = 1;
+  console.log(`${title} ${failed.length > 0 ? "FAILED" : "passed"}`);
+  if (failed.length > 0) process.exitCode = 1;
 }
 
 async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {

@@ -6,7 +6,7 @@ import { withChecks } from "../check.ts";
 import { report, runSteps, type Step, type StepResult } from "../steps.ts";
 import { core, shareOf } from "./share.ts";
 import { filesOfTier, root } from "./tiers.ts";
-import { isOnTrial, recordTimes, secondsOf } from "./times.ts";
+import { recordTimes, secondsOf } from "./times.ts";
 
 /** On a slow machine, or after long installations, the share ends here. The core always runs to its end. */
 const deadlineMs = 19 * 60_000;
@@ -48,7 +48,7 @@ const howToRepeat = `To repeat the share: .ci/run --share ${commit}`;
 function list(title: string, steps: readonly Step[]): void {
   console.log(`── ${title}`);
   for (const step of steps)
-    console.log(`${String(secondsOf(step)).padStart(5)} s  ${step.name}${isOnTrial(step) ? " (on trial)" : ""}`);
+    console.log(`${String(secondsOf(step)).padStart(5)} s  ${step.name}`);
 }
 
 function runShare(): Promise<StepResult[]> {
@@ -68,7 +68,7 @@ async function runEverything(): Promise<StepResult[]> {
   // The longest step of the share starts first, or the deadline would always stop it.
   const steps = [...limited.slice(0, 1), ...core, ...limited.slice(1)];
   // These tests use real time, and a neighbour that starts several JVMs can take both cores.
-  const retried = steps.map((step) => ({ ...step, isRetried: !isOnTrial(step), mayFail: isOnTrial(step) }));
+  const retried = steps.map((step) => ({ ...step, isRetried: true }));
   return [...quick, ...(await runSteps(retried, { concurrency }))];
 }
 

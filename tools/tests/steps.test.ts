@@ -58,11 +58,3 @@ test("a step that passes only its retry, and one that reaches its deadline, are 
   assert.match(stdout, /Error: first run.*\nflaky [ \d.]+s +race\n/s);
   assert.match(stdout, /no time .* late\n/);
 });
-
-test("a step that may fail is reported, and does not hide the failure of another step", () => {
-  const step = { name: "new", node: ["-e", "throw 1"], mayFail: true };
-  const { status, stdout } = run(step);
-  assert.equal(status, 0);
-  assert.match(stdout, /FAILED .* new\n.*passed, except for 1 on trial/s);
-  assert.equal(run(step, { ...step, name: "old", mayFail: false }).status, 1);
-});

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Step, StepResult } from "../steps.ts";
 
 const path = join(import.meta.dirname, "seconds.json");
-const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number | null>;
+const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number>;
 const assumedSeconds = { slowFile: 12, suite: 150 };
 
 const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
@@ -12,9 +12,6 @@ const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_B
 export function secondsOf(step: Step): number {
   return recorded[step.name] ?? (isSuite(step) ? assumedSeconds.suite : assumedSeconds.slowFile);
 }
-
-/** A time of `null` marks a suite whose first passing run is not recorded yet. */
-export const isOnTrial = (step: Step): boolean => recorded[step.name] === null;
 
 export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {
   return steps.toSorted((a, b) => secondsOf(b) - secondsOf(a));
