@@ -28,9 +28,11 @@ export class PageCacheBallast implements Disposable {
     ftruncateSync(this.#file, this.#sizeBytes);
   }
 
-  /** Reads until hardly any memory is free. */
+  /** Reads until hardly any memory is free, or the kernel evicts pages. With fragmented memory it does that earlier. */
   fill(): void {
-    for (let read = 0; read < this.#sizeBytes && freeBytes() > freeBytesLeft; read += block.length) {
+    const evictedBefore = evictedPages();
+    const isFull = (): boolean => freeBytes() <= freeBytesLeft || evictedPages() > evictedBefore;
+    for (let read = 0; read < this.#sizeBytes && !isFull(); read += block.length) {
       readSync(this.#file, block, 0, block.length, this.#at);
       this.#at = (this.#at + block.length) % this.#sizeBytes;
     }
@@ -43,4 +45,8 @@ export class PageCacheBallast implements Disposable {
 
 function freeBytes(): number {
   return Number(/MemFree:\s+(\d+) kB/.exec(readFileSync("/proc/meminfo", "utf8"))?.[1]) * 1024;
+}
+
+function evictedPages(): number {
+  return Number(/^pgsteal_kswapd (\d+)/m.exec(readFileSync("/proc/vmstat", "utf8"))?.[1]);
 }
