@@ -96,7 +96,7 @@ export const telemetryClientsMax = 16_384;
 export const telemetrySamplesPerClientMax = 10_000;
 /** The number of samples of all clients together. */
 export const telemetrySamplesTotalMax = 200_000;
-/** The memory that unused frame and read buffers may hold. */
-export const bufferPoolIdleBytesMax = 64 * 1024 * 1024;
+/** Unused buffers are kept up to this total. It covers the tail cache, and the requests and fetches of a busy replica. */
+export const bufferPoolIdleBytesMax = 96 * 1024 * 1024;
 
 assert(concurrentProducesMax <= connectionRequestsQueuedMax);

@@ -13,7 +13,8 @@ import assert from "node:assert";
 import type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
 
 const smallestClassBytes = 256;
-const pooledBytesMax = 4 * 1024 * 1024;
+/** Holds the response to a follower's fetch, of 10 MiB by default. Allocating these causes full garbage collections. */
+const pooledBytesMax = 16 * 1024 * 1024;
 const smallestPower = Math.log2(smallestClassBytes);
 const classCount = (Math.log2(pooledBytesMax) - smallestPower) * 4 + 1;
 const poisonByte = 0xdb;
@@ -41,12 +42,20 @@ function classBytes(index: number): number {
   return (smallestClassBytes * (4 + (index & 3)) * 2 ** (index >>> 2)) / 4;
 }
 
+/** The unused buffers of a size class, the oldest first. */
+interface FreeList {
+  readonly buffers: Buffer[];
+  /** For each buffer, the number of the pool's releases before its own. */
+  readonly releasedAt: number[];
+}
+
 class ClassedBufferPool implements BufferPool {
   outstanding = 0;
   bytesHeld = 0;
   readonly #bytesMax: number;
   readonly #poison: boolean;
-  readonly #free: Buffer[][] = Array.from({ length: classCount }, () => []);
+  readonly #free: FreeList[] = Array.from({ length: classCount }, () => ({ buffers: [], releasedAt: [] }));
+  #releases = 0;
 
   constructor(options: BufferPoolOptions) {
     assert(options.bytesMax >= 0);
@@ -57,8 +66,9 @@ class ClassedBufferPool implements BufferPool {
   take(length: number): SharedBuffer {
     assert(Number.isSafeInteger(length) && length >= 0, "the buffer length must be a non-negative integer");
     const index = length <= pooledBytesMax ? classOf(length) : -1;
-    const memory =
-      (index >= 0 ? this.#free[index]?.pop() : undefined) ?? this.#allocate(index >= 0 ? classBytes(index) : length);
+    const free = index >= 0 ? this.#free[index] : undefined;
+    free?.releasedAt.pop();
+    const memory = free?.buffers.pop() ?? this.#allocate(index >= 0 ? classBytes(index) : length);
     if (this.#poison) memory.fill(poisonByte);
     this.outstanding++;
     return new CountedBuffer(this, memory, length, index);
@@ -70,24 +80,27 @@ class ClassedBufferPool implements BufferPool {
     return Buffer.allocUnsafeSlow(sizeInBytes);
   }
 
-  /** Frees unused buffers, largest first, to make room for other sizes. */
+  /** Frees the buffers that were unused for longest, because the sizes of an earlier load would displace today's. */
   #evictPooled(bytes: number): void {
-    let left = bytes;
-    for (let index = classCount - 1; index >= 0 && left > 0; index--) {
-      const free = this.#free[index];
-      while (free !== undefined && free.length > 0 && left > 0) {
-        free.pop();
-        this.bytesHeld -= classBytes(index);
-        left -= classBytes(index);
-      }
+    for (let left = bytes; left > 0; ) {
+      let oldest: FreeList | undefined;
+      for (const free of this.#free)
+        if ((free.releasedAt[0] ?? Infinity) < (oldest?.releasedAt[0] ?? Infinity)) oldest = free;
+      if (oldest === undefined) return;
+      oldest.releasedAt.shift();
+      const { length } = oldest.buffers.shift() as Buffer;
+      this.bytesHeld -= length;
+      left -= length;
     }
   }
 
   takeBack(memory: Buffer, index: number): void {
     this.outstanding--;
     if (this.#poison) memory.fill(poisonByte);
-    if (index >= 0 && this.bytesHeld <= this.#bytesMax) this.#free[index]?.push(memory);
-    else this.bytesHeld -= memory.length;
+    const free = index >= 0 && this.bytesHeld <= this.#bytesMax ? this.#free[index] : undefined;
+    if (free === undefined) this.bytesHeld -= memory.length;
+    free?.buffers.push(memory);
+    free?.releasedAt.push(this.#releases++);
   }
 }
 

@@ -12,6 +12,9 @@ import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageC
 import { createSharedReadBuffer, FrameReader, type FrameReaderOptions, type FrameReceiver } from "./frame-reader.ts";
 import { FrameWriter } from "./frame-writer.ts";
 
+/** A client has few connections, so it can afford to receive a large fetch without copying it into larger buffers. */
+const preallocatedResponseBytesMax = 16 * 1024 * 1024;
+
 export interface FrameClientOptions {
   readonly host: string;
   readonly port: number;
@@ -125,6 +128,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     return {
       pool,
       scratch: createSharedReadBuffer(),
+      preallocatedBytesMax: preallocatedResponseBytesMax,
       get frameBytesMax() {
         return hasResponse() ? frameBytesMax : firstFrameBytesMax;
       },

@@ -50,6 +50,8 @@ export interface FrameReaderOptions {
   readonly scratch: SharedReadBuffer;
   /** A frame with a larger or negative length ends the stream. */
   readonly frameBytesMax: number;
+  /** Replaces `preallocatedFrameBytesMax`. */
+  readonly preallocatedBytesMax?: number;
 }
 
 export interface FrameReceiver {
@@ -153,10 +155,9 @@ export class FrameReader {
       return end;
     }
     const count = Math.min(frameBytes, end - at);
+    const bytesAtOnce = limits?.bytesAtOnce ?? this.#options.preallocatedBytesMax ?? preallocatedFrameBytesMax;
     // At least twice the available bytes, so that there is room for more.
-    const frame = this.#options.pool.take(
-      Math.min(frameBytes, Math.max(limits?.bytesAtOnce ?? preallocatedFrameBytesMax, 2 * count)),
-    );
+    const frame = this.#options.pool.take(Math.min(frameBytes, Math.max(bytesAtOnce, 2 * count)));
     copyBytes(bytes, at, at + count, frame.bytes, 0);
     this.#expectLarge = frameBytes >= largeFrameBytes;
     if (count === frameBytes) this.#handOver(frame);
