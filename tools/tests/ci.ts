@@ -47,8 +47,7 @@ const howToRepeat = `To repeat the share: .ci/run --share ${commit}`;
 
 function list(title: string, steps: readonly Step[]): void {
   console.log(`── ${title}`);
-  for (const step of steps)
-    console.log(`${String(secondsOf(step)).padStart(5)} s  ${step.name}`);
+  for (const step of steps) console.log(`${String(secondsOf(step)).padStart(5)} s  ${step.name}`);
 }
 
 function runShare(): Promise<StepResult[]> {

@@ -1,3 +1,4 @@
+/** The checks that `samsa connect copy` requests before it changes anything. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startNode } from "samsa";

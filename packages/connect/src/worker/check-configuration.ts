@@ -26,7 +26,7 @@ export async function validateConfiguration(
   const loops = connector.type === "sink" && stored === undefined ? checkDeadLetterTopicLoop(framework) : [];
   const errors = loops.map((each) => ({ ...each, message: hide(each.message) }));
   if (checksTargets && configuration.own["iceberg.tables"] === true && (await lacksTablesLocation(setup))) {
-    const message = "No broker writes tables. Start a node with --tables LOCATION.";
+    const message = "No broker writes tables. Start a node with samsa start --tables LOCATION.";
     errors.push({ setting: "iceberg.tables", message });
   }
   const check = connector.check?.bind(connector) ?? (checksTargets ? targetCheckOf(connector) : undefined);
