@@ -664,14 +664,14 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await copy("base64", [typed("bytea", "AP8=")]);
     await copy("clock", [typed("time(3) without time zone", 120_000)]);
     await copy("millis", [typed("timestamp(3) without time zone", 1_577_836_800_000)]);
-    for (const name of ["base64", "zeros", "either"])
-      await statusMatches(worker, name, /^RUNNING The column v .* may be base64/);
+    for (const name of ["base64", "zeros"]) await statusMatches(worker, name, /^RUNNING The column v .* may be base64/);
     await statusMatches(worker, "clock", /^FAILED .*v: 120000 is a time without a unit/);
     await statusMatches(worker, "millis", /^FAILED .* is a time without a unit/);
     await append("hex", [typed("bytea", "11ff")]);
     await tableEquals("hex", ['("\\\\x00ff00")', '("\\\\x11ff")']);
     await tableEquals("digest", ['("\\\\x0123456789abcdef")']);
-    for (const name of ["hex", "digest"]) assert.equal(await statusOf(worker, name), "RUNNING");
+    await tableEquals("either", [String.raw`("{""\\\\x00ff""}")`]);
+    for (const name of ["hex", "digest", "either"]) assert.equal(await statusOf(worker, name), "RUNNING");
   },
 
   async "the status says if the primary key merges rows of a source without a key"() {

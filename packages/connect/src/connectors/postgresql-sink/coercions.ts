@@ -46,31 +46,15 @@ export const untypedBytesProblem = (table: string, name: string): Problem =>
   createProblem(
     "risky-setting",
     table,
-    `The column ${name} of ${table} gets bytes that may be base64, which is not decoded without their type. Unless the source has binary.handling.mode=hex, set types.header=true there.`,
+    `The column ${name} of ${table} gets bytes that may be base64, which is not decoded without their type. Set types.header=true in the source.`,
   );
 
-/** Random base64 of this length has only hexadecimal digits in one of four billion cases. */
-const hexDigitsMin = 16;
-
-/**
- * `source.columns` lacks the encoding of bytes. Hexadecimal is in lower case, and base64 has groups of four characters.
- * Adds the column's name to `hexColumns` if the values show that their source writes hexadecimal.
- */
-export function mayBeUntypedBase64(
-  given: readonly (TypedColumnValue | undefined)[],
-  name: string,
-  hexColumns: Set<string>,
-): boolean {
-  const texts = given
-    .flatMap((each) =>
-      each?.sourceType?.startsWith("bytea") && !isBytes(each.type) ? [each.value].flat(Infinity) : [],
-    )
-    .filter((value): value is string => typeof value === "string" && value !== "" && !value.startsWith("\\x"));
-  if (texts.length === 0) return false;
-  if (texts.some((text) => /[^\da-f]/.test(text))) return true;
-  const digits = [...new Set(texts)].reduce((sum, { length }) => sum + length, 0);
-  if (digits >= hexDigitsMin || texts.some(({ length }) => length % 4 === 2)) hexColumns.add(name);
-  return !hexColumns.has(name);
+/** `source.columns` lacks the encoding of bytes. The source's default is hexadecimal, in lower case. */
+export function isUntypedBase64({ value, type, sourceType }: TypedColumnValue): boolean {
+  if (!sourceType?.startsWith("bytea") || isBytes(type)) return false;
+  return [value]
+    .flat(Infinity)
+    .some((text) => typeof text === "string" && !text.startsWith("\\x") && /[^\da-f]/.test(text));
 }
 
 const isBytes = (type: TypedColumnValue["type"]): boolean =>

@@ -10,8 +10,8 @@ import {
   base64TextsProblem,
   isBase64OfText,
   isUnitlessInterval,
+  isUntypedBase64,
   isValueReplaced,
-  mayBeUntypedBase64,
   replacedValuesProblem,
   unitlessIntervalsProblem,
   untypedBytesProblem,
@@ -121,8 +121,6 @@ interface WrittenTable {
   readonly moneyScale: number;
   /** The columns with amounts that the locale shows in other units. */
   readonly scaledColumns: readonly string[];
-  /** The columns whose untyped bytes are known to be hexadecimal. */
-  readonly hexColumns: Set<string>;
 }
 
 export class RowWriteStatements {
@@ -135,7 +133,6 @@ export class RowWriteStatements {
   readonly #rules: TableRules;
   readonly #columns: TargetColumns;
   readonly #moneyScale: number;
-  readonly #hexColumns: Set<string>;
   readonly #scaledColumns: readonly string[];
   /** Undefined unless the sink can see whether row-level security has prevented a change. */
   readonly #securityProblem: Problem | undefined;
@@ -143,7 +140,7 @@ export class RowWriteStatements {
 
   constructor(
     sql: TransactionSql,
-    { name, columns, rules, moneyScale, scaledColumns, hexColumns }: WrittenTable,
+    { name, columns, rules, moneyScale, scaledColumns }: WrittenTable,
     report: RaiseProblem,
   ) {
     this.#report = report;
@@ -155,7 +152,6 @@ export class RowWriteStatements {
     this.#securityProblem = rules.hasRowSecurity ? rowSecurityProblem(name) : undefined;
     this.#columns = columns;
     this.#moneyScale = moneyScale;
-    this.#hexColumns = hexColumns;
     this.#scaledColumns = scaledColumns;
   }
 
@@ -363,7 +359,7 @@ export class RowWriteStatements {
       return this.#report(unitlessIntervalsProblem(this.#table, name));
     if (column.name !== "bytea" && given.some((value) => value && isBase64OfText(value)))
       return this.#report(base64TextsProblem(this.#table, name));
-    if (column.name.endsWith("bytea") && mayBeUntypedBase64(given, name, this.#hexColumns))
+    if (column.name.endsWith("bytea") && given.some((value) => value && isUntypedBase64(value)))
       return this.#report(untypedBytesProblem(this.#table, name));
     if (column.isComposite) {
       if (given.some((value, at) => written[at] !== null && !value?.sourceType))

@@ -64,6 +64,7 @@ test("the PostgreSQL sink trusts the hexadecimal key of a deletion and its tombs
   const warning = (id: string, source: object) =>
     reported(["id"], { id }, { op: "d", source, before: { id }, after: null }, "bytea", 2, [null]);
   assert.equal(await warning("616263", { columns: "bytea" }), "");
+  assert.equal(await warning("02ff", { columns: "bytea" }), "");
   assert.match(await warning("YWJj", { columns: "bytea" }), /may be base64/);
   assert.match(await warning("616263", {}), /another form/);
 });

@@ -39,7 +39,6 @@ export class TargetTable {
   readonly #options: TargetTableOptions;
   #columns: TargetColumns = new Map();
   #primaryKey: readonly string[] = [];
-  readonly #hexColumns = new Set<string>();
   #hasWiderKeys = false;
   /** Whether the last record with a value was an envelope. */
   #followsEnvelope = false;
@@ -80,7 +79,7 @@ export class TargetTable {
     const scaledColumns = moneyScale === 2 ? [] : await readMoneyColumnNames(sql, this.name);
     const statements = new RowWriteStatements(
       sql,
-      { name: this.name, columns: this.#columns, rules, moneyScale, scaledColumns, hexColumns: this.#hexColumns },
+      { name: this.name, columns: this.#columns, rules, moneyScale, scaledColumns },
       report,
     );
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
