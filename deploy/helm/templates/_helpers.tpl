@@ -104,13 +104,15 @@ volumes:
 {{- else }}{{ . }}{{ end }}
 {{- end }}
 
-{{/* Not empty if each pod would write its own tables. A release that runs this way can still be upgraded. */}}
+{{/* A warning if each pod writes its own tables. It is no error, because Argo CD renders each upgrade as an installation. */}}
 {{- define "samsa.tablesPerPod" -}}
 {{- $location := get .Values.config "samsa.tables.location" }}
 {{- $isShared := regexMatch "^(s3|https?)://" $location }}
 {{- range .Values.extraVolumeMounts }}{{ if hasPrefix .mountPath (trimPrefix "file://" $location) }}{{ $isShared = true }}{{ end }}{{ end }}
 {{- range .Values.extraEnv }}{{ if eq .name "KAFKA_SAMSA_TABLES_LOCATION" }}{{ $isShared = true }}{{ end }}{{ end }}
-{{- if and (has "tables" .Values.servers) (gt (int .Values.replicas) 1) (not $isShared) }}true{{ end }}
+{{- if and (has "tables" .Values.servers) (gt (int .Values.replicas) 1) (not $isShared) -}}
+WARNING: Each pod writes its own tables, and a new volume loses the rows that the topics no longer have. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts.
+{{- end }}
 {{- end }}
 
 {{/* Refuses changes that would lose records or the quorum. */}}
@@ -121,9 +123,6 @@ volumes:
 {{- end }}
 {{- if and (.Values.external).domain (not (.Values.tls).secretName) }}
 {{- fail "external.domain requires tls.secretName, because everybody who reaches the listener would have full access." }}
-{{- end }}
-{{- if and .Release.IsInstall (include "samsa.tablesPerPod" .) }}
-{{- fail "Each pod would write its own tables. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts." }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $installed := index .metadata.annotations "samsa/controllers" }}

@@ -24,13 +24,14 @@ test("the Helm chart installs, does a rolling restart with slow followers, and s
 test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
 
-test("the Helm chart upgrades tables without a shared location but does not install them, and accepts the listeners that 0.5 ignored", async () => {
+test("the Helm chart warns about tables without a shared location, and accepts the listeners that 0.5 ignored", async () => {
   const chart = join(import.meta.dirname, "../../../../deploy/helm");
   const rendered = async (values: string, ...options: string[]) => {
     const args = ["template", "kafka", chart, `--set=image=samsa,${values}`, ...options];
     return String((await run(join(paths.kubernetes, "bin/helm"), args, { env: { KUBECONFIG: "/dev/null" } })).stdout);
   };
-  await assert.rejects(rendered("servers={tables}"), /Each pod would write its own tables/);
+  assert.match(await rendered("servers={tables}"), /Each pod writes its own tables/);
+  assert.doesNotMatch(await rendered("servers={sql}"), /WARNING/);
   assert.match(await rendered("servers={tables}", "--is-upgrade"), /kind: StatefulSet/);
   assert.match(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), /s3:\/\/lake\/t/);
   assert.match(await rendered("config.listeners=PLAINTEXT://:9092"), /KAFKA_LISTENERS='BROKER:\/\/:9092'/);
