@@ -17,7 +17,7 @@ export type {
 } from "./consumer/group/classic/assignors/custom-assignor.ts";
 export type { GroupJoin } from "./consumer/group/membership.ts";
 export type { HandlerContext } from "./consumer/running/attempt.ts";
-export { PermanentError, type RunOptions } from "./consumer/running/retries.ts";
+export { type ConsumerRunOptions, PermanentError, type RunOptions } from "./consumer/running/retries.ts";
 export type { OffsetGoal, OwnHeader } from "./deprecated.ts";
 export type {
   ClientConnectionEvent,

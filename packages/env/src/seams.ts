@@ -11,6 +11,7 @@ export { messageOf, toError } from "./common/errors.ts";
 export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
+export { compatibilityKey, isReleaseUpTo, parseRelease, type Release, releases } from "./compat/release.ts";
 export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";
 export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";
 export {

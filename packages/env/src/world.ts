@@ -3,6 +3,7 @@
  * parameter.
  */
 import type { Clock } from "./clock.ts";
+import type { Release } from "./compat/release.ts";
 import type { DirectoryJournal } from "./directory-journal.ts";
 import type { FileSystem } from "./file-system.ts";
 import type { Http } from "./http.ts";
@@ -19,6 +20,8 @@ export interface World {
   readonly http: Http;
   readonly threads: ThreadPool;
   readonly logger: Logger;
+  /** The release that `SAMSA_COMPATIBILITY` names. */
+  readonly compatibility?: Release | undefined;
   /** Only on a diskless node. */
   readonly journal?: DirectoryJournal;
   /**

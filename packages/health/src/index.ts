@@ -8,5 +8,6 @@ export {
   isActionableFinding,
 } from "./checks/finding.ts";
 export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
+export { withCompatibleSeverities } from "./compat/severities.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";

@@ -15,6 +15,7 @@ import type { Logger } from "@samsa/env";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
+import { backlogMsMaxOf, withExpectedArguments } from "../compat/run-defaults.ts";
 import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import {
@@ -59,7 +60,7 @@ import type { ReplacedLogDetector } from "./reading/replaced-logs.ts";
 import { ReceivedRecord } from "./received-record.ts";
 import type { HandlerContext } from "./running/attempt.ts";
 import { ConsumerRun, type ConsumerRunContext } from "./running/consumer-run.ts";
-import { checkRunOptions, type RunOptions } from "./running/retries.ts";
+import { type ConsumerRunOptions, checkRunOptions } from "./running/retries.ts";
 
 export interface ConsumerContext {
   readonly cluster: Cluster;
@@ -305,18 +306,20 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    */
   async run(
     handler: (record: ConsumedRecord<Key, Value>, context: HandlerContext) => unknown,
-    options: RunOptions = {},
+    options: ConsumerRunOptions = {},
   ): Promise<void> {
     checkRunOptions("consumer.run", options);
     await this.#start();
     const { cluster, logger, settings } = this.#context;
-    const traced = traceRecordHandler(handler, settings.group);
+    const { compatibility } = cluster.world;
+    const traced = traceRecordHandler(withExpectedArguments(handler, options, compatibility), settings.group);
     const context: ConsumerRunContext<ConsumedRecord<Key, Value>> = {
       world: cluster.world,
       logger,
       ready: this.#ready,
       closing: this.#ending.signal,
       handlerTimeoutMs: settings.handlerTimeoutMs,
+      backlogMsMax: backlogMsMaxOf(handler, options, compatibility),
       prepared: (taken) => this.#prepared(taken),
       decoded: (taken) => this.#decoded(taken),
       handle: (taken, record, attempt) => this.#loops.handling(taken, async () => traced(record, attempt)),

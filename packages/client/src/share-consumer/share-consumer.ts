@@ -11,11 +11,12 @@
  * Invariants: a record stays locked for this member until it is acknowledged, and the lock is renewed meanwhile. If an
  * acknowledgement is too late, the application is notified.
  */
-import type { Logger } from "@samsa/env";
+import { isReleaseUpTo, type Logger } from "@samsa/env";
 import type { Admin } from "../admin/admin.ts";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
+import { withExpectedArguments } from "../compat/run-defaults.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
@@ -135,16 +136,17 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     await this.#start();
     const { cluster, logger, settings } = this.#context;
     const { world } = cluster;
-    const traced = traceRecordHandler(handler, settings.group);
+    const traced = traceRecordHandler(withExpectedArguments(handler, options, world.compatibility), settings.group);
+    const hasDefaultsOf05 = isReleaseUpTo(world.compatibility, "0.5");
     const readDeliveryLimit = (): Promise<number> => this.#readDeliveryLimit();
     const run = new ShareRun(
       { world, logger, handlerTimeoutMs: settings.handlerTimeoutMs, readDeliveryLimit },
-      options,
+      hasDefaultsOf05 ? { ...options, backoffMs: options.backoffMs ?? 0 } : options,
     );
     const runner = new KeyOrderedRunner(options.concurrency ?? defaultConcurrency, () => {});
     // Fast handlers would wait for each fetch, so they get records in advance: twice what they have just finished.
     const fast = new RecentCount(world.clock);
-    if (!settings.hasFixedLimit) this.#recordsWanted = () => runner.freeSlots + 2 * fast.count;
+    if (!settings.hasFixedLimit && !hasDefaultsOf05) this.#recordsWanted = () => runner.freeSlots + 2 * fast.count;
     const close = (): void => run.stop("the consumer is closed");
     this.#ending.signal.addEventListener("abort", close);
     try {

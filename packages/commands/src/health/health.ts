@@ -8,6 +8,7 @@ import {
   isActionableFinding,
   readClusterState,
   unreachableClusterFinding,
+  withCompatibleSeverities,
 } from "@samsa/health";
 import { type Command, InvalidArgumentError } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
@@ -69,7 +70,8 @@ async function findingsOf(terminal: Terminal, kafka: Kafka, options: HealthOptio
     await kafka.connect();
     const state = await readClusterState(kafka, options);
     const workloads = await readServerWorkloads(kafka, state, { terminal, options });
-    return { clusterId: state.clusterId, findings: checkHealth(state, workloads) };
+    const findings = withCompatibleSeverities(checkHealth(state, workloads), state, kafka.cluster.world.compatibility);
+    return { clusterId: state.clusterId, findings };
   } catch (error) {
     if (!KafkaError.is(error)) throw error;
     return { clusterId: null, findings: [unreachableClusterFinding(error)] };

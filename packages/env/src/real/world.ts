@@ -1,4 +1,5 @@
 /** The real world: this process's clock, randomness, disks and network. */
+import { parseRelease, type Release, releases } from "../compat/release.ts";
 import { createHttp } from "../http.ts";
 import type { Logger } from "../logger.ts";
 import type { SocketFactory } from "../network.ts";
@@ -19,5 +20,14 @@ export function createRealWorld(options: { logger: Logger; createSocket?: Socket
     http: createHttp(realClock, sendWithNodeHttp),
     threads: realThreadPool,
     logger: options.logger,
+    compatibility: readCompatibility(options.logger),
   };
+}
+
+function readCompatibility(logger: Logger): Release | undefined {
+  const value = process.env.SAMSA_COMPATIBILITY ?? "";
+  const release = parseRelease(value);
+  if (release === undefined && value !== "")
+    logger.warn(`SAMSA_COMPATIBILITY is ignored, because it is not one of ${releases.join(", ")}`, { value });
+  return release;
 }

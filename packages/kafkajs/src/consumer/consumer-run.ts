@@ -6,10 +6,11 @@
  * generation. After every batch its partition continues at the resolved offset. No handler is called before `run` has
  * resolved, so a `seek` or `pause` right after it applies to the first record.
  */
+
 import type { Kafka as Client, GroupJoin, OffsetToCommit } from "@samsa/client";
 import { groupMembership, type Membership, SubscribedTopics } from "@samsa/client/consumer-parts";
 import { Deadline } from "@samsa/client/internals";
-import { messageOf } from "@samsa/env";
+import { isReleaseUpTo, messageOf } from "@samsa/env";
 import type { Logger, TopicOffsets, TopicPartitions } from "../api/basics.ts";
 import type { Assigner, TopicSelection } from "../api/consumer.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
@@ -246,7 +247,8 @@ export class RunningConsumer {
     if (isRebalancing) events.emit("REBALANCING", () => ({ groupId: group.group, memberId }));
     else {
       this.#heartbeats.accepted();
-      if (this.#hungHandlers.check()) return;
+      const release = this.#options.session.client?.cluster.world.compatibility;
+      if (!isReleaseUpTo(release, "0.5") && this.#hungHandlers.check()) return;
       events.emit("HEARTBEAT", () => ({ groupId: group.group, memberId, groupGenerationId: generation }));
     }
   }

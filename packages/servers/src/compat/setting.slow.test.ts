@@ -6,7 +6,7 @@ import { silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
 
 test("an unknown release in samsa.compatibility fails the start", async () => {
-  await assert.rejects(startNode({ properties: { "samsa.compatibility": "4" } }), /expected 0.4, 0.5 or 0.6/);
+  await assert.rejects(startNode({ properties: { "samsa.compatibility": "4" } }), /expected one of 0.4, 0.5, 0.6/);
 });
 
 test("with samsa.compatibility=0.4, tables, SQL and Connect behave as in that release", async (context) => {

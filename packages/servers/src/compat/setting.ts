@@ -1,5 +1,6 @@
 /** The setting that selects the results of an earlier release where they contradict today's. */
 import { StartError } from "@samsa/commands/calling";
+import { compatibilityKey, parseRelease, releases } from "@samsa/env";
 import { type Properties, readStringSetting, type SettingDefinition } from "../settings/setting-values.ts";
 
 export interface CompatibilitySettings {
@@ -7,16 +8,18 @@ export interface CompatibilitySettings {
 }
 
 export const compatibilitySetting: SettingDefinition = {
-  key: "samsa.compatibility",
+  key: compatibilityKey,
   description:
-    "`0.4` gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
+    "With `0.5`, findings of later releases do not fail `samsa health`. `0.4` also gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
 };
 
 /** Throws `StartError` for an unknown release. */
 export function readCompatibility(properties: Properties): CompatibilitySettings {
   const { key } = compatibilitySetting;
   const text = readStringSetting(properties, key);
-  if (text === undefined || /^0\.[56](\.0)?$/.test(text)) return {};
-  if (/^0\.4(\.0)?$/.test(text)) return { compatibility: "0.4" };
-  throw new StartError(`Invalid value ${text} for configuration ${key}: expected 0.4, 0.5 or 0.6`);
+  if (text === undefined) return {};
+  const release = parseRelease(text);
+  if (release === undefined)
+    throw new StartError(`Invalid value ${text} for configuration ${key}: expected one of ${releases.join(", ")}`);
+  return release === "0.4" ? { compatibility: release } : {};
 }

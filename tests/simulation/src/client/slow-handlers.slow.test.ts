@@ -1,7 +1,7 @@
 /** `run` of both consumers with handlers that are slow or fail, in virtual time. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { PermanentError, text } from "@samsa/client";
+import { type ConsumerRunOptions, PermanentError, text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { OneNode } from "./one-node.ts";
 
@@ -82,7 +82,7 @@ test("close finishes the waiting records before one that has started, so that no
     await write("drained", [...busy(15), "0 small x", ...busy(15)]);
     const seen: string[] = [];
     const consumer = consumerOf("drained");
-    const running = consumer.run(({ key }) => sleep(250).then(() => seen.push(key)));
+    const running = consumer.run(({ key }, _context) => sleep(250).then(() => seen.push(key)));
     await until("the other key has run", () => seen.includes("small"));
     assert(seen.length <= 2);
     await consumer.close();
@@ -91,22 +91,36 @@ test("close finishes the waiting records before one that has started, so that no
     assert.deepEqual([committed?.offset, seen.length], [16, 16]);
   }));
 
-for (const handlerMs of [30, 300])
-  test(`with a long backlog of one key and handlers of ${handlerMs} ms, close commits every finished record`, () =>
+const backlogs: [handlerMs: number, ConsumerRunOptions, closeMsMin: number, closeMsMax: number][] = [
+  [50, {}, 0, 1200],
+  [1000, {}, 0, 11_000],
+  [50, { backlogMsMax: 0 }, 0, 600],
+  [50, { backlogMsMax: 4000 }, 3000, 5000],
+  [30, { attempts: 2 }, 10_000, 25_000],
+  [300, { attempts: 2 }, 10_000, 25_000],
+];
+for (const [row, [handlerMs, options, closeMsMin, closeMsMax]] of backlogs.entries())
+  test(`with busy keys, handlers of ${handlerMs} ms and ${JSON.stringify(options)}, close commits every finished record within ${closeMsMax} ms`, () =>
     scene.play(async () => {
-      const topic = `skewed-${handlerMs}`;
+      const topic = `skewed-${row}`;
       await write(
         topic,
-        Array.from({ length: 4000 }, (_, index) => `0 ${index % 2 === 0 ? "busy" : index} ${index}`),
+        Array.from({ length: 6000 }, (_, index) => `${index % 2} ${index % 4 < 2 ? "busy" : index} ${index}`),
       );
       let finished = 0;
       const consumer = consumerOf(topic);
-      const running = consumer.run(({ key }) => sleep(key === "busy" ? handlerMs : 1).then(() => finished++));
+      const running = consumer.run(({ key }) => sleep(key === "busy" ? handlerMs : 1).then(() => finished++), options);
       await sleep(10_000);
+      const startMs = simulation.nowMs;
       await consumer.close();
       await running;
-      const [committed] = await scene.kafka.admin().groups.offsets(topic);
-      assert.equal(committed?.offset, finished);
+      const closeMs = simulation.nowMs - startMs;
+      assert(closeMs >= closeMsMin && closeMs <= closeMsMax, `${closeMs} ms`);
+      const committed = await scene.kafka.admin().groups.offsets(topic);
+      assert.equal(
+        committed.reduce((sum, { offset }) => sum + offset, 0),
+        finished,
+      );
     }));
 
 test("records that wait for their key do not start while paused, or after a seek", () =>

@@ -4,6 +4,7 @@
  *
  * 3: types and documentation, in our own words; 4: flexible.
  */
+import { compatibilityKey } from "@samsa/env";
 import { effectiveNodeConfig, invalidTopicNameReason } from "@samsa/metadata";
 import { isBalancerKey } from "@samsa/metadata/balancing";
 import {
@@ -191,12 +192,16 @@ function brokerConfigs(
   if (Number(name) !== nodeId) {
     return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
   }
-  // Like all keys that Kafka does not know, it is hidden otherwise: the address of a catalog may have a password.
-  const withFolder = (config: DescribedConfig): DescribedConfig =>
-    config.name === "samsa.tables.location" && tablesFolder !== undefined
-      ? { ...config, value: tablesFolder, isSensitive: false }
-      : config;
+  // Keys that Kafka does not know are hidden otherwise: the address of a catalog may have a password.
+  const publicValues = new Map([
+    ["samsa.tables.location", tablesFolder],
+    [compatibilityKey, broker.layers.fixed.get(compatibilityKey)],
+  ]);
+  const withPublicValue = (config: DescribedConfig): DescribedConfig => {
+    const value = publicValues.get(config.name);
+    return value === undefined ? config : { ...config, value, isSensitive: false };
+  };
   const withFormerName = (config: DescribedConfig): DescribedConfig[] =>
     config.name === "samsa.tables.location" ? [config, { ...config, name: "samsa.tables.place" }] : [config];
-  return { configs: describeBrokerConfigs(broker).map(withFolder).map(withBalancer).flatMap(withFormerName) };
+  return { configs: describeBrokerConfigs(broker).map(withPublicValue).map(withBalancer).flatMap(withFormerName) };
 }

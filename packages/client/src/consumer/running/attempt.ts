@@ -3,7 +3,7 @@ import type { Clock } from "@samsa/env";
 import { int32Max } from "../../check-options.ts";
 import { KafkaError } from "../../kafka-error.ts";
 
-/** The second argument of a handler of `run`. */
+/** The second argument of a handler of `run`. Declare it without a default value. */
 export interface HandlerContext {
   /** Aborts when the handler should stop: at its timeout, at `close`, and when its partition or lock is taken away. */
   readonly signal: AbortSignal;

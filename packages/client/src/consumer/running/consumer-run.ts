@@ -23,6 +23,7 @@ export interface ConsumerRunContext<Record> {
   /** Aborts when the consumer is closed. */
   readonly closing: AbortSignal;
   readonly handlerTimeoutMs: number;
+  readonly backlogMsMax: number;
   /** Resolves with false if the consumer is closed before the record can be deserialized. */
   readonly prepared: (taken: RecordInProgress) => Promise<boolean> | undefined;
   /** Resolves with undefined if the record is skipped. */
@@ -97,7 +98,11 @@ export class ConsumerRun<Record> {
   }
 
   #addPartition(state: ConsumedPartitionState): PartitionRun {
-    const partition = new PartitionRun(this.#context.world.clock, this.#options.concurrency);
+    const partition = new PartitionRun(
+      this.#context.world.clock,
+      this.#options.concurrency,
+      this.#context.backlogMsMax,
+    );
     this.#partitions.set(state, partition);
     state.onLeaving = () => {
       partition.stop(`the partition ${state.name} is no longer assigned to this consumer`);

@@ -11,11 +11,9 @@ import { Sleepers } from "./retries.ts";
 
 /**
  * A committed offset cannot pass a waiting record, so the finished records after it would be delivered again. Such
- * records therefore still start for this long after a stop.
+ * records therefore still start for this long after a stop. It leaves room for handlers that have become slower.
  */
-const drainMsMax = 25_000;
-/** No more records wait than one key finishes in this time, so that `drainMsMax` is enough. */
-const backlogMsMax = 15_000;
+const drainMsMaxOf = (backlogMsMax: number): number => Math.max(5000, (backlogMsMax * 5) / 3);
 const waitingRecordsMax = 1000;
 /** The estimate for a handler, until a record that has waited for its key is finished. */
 const firstHandlerMs = 250;
@@ -27,6 +25,8 @@ export class PartitionRun {
   records = 0;
   bytes = 0;
   readonly #clock: Clock;
+  /** No more records wait than one key finishes in this time. */
+  readonly #backlogMsMax: number;
   readonly #attempts = new Set<Attempt>();
   #stop: { readonly reason: string; readonly atMs: number } | undefined;
   /** So many records start after a stop, however long they take. */
@@ -36,7 +36,8 @@ export class PartitionRun {
   #handlerMs: number | undefined;
   #firstLeftOffset = Number.POSITIVE_INFINITY;
 
-  constructor(clock: Clock, concurrency: number) {
+  constructor(clock: Clock, concurrency: number, backlogMsMax: number) {
+    this.#backlogMsMax = backlogMsMax;
     this.#clock = clock;
     this.#drainsLeft = concurrency;
     this.sleepers = new Sleepers(clock);
@@ -47,7 +48,8 @@ export class PartitionRun {
   }
 
   get waitingRecordsMax(): number {
-    return Math.min(waitingRecordsMax, backlogMsMax / (this.#handlerMs ?? firstHandlerMs));
+    if (this.#backlogMsMax === 0) return 0;
+    return Math.min(waitingRecordsMax, this.#backlogMsMax / (this.#handlerMs ?? firstHandlerMs));
   }
 
   /** Called for each attempt of a record that has waited for its key. */
@@ -66,7 +68,7 @@ export class PartitionRun {
     if (state.isGone || state.progress !== progress) return false;
     if (this.#stop === undefined) return true;
     if (offset > this.#lastStartedOffset || offset > this.#firstLeftOffset) return false;
-    return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < drainMsMax;
+    return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < drainMsMaxOf(this.#backlogMsMax);
   }
 
   begin({ raw }: RecordInProgress, number: number): Attempt {

@@ -15,6 +15,14 @@ export interface RunOptions {
   readonly backoffMs?: number;
 }
 
+export interface ConsumerRunOptions extends RunOptions {
+  /**
+   * Other keys pass a busy one until so much work waits for it. `close` and a rebalance take about as long. The default
+   * is 500, or 15,000 with `attempts`, `backoffMs` or a handler that declares its context.
+   */
+  readonly backlogMsMax?: number;
+}
+
 export const defaultConcurrency = 10;
 export const defaultBackoffMs = 1000;
 const backoffMsMax = 3_600_000;
@@ -33,10 +41,14 @@ export function isPermanentError(error: unknown): boolean {
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function checkRunOptions(caller: string, { concurrency = defaultConcurrency, ...retries }: RunOptions): void {
+export function checkRunOptions(
+  caller: string,
+  { concurrency = defaultConcurrency, ...others }: ConsumerRunOptions,
+): void {
   checkRecordCount(caller, "concurrency", concurrency);
-  checkOption(caller, "attempts", retries.attempts, minimumRule(1));
-  checkOption(caller, "backoffMs", retries.backoffMs, minimumRule(0));
+  checkOption(caller, "attempts", others.attempts, minimumRule(1));
+  checkOption(caller, "backoffMs", others.backoffMs, minimumRule(0));
+  checkOption(caller, "backlogMsMax", others.backlogMsMax, minimumRule(0));
 }
 
 /** Returns the wait after the failure of this attempt. */
