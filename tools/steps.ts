@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { isRepeatable } from "./tests/repetition.ts";
 
 export interface Step {
   /** Steps with the same name share a line. */
@@ -13,15 +14,13 @@ export interface Step {
   readonly environment?: Readonly<Record<string, string>>;
   /** The process is killed after this time. A test's own timeout cannot end an endless loop. */
   readonly timeoutMs?: number;
-  /** A failed step runs once more at the end, alone. Its first failure is printed in any case. */
-  readonly isRetried?: boolean;
-  /** Since the start of this process. A step that has not ended by then is stopped, and reported as "no time". */
-  readonly deadlineMs?: number;
+  /** After a failed start or a timeout, the step runs once more at the end, alone. Both runs are printed. */
+  readonly mayRepeat?: boolean;
 }
 
 export interface StepResult {
   readonly step: Step;
-  readonly status: "ok" | "FAILED" | "flaky" | "no time";
+  readonly status: "ok" | "FAILED" | "HANGS" | "repeated";
   readonly seconds: number;
   readonly output: string;
 }
@@ -55,10 +54,10 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   };
   await Promise.all(Array.from({ length: concurrency }, work));
   for (const [index, first] of results.entries()) {
-    if (first.status !== "FAILED" || first.step.isRetried !== true) continue;
+    if (first.status !== "FAILED" || first.step.mayRepeat !== true || !isRepeatable(first.output)) continue;
     printFailure(first);
-    const second = await runStep({ ...first.step, deadlineMs: Infinity }, isVerbose);
-    results[index] = second.status === "ok" ? { ...second, status: "flaky" } : second;
+    const second = await runStep(first.step, isVerbose);
+    results[index] = second.status === "ok" ? { ...second, status: "repeated" } : second;
     printLine(`${first.step.name}, second run`, [second]);
   }
   return results;
@@ -66,7 +65,7 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
 
 /** Prints the failures and the totals, and sets the exit code. */
 export function report(title: string, results: readonly StepResult[]): void {
-  const failed = results.filter(({ status }) => status === "FAILED");
+  const failed = results.filter(({ status }) => status === "FAILED" || status === "HANGS");
   for (const result of failed) printFailure(result);
   console.log();
   for (const result of results) if (result.status !== "ok") printLine(result.step.name, [result]);
@@ -78,10 +77,8 @@ export function report(title: string, results: readonly StepResult[]): void {
 }
 
 async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
-  const { timeoutMs = defaultTimeoutMs, deadlineMs = Infinity } = step;
+  const { timeoutMs = defaultTimeoutMs } = step;
   const startedMs = performance.now();
-  const limitMs = Math.min(timeoutMs, deadlineMs - startedMs);
-  if (limitMs <= 0) return { step, status: "no time", seconds: 0, output: "" };
   const child = spawn(process.execPath, step.node, {
     cwd: root,
     env: { ...process.env, ...step.environment },
@@ -99,10 +96,10 @@ async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
   }
   let failure: StepResult["status"] = "FAILED";
   const timer = setTimeout(() => {
-    if (limitMs < timeoutMs && !output.includes("✖")) failure = "no time";
-    output += `\nkilled after ${Math.round(limitMs) / 1000} s`;
+    failure = "HANGS";
+    output += `\nkilled after ${timeoutMs / 1000} s`;
     kill(child, "SIGKILL");
-  }, limitMs);
+  }, timeoutMs);
   const [code] = await once(child, "close");
   clearTimeout(timer);
   // A failed test can leave servers running.
@@ -138,7 +135,7 @@ function printLine(name: string, results: readonly StepResult[]): void {
   const seconds = results.reduce((sum, result) => sum + result.seconds, 0);
   const tests = total("tests", results);
   const count = tests === 0 ? "" : ` (${tests} ${tests === 1 ? "test" : "tests"})`;
-  console.log(`${status.padEnd(7)} ${seconds.toFixed(1).padStart(6)} s  ${name}${count}`);
+  console.log(`${status.padEnd(8)} ${seconds.toFixed(1).padStart(6)} s  ${name}${count}`);
 }
 
 /** The cause of a crash is not in the runner's list of failures but before it, so only passed tests are left out. */

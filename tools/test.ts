@@ -1,20 +1,25 @@
 /** `npm test`: selects test files and runs them. CONTRIBUTING.md describes the tiers. */
 import { spawnSync } from "node:child_process";
-import { browserSuites } from "../tests/browser/src/suites.ts";
-import { installFor, suiteSteps } from "../tests/interop/src/suite-steps.ts";
-import { suites } from "../tests/interop/src/suites.ts";
+import {
+  installFor,
+  isInFullRun,
+  onFirstBroker,
+  type SuiteStep,
+  suiteSteps,
+} from "../tests/interop/src/suite-steps.ts";
 import { withChecks } from "./check.ts";
 import { report, runSteps, type Step } from "./steps.ts";
 import { argumentsForNode, filesIn, isFileName, UsageError } from "./tests/arguments.ts";
-import { affectedTests, changedFiles } from "./tests/changed.ts";
+import { affectedSuites, affectedTests, allSuites, changedFiles } from "./tests/changed.ts";
 import { testSteps, testTimeoutsMs } from "./tests/test-steps.ts";
 import { filesOfTier, testFiles } from "./tests/tiers.ts";
-import { recordTimes } from "./tests/times.ts";
+import { printTimes, recordTimes } from "./tests/times.ts";
 
 const usage = `npm test                       the checks and the quick tests
 npm test -- PACKAGE|FOLDER…    its quick and slow tests
 npm test -- FILE… [OPTION…]    these files or packages, with options of node --test
-npm test -- --changed [BASE]   the checks, and the quick and slow tests that the changes since BASE (main) can affect
+npm test -- --changed [BASE]   the checks, and the tests and suites that cover the changes since BASE (main)
+                               --list only prints them; --no-suites leaves out the suites, which install programs
 npm test -- --slow             the checks, and all quick and slow tests
 npm test -- --all              all tiers; installs other clients, databases and a browser`;
 
@@ -27,17 +32,39 @@ function runFiles(): never {
   process.exit(spawnSync(process.execPath, node, { cwd, stdio: "inherit" }).status ?? 1);
 }
 
-function chooseSteps(): Step[] {
-  const [first, second] = args;
-  if (first === undefined) return withChecks(filesOfTier("quick"));
-  if (first === "--changed" && args.length <= 2) return withChecks(affectedTests(changedFiles(second ?? "main")));
-  if ((first === "--slow" || first === "--all") && second === undefined) return withChecks(testFiles);
-  return testSteps([...new Set(args.flatMap((name) => filesIn(name, cwd)))]);
+interface Selection {
+  readonly steps: readonly Step[];
+  readonly suites?: readonly SuiteStep[];
 }
 
-function stepsOrExit(): Step[] {
+function selectChanged(): Selection {
+  const [base = "main", surplus] = args.filter((each) => !["--changed", "--list", "--no-suites"].includes(each));
+  if (surplus !== undefined || base.startsWith("-")) throw new UsageError(`${surplus ?? base} is not an option here.`);
+  const changed = changedFiles(base);
+  const files = affectedTests(changed);
+  const suites = args.includes("--no-suites") ? [] : affectedSuites(changed).flatMap(onFirstBroker);
+  if (args.includes("--list")) console.log(files.join("\n"));
+  console.log(`Test files: ${files.length}, suites: ${suites.length}`);
+  printTimes(suites);
+  if (args.includes("--list")) process.exit(0);
+  return { steps: withChecks(files), suites };
+}
+
+function select(): Selection {
+  if (args.length === 0) return { steps: withChecks(filesOfTier("quick")) };
+  if (args.includes("--changed")) return selectChanged();
+  if (args.join() === "--slow") return { steps: withChecks(testFiles) };
+  if (args.join() === "--all")
+    return {
+      steps: withChecks(testFiles),
+      suites: allSuites.filter(isInFullRun).flatMap((suite) => suiteSteps(suite)),
+    };
+  return { steps: testSteps([...new Set(args.flatMap((name) => filesIn(name, cwd)))]) };
+}
+
+function selectOrExit(): Selection {
   try {
-    return args.some((argument) => isFileName(argument) || argument.startsWith("--test-")) ? runFiles() : chooseSteps();
+    return args.some((argument) => isFileName(argument) || argument.startsWith("--test-")) ? runFiles() : select();
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     console.error(`${error.message}\n\n${usage}`);
@@ -49,11 +76,12 @@ if (args.includes("--help") || args.includes("-h")) {
   console.log(usage);
   process.exit(0);
 }
-const results = await runSteps(stepsOrExit());
-if (args[0] === "--all") {
-  const steps = [...suites, ...browserSuites].filter(({ soak }) => !soak).flatMap((suite) => suiteSteps(suite));
-  installFor(steps);
-  results.push(...(await runSteps(steps, { concurrency: 1 })));
-}
+const { steps, suites = [] } = selectOrExit();
+const results = await runSteps(steps);
+// These failures should not wait for installations and suites.
+if (results.every(({ status }) => status === "ok")) {
+  installFor(suites);
+  results.push(...(await runSteps(suites, { concurrency: 1 })));
+} else if (suites.length > 0) console.log("The suites have not run, because a check or test has failed.");
 recordTimes(results);
 report("npm test", results);

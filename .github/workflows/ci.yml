@@ -36,7 +36,7 @@ jobs:
     container:
       image: node:24-bookworm
       options: --privileged --init
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

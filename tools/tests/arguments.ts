@@ -2,11 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve, sep } from "node:path";
 import { glob } from "../glob.ts";
-import { packageOf, root, stemOf, testFiles, tierOf } from "./tiers.ts";
+import { packageOf, quickAndSlowFiles, root, stemOf, testFiles } from "./tiers.ts";
 
 export class UsageError extends Error {}
-
-const needOnlyNpm = testFiles.filter((file) => ["quick", "slow"].includes(tierOf(file)));
 
 export const isFileName = (argument: string): boolean => /\.[cm]?[jt]s$/.test(argument);
 
@@ -16,9 +14,9 @@ export function filesIn(name: string, cwd: string): string[] {
   const isIn = (file: string) =>
     basename(packageOf(file)) === name.replace(/^@samsa\/|\/$/g, "") ||
     join(root, file).startsWith(resolve(cwd, name) + sep);
-  const files = needOnlyNpm.filter(isIn);
+  const files = quickAndSlowFiles.filter(isIn);
   if (files.length > 0) return files;
-  const packages = [...new Set(needOnlyNpm.map((file) => basename(packageOf(file))))].sort().join(", ");
+  const packages = [...new Set(quickAndSlowFiles.map((file) => basename(packageOf(file))))].sort().join(", ");
   throw new UsageError(`"${name}" is not a package or folder with quick or slow tests. The packages are ${packages}.`);
 }
 

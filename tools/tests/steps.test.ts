@@ -41,20 +41,42 @@ test("a test file that cannot be loaded fails the run", () => {
   assert.match(stdout, /missing\.mjs/);
 });
 
-test("a step in an endless loop is killed at its timeout, and fails although it is retried", () => {
-  const { status, stdout } = run({ name: "loop", node: ["-e", "for (;;);"], timeoutMs: 50, isRetried: true });
+test("a step in an endless loop is killed at its timeout, fails, and is not repeated", () => {
+  const { status, stdout } = run({ name: "loop", node: ["-e", "for (;;);"], timeoutMs: 50, mayRepeat: true });
   assert.equal(status, 1);
-  assert.match(stdout, /killed after 0.05 s/);
+  assert.match(stdout, /killed after 0.05 s.*HANGS/s);
+  assert.doesNotMatch(stdout, /second run/);
 });
 
-test("a step that passes only its retry, and one that reaches its deadline, are named in the summary", () => {
-  const marker = JSON.stringify(join(directory, "marker"));
-  const failsOnce = `if (fs.mkdirSync(${marker}, { recursive: true })) throw Error("first run")`;
-  const { status, stdout } = run(
-    { name: "race", node: ["-e", failsOnce], isRetried: true },
-    { name: "late", node: ["-e", "for (;;);"], deadlineMs: 500 },
+/** The file runs `source` only at its first run. */
+function failingOnce(name: string, source: string): Step {
+  const file = join(directory, `${name}.mjs`);
+  const imports = `import assert from "node:assert"; import fs from "node:fs"; import { test } from "node:test";`;
+  writeFileSync(
+    file,
+    `${imports}\nif (fs.mkdirSync(import.meta.filename + ".ran", { recursive: true })) { ${source} }`,
   );
-  assert.equal(status, 0);
-  assert.match(stdout, /Error: first run.*\nflaky [ \d.]+s +race\n/s);
-  assert.match(stdout, /no time .* late\n/);
+  return { name, node: testArguments("quick", file), mayRepeat: true };
+}
+
+const timesOut = `test("slow", { timeout: 1 }, () => new Promise((resolve) => setTimeout(resolve, 50)));`;
+
+test("an assertion or another error that occurs only at the first run fails, also beside a timeout", () => {
+  const { status, stdout } = run(
+    failingOnce("assertion", `${timesOut} test("a", () => assert.fail("EADDRINUSE"))`),
+    failingOnce("error", `${timesOut} test("a", () => { throw Error("a record is lost") })`),
+    failingOnce("wait", `test("a", (t) => t.waitFor(() => assert(false), { timeout: 1 }))`),
+  );
+  assert.equal(status, 1);
+  assert.doesNotMatch(stdout, /second run|^ok/m);
+});
+
+test("a timeout and a failed start are repeated once, and are named in the summary", () => {
+  const { status, stdout } = run(
+    failingOnce("late", timesOut),
+    failingOnce("port", `throw Error("listen EADDRINUSE")`),
+  );
+  assert.equal(status, 0, stdout);
+  assert.match(stdout, /timed out after 1ms.*\nrepeated [ \d.]+s +late/s);
+  assert.match(stdout, /EADDRINUSE.*\nrepeated [ \d.]+s +port/s);
 });

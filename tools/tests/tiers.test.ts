@@ -1,18 +1,21 @@
 /** No test file is left out, and a change selects the tests that it can affect. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
-import { browserSuites } from "../../tests/browser/src/suites.ts";
 import { fileOf } from "../../tests/interop/src/suite-steps.ts";
 import { suites } from "../../tests/interop/src/suites.ts";
 import { glob } from "../glob.ts";
-import { affectedTests } from "./changed.ts";
+import { affectedSuites, affectedTests, allSuites } from "./changed.ts";
+import { ciSteps, concurrency } from "./ci.ts";
 import { testSteps } from "./test-steps.ts";
-import { packageOf, root, testFiles, tierOf } from "./tiers.ts";
+import { filesOfTier, packageOf, quickAndSlowFiles, root, testFiles, tierOf } from "./tiers.ts";
+import { secondsOf } from "./times.ts";
 
 test("each test file belongs to a tier whose runner starts it", () => {
   const started = new Set([
     ...testSteps(testFiles).flatMap(({ node, environment }) => environment?.SAMSA_TEST_FILES?.split(",") ?? node),
-    ...[...suites, ...browserSuites].map(fileOf),
+    ...allSuites.map(fileOf),
   ]);
   const files = glob("**/*.test.{ts,tsx,mts}", { cwd: root, exclude: ["**/node_modules/**", "dist/**"] });
   assert(files.length > 900);
@@ -46,7 +49,7 @@ test("a changed source affects its package and the dependents, but not its depen
 
 test("a changed test file affects only itself, and the lock file affects all tests", () => {
   assert.deepEqual(affectedTests(testFiles.slice(0, 1)), testFiles.slice(0, 1));
-  assert.deepEqual(affectedTests(["package-lock.json"]), testFiles);
+  assert.deepEqual(affectedTests(["package-lock.json"]), quickAndSlowFiles);
 });
 
 test("a changed page affects the tests that read it", () => {
@@ -62,4 +65,44 @@ test("a changed page affects the test that reads all pages", () => {
 test("a picture, the API report and a scratch file affect few tests", () => {
   for (const file of ["docs/pictures/topic.png", "api/current.txt", "orders.test.mjs"])
     assert(affectedTests([file]).length < testFiles.length / 10, file);
+});
+
+test("a change of the broker affects the tests that start one, and a change of the console does not", () => {
+  const ofConsole = affectedTests(["packages/console/src/server/index.ts"]);
+  assert(affectedTests(["packages/log/src/index.ts"]).map(packageOf).includes("packages/streams"));
+  assert(!ofConsole.map(packageOf).includes("packages/streams"));
+  assert(ofConsole.length < quickAndSlowFiles.length / 4, `${ofConsole.length} files`);
+});
+
+test("a change selects the suites that cover its folder, without short forms and soaks", () => {
+  const selected = (file: string) => affectedSuites([file]).map(({ name }) => name);
+  assert.deepEqual(selected("packages/commands/src/standby/promote.ts").sort(), [
+    "cluster-commands",
+    "command-line",
+    "drills",
+    "standby",
+  ]);
+  assert.deepEqual(selected("tests/crash/src/kill-loop.interop.test.ts"), ["kill-loop"]);
+  assert.deepEqual(selected("packages/log/README.md"), []);
+});
+
+test("the folders that suites cover exist, and each package has a core suite", () => {
+  assert.deepEqual(
+    allSuites.flatMap(({ covers }) => covers).filter((path) => !existsSync(join(root, path))),
+    [],
+  );
+  const covered = allSuites.flatMap(({ core, covers }) => (core ? covers.map(packageOf) : []));
+  assert.deepEqual(
+    glob("packages/*", { cwd: root }).filter((folder) => !covered.includes(folder)),
+    [],
+  );
+});
+
+test("CI has every slow file, and its recorded times leave four of 40 minutes for npm test", () => {
+  assert.deepEqual(
+    filesOfTier("slow").filter((file) => !ciSteps.some(({ name }) => name === file)),
+    [],
+  );
+  const minutes = ciSteps.reduce((sum, step) => sum + secondsOf(step), 0) / concurrency / 60;
+  assert(minutes <= 36, `${minutes} minutes`);
 });

@@ -23,6 +23,11 @@ export function tierOf(file: string): Tier {
 
 export const filesOfTier = (tier: Tier): string[] => testFiles.filter((file) => tierOf(file) === tier);
 
+/** These need only npm packages. */
+export const quickAndSlowFiles: readonly string[] = testFiles.filter((file) =>
+  ["quick", "slow"].includes(tierOf(file)),
+);
+
 /** The path without tier and extension. */
 export const stemOf = (file: string): string => file.replace(/(\.[^./]+)?\.test\.ts$/, "");
 

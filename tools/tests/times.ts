@@ -1,4 +1,4 @@
-/** The approximate times of slow files and suites. They order the steps, and limit the size of CI's share. */
+/** The approximate times of slow files and suites. They order the steps. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Step, StepResult } from "../steps.ts";
@@ -15,6 +15,10 @@ export function secondsOf(step: Step): number {
 
 export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {
   return steps.toSorted((a, b) => secondsOf(b) - secondsOf(a));
+}
+
+export function printTimes(steps: readonly Step[]): void {
+  for (const step of steps) console.log(`${String(secondsOf(step)).padStart(5)} s  ${step.name}`);
 }
 
 /** Does nothing without `SAMSA_RECORD_TIMES`. */

@@ -3,7 +3,24 @@ import { basename } from "node:path";
 import type { Suite } from "@samsa/interop-tests/suites";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety"];
+const core: readonly string[] = ["safety", "topics", "live-prices"];
+const consoleFolders = ["server", "browser/console", "browser/log-view", "browser/look"].map(
+  (name) => `packages/console/src/${name}`,
+);
+const introduction = ["packages/console/src/engine", "packages/console/src/browser/introduction"];
+const webPages = ["packages/env/src/page", "packages/client/src/parts", "packages/servers/src/web-gateway"];
+/** The other suites cover the console. */
+const covered: Readonly<Record<string, Suite["covers"]>> = {
+  introduction,
+  chapters: introduction,
+  "own-cluster": introduction,
+  "client-in-pages": webPages,
+  "types-in-pages": webPages,
+  "live-prices": webPages,
+  "pages-come-back": webPages,
+  "web-gateway": webPages,
+  shop: ["examples/shop"],
+};
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   "remote-storage": ["tiered-plug-in"],
   shop: ["postgres-server", "redis"],
@@ -13,7 +30,7 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
   .map(stemOf)
   .map((file) => {
     const name = basename(file);
-    const suite = { name, file, brokers: ["samsa", "apache-kafka"] } as const;
+    const suite = { name, file, covers: covered[name] ?? consoleFolders, brokers: ["samsa", "apache-kafka"] } as const;
     if (core.includes(name)) return { ...suite, needs: ["chromium"], core: true };
     // Only Samsa can be a standby.
     if (name === "standby") return { ...suite, needs: ["chromium"], brokers: ["samsa"] };

@@ -4,7 +4,7 @@ import { testArguments, testTimeoutsMs } from "../../../tools/tests/test-steps.t
 import { stemOf, testFiles, tierOf } from "../../../tools/tests/tiers.ts";
 import { recordTimes } from "../../../tools/tests/times.ts";
 import { install, type Prerequisite } from "./install.ts";
-import type { Suite } from "./suites.ts";
+import { isShortForm, type Suite } from "./suites/suite.ts";
 
 export interface SuiteStep extends Step {
   readonly needs?: readonly Prerequisite[];
@@ -27,31 +27,42 @@ export function fileOf({ name, file = name }: Suite): string {
 export function suiteSteps(suite: Suite, onlyBroker = process.env.SAMSA_INTEROP_BROKER): SuiteStep[] {
   const file = fileOf(suite);
   const runner = tierOf(file) === "browser" ? "browser" : "interop";
+  const titles = suite.only === undefined ? [] : [`--test-name-pattern=${suite.only}`];
   return suite.brokers
     .filter((broker) => broker === (onlyBroker ?? broker))
     .map((broker) => ({
       name: `${runner} ${suite.name} on ${broker}`,
       // A failed test can leave a program running, which would keep its suite from ending.
-      node: testArguments(suite.soak ? "soak" : runner, "--test-force-exit", file),
+      node: testArguments(suite.soak ? "soak" : runner, "--test-force-exit", ...titles, file),
       environment: { ...suite.environment, SAMSA_INTEROP_BROKER: broker },
       timeoutMs: suite.soak ? testTimeoutsMs.soak : 2 * testTimeoutsMs.interop,
-      // Apache Kafka checks the tests themselves, but it has races of its own: once in dozens of runs a replica never
-      // finished moving. A wrong expectation fails every time.
-      isRetried: broker === "apache-kafka",
+      mayRepeat: !suite.soak,
       needs: broker === "apache-kafka" ? ["kafka", ...suite.needs] : suite.needs,
     }));
 }
 
+/** On Samsa, unless the suite tests a client against Apache Kafka only. */
+export const onFirstBroker = (suite: Suite): SuiteStep[] => suiteSteps(suite, suite.brokers[0]);
+
+export const isInFullRun = (suite: Suite): boolean => !suite.soak && !isShortForm(suite);
+
 export function installFor(steps: readonly SuiteStep[]): void {
-  install([...new Set(steps.flatMap(({ needs = [] }) => needs))]);
+  for (const need of new Set(steps.flatMap(({ needs = [] }) => needs))) {
+    try {
+      install([need]);
+    } catch (error) {
+      console.log(`The installation of ${need} has failed, and is repeated once.\n${error}`);
+      install([need]);
+    }
+  }
 }
 
 function suitesNamed(suites: readonly Suite[], name: string): Suite[] {
-  if (name === "all") return suites.filter(({ soak }) => !soak);
+  if (name === "all") return suites.filter(isInFullRun);
   return suites.filter((suite) => (name === "core" || name === "soak" ? suite[name] : suite.name === name));
 }
 
-/** A name is that of a suite, `core`, `soak`, or `all` for everything but the soaks. */
+/** A name is that of a suite, `core`, `soak`, or `all` for everything but soaks and short forms. */
 export async function runSuites(title: string, suites: readonly Suite[], names: readonly string[]): Promise<void> {
   const unknown = names.find((name) => suitesNamed(suites, name).length === 0);
   if (unknown !== undefined) {

@@ -1,0 +1,128 @@
+/** The suites of the clients, streams, SQL, the registry and tables. */
+import { both, covering, type Suite } from "./suite.ts";
+
+export const clientSuites: readonly Suite[] = [
+  ...covering(
+    ["packages/kafkajs"],
+    [
+      {
+        name: "kafkajs-scenarios",
+        needs: ["kafka"],
+        brokers: both,
+        short: { needs: [], environment: { SAMSA_SCENARIOS: "core" } },
+      },
+      { name: "kafkajs-churn", needs: ["kafka"], brokers: both },
+      { name: "kafkajs-deploy", needs: ["kafka"], brokers: both },
+      { name: "kafkajs-package" },
+      { name: "kafkajs-tracers" },
+    ],
+  ),
+  ...covering(
+    ["packages/client/src/queue", "packages/client/src/share-consumer"],
+    [{ name: "queue-kills", needs: ["kafka"], core: true }],
+  ),
+  ...covering(
+    ["packages/client/src/share-consumer"],
+    [
+      { name: "share-client", needs: ["java-clients"], brokers: both },
+      { name: "share-faults", needs: ["kafka"], brokers: both },
+    ],
+  ),
+  ...covering(
+    ["packages/servers/src/web-gateway"],
+    [{ name: "web-gateway", needs: ["kafka"], brokers: ["apache-kafka"] }],
+  ),
+  ...covering(
+    ["packages/client"],
+    [
+      { name: "client-security", needs: ["kafka"], brokers: ["apache-kafka"] },
+      { name: "client-access", needs: ["kafka"], brokers: ["apache-kafka"] },
+      { name: "mixed-client-groups", needs: ["python", "franz", "java-clients"], brokers: both },
+      { name: "client-faults", needs: ["kafka"], brokers: both },
+      { name: "client-keys", needs: ["java-clients", "python"] },
+    ],
+  ),
+  ...covering(
+    ["packages/streams"],
+    [
+      { name: "streams-kills", needs: ["java-clients"], brokers: both },
+      {
+        name: "long-streams-kills",
+        needs: ["java-clients"],
+        brokers: both,
+        file: "streams-kills",
+        environment: { SAMSA_STREAMS_KILLS: "50" },
+        soak: true,
+      },
+      { name: "command-kills", core: true },
+      { name: "streams-smoke", needs: ["streams-tests"], brokers: both },
+      {
+        name: "relational-smoke",
+        needs: ["streams-tests"],
+        brokers: both,
+        file: "streams-smoke",
+        environment: { SAMSA_SMOKE_TEST: "RelationalSmokeTest" },
+      },
+      { name: "streams-handover", needs: ["java-clients"], brokers: both },
+      { name: "streams-mutants", needs: ["java-clients"] },
+    ],
+  ),
+  ...covering(
+    ["packages/sql", "packages/servers/src/sql-server"],
+    [
+      { name: "sql-kills", needs: ["kafka"], brokers: both },
+      { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
+      { name: "sql-postgres", needs: ["postgres"] },
+      { name: "sql-streams", needs: ["streams-test-driver"] },
+      { name: "sql-damages" },
+    ],
+  ),
+  ...covering(
+    ["packages/registry", "packages/values", "packages/servers/src/registry-server"],
+    [
+      { name: "registry-kills", needs: ["kafka"], brokers: both },
+      { name: "long-registry-kills", file: "registry-kills", environment: { SAMSA_REGISTRY_KILLS: "200" }, soak: true },
+      { name: "registry-clients", needs: ["registry-clients", "python"], core: true },
+      { name: "registry-extremes", needs: ["python"] },
+    ],
+  ),
+  ...covering(
+    ["packages/lake", "packages/servers/src/tables-server"],
+    [
+      { name: "tables", needs: ["tables"], core: true },
+      {
+        name: "tables-in-bucket",
+        needs: ["tables", "s3-server"],
+        file: "tables",
+        environment: { SAMSA_TABLE_STORE: "bucket" },
+      },
+      { name: "table-outage", needs: ["s3-server"], environment: { SAMSA_TABLE_STORE: "bucket" } },
+      { name: "table-types", needs: ["tables", "postgres-server"] },
+      { name: "table-selects", needs: ["tables"] },
+      { name: "table-spark", needs: ["tables", "spark"] },
+      {
+        name: "table-spark-in-bucket",
+        needs: ["tables", "spark", "s3-server"],
+        file: "table-spark",
+        environment: { SAMSA_TABLE_STORE: "bucket" },
+      },
+      { name: "table-logins", needs: ["tables"] },
+      { name: "table-controllers", needs: ["tables", "kafka"] },
+      { name: "table-catalogs", needs: ["tables", "s3-server", "iceberg-catalog"] },
+      { name: "table-kills", needs: ["tables"] },
+      {
+        name: "table-kills-in-bucket",
+        needs: ["tables", "s3-server"],
+        file: "table-kills",
+        environment: { SAMSA_TABLE_STORE: "bucket" },
+      },
+      {
+        name: "long-table-kills",
+        needs: ["tables", "s3-server"],
+        file: "table-kills",
+        environment: { SAMSA_TABLE_KILLS: "100", SAMSA_TABLE_STORE: "bucket" },
+        soak: true,
+      },
+    ],
+  ),
+];

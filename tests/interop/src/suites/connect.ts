@@ -1,0 +1,134 @@
+/** The suites of Connect and its connectors. */
+import { mysqlVersions, type Prerequisite } from "../install.ts";
+import { both, covering, type Suite, type SuiteRow } from "./suite.ts";
+
+/** A suite of MariaDB for each version of MySQL, such as `mysql-8.4-kills`. */
+const onMysql = (name: string, file: string, needs: readonly Prerequisite[] = []): SuiteRow[] =>
+  mysqlVersions.map((version) => ({
+    name: `mysql-${version}-${name}`,
+    file,
+    needs: [...needs, `mysql-${version}`],
+    environment: { SAMSA_MYSQL: version },
+  }));
+
+export const connectSuites: readonly Suite[] = [
+  ...covering(
+    ["packages/connect", "packages/commands/src/connect", "packages/health/src/problems"],
+    [
+      { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"] },
+      {
+        name: "verified-copies",
+        needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"],
+        short: { only: /fills every kind of target|copies stay equal through/ },
+      },
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/connectors/mysql", "packages/connect/src/connectors/debezium"],
+    [
+      { name: "mariadb-kills", needs: ["mariadb"], file: "binlog-kills" },
+      { name: "mariadb-setups", needs: ["mariadb"], file: "binlog-setups" },
+      { name: "debezium-mariadb", needs: ["debezium", "mariadb"], file: "debezium-binlog" },
+      ...onMysql("kills", "binlog-kills"),
+      ...onMysql("setups", "binlog-setups"),
+      ...onMysql("debezium", "debezium-binlog", ["debezium"]),
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/connectors/mongodb"],
+    [
+      { name: "mongodb-setups", needs: ["mongodb", "postgres-server", "redis"] },
+      { name: "mongodb-kills", needs: ["mongodb"] },
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/connectors/postgresql-sink"],
+    [
+      { name: "postgresql-targets", needs: ["postgres-server"] },
+      { name: "postgresql-column-types", needs: ["postgres-server"] },
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/connectors/postgresql", "packages/connect/src/connectors/debezium"],
+    [
+      { name: "database-kills", needs: ["postgres-server", "redis", "search"] },
+      {
+        name: "long-database-kills",
+        needs: ["postgres-server", "redis", "search"],
+        file: "database-kills",
+        environment: { SAMSA_CONNECT_KILLS: "50" },
+        soak: true,
+      },
+      { name: "database-setups", needs: ["postgres-server", "redis", "search"] },
+      { name: "database-events", needs: ["postgres-server"], core: true },
+      { name: "database-partitions", needs: ["postgres-server"] },
+      { name: "database-names", needs: ["postgres-server"] },
+      { name: "database-truncates", needs: ["postgres-server"] },
+      { name: "database-standbys", needs: ["postgres-server"] },
+      { name: "database-alters", needs: ["postgres-server"] },
+      { name: "database-starts", needs: ["postgres-server"] },
+      { name: "database-unseen-changes", needs: ["postgres-server"] },
+      {
+        name: "long-database-setups",
+        needs: ["postgres-server", "redis", "search"],
+        file: "database-setups",
+        environment: { SAMSA_SETUPS: "40" },
+        soak: true,
+      },
+      { name: "debezium", needs: ["debezium", "postgres-server"] },
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/connectors/mirror"],
+    [{ name: "mirror-handover", needs: ["kafka-connect"], brokers: both }],
+  ),
+  ...covering(
+    [
+      "packages/connect/src/connectors/postgresql-sink",
+      "packages/connect/src/connectors/redis",
+      "packages/connect/src/connectors/opensearch",
+      "packages/connect/src/connectors/row-changes",
+      "packages/connect/src/connectors/row-names",
+      "packages/connect/src/rows",
+    ],
+    [
+      { name: "sink-values", needs: ["postgres-server", "redis", "search", "mongodb"] },
+      { name: "restored-targets", needs: ["postgres-server", "redis"] },
+      { name: "emptied-targets", needs: ["redis", "search", "mongodb"] },
+      { name: "redis-cluster", needs: ["redis"] },
+      { name: "row-sinks", needs: ["redis", "search"] },
+      { name: "long-recreated-targets", file: "recreated-targets", environment: { SAMSA_ROUNDS: "30" }, soak: true },
+    ],
+  ),
+  ...covering(
+    ["packages/connect/src/converters", "packages/connect/src/transforms"],
+    [{ name: "connect-vectors", needs: ["kafka-connect"] }],
+  ),
+  ...covering(
+    ["packages/connect/src/connector", "packages/connect/src/connectors", "packages/connect/src/test-kit"],
+    [
+      { name: "faulty-connectors" },
+      { name: "built-in-connectors", needs: ["postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis", "search"] },
+      { name: "long-unknown-responses", file: "unknown-responses", environment: { SAMSA_SEEDS: "2000" }, soak: true },
+      { name: "long-file-rotations", file: "file-rotations", environment: { SAMSA_SEEDS: "2000" }, soak: true },
+    ],
+  ),
+  ...covering(
+    [
+      "packages/connect/src/group",
+      "packages/connect/src/storage",
+      "packages/connect/src/tasks",
+      "packages/connect/src/worker",
+      "packages/servers/src/connect-server",
+    ],
+    [
+      { name: "restored-logs" },
+      { name: "worker-kills", core: true },
+      { name: "long-worker-kills", file: "worker-kills", environment: { SAMSA_WORKER_KILLS: "20" } },
+      { name: "restored-directory", needs: ["postgres-server", "redis", "search"] },
+      { name: "long-connect-limits", file: "connector-limits", environment: { SAMSA_MEGABYTES: "400" }, soak: true },
+      { name: "connect-tools", needs: ["kafka", "python"], brokers: both },
+      { name: "connect-handover", needs: ["kafka-connect"], brokers: both },
+    ],
+  ),
+];

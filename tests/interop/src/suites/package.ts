@@ -1,0 +1,64 @@
+/** The suites of the package, the image, the manual and deployments. */
+import { allRuntimes } from "../install.ts";
+import { covering, type Suite } from "./suite.ts";
+
+export const packageSuites: readonly Suite[] = [
+  ...covering(
+    ["Dockerfile", "packages/samsa/src/settings", "packages/samsa/src/storage"],
+    [{ name: "built-image", needs: ["buildah"] }, { name: "testcontainers" }, { name: "container", needs: ["kafka"] }],
+  ),
+  ...covering(
+    ["packages/console/src/engine", "packages/env/src/simulated"],
+    [{ name: "browser-simulation", needs: ["chromium"] }],
+  ),
+  ...covering(["examples/shop"], [{ name: "shop", needs: ["postgres-server", "redis", "tables", "chromium"] }]),
+  ...covering(
+    ["packages/env", "packages/samsa/tools", "packages/samsa/src/process"],
+    [
+      {
+        name: "platforms",
+        needs: allRuntimes,
+        short: { needs: ["node-18", "node-20", "bun", "deno"], only: /passes on (Node 20|Bun|Deno)|refuse Node 18/ },
+      },
+    ],
+  ),
+  ...covering(
+    ["bin", "packages/samsa/tools"],
+    [
+      { name: "installed-package", needs: ["node-20", "node-22"], core: true },
+      {
+        name: "installed-from-git",
+        needs: ["node-20", "node-22"],
+        file: "installed-package",
+        environment: { SAMSA_INSTALL_FROM_GIT: "true" },
+      },
+      { name: "bundled-application" },
+      { name: "typed-projects" },
+      { name: "package-managers" },
+    ],
+  ),
+  ...covering(
+    ["README.md"],
+    [{ name: "readme", needs: ["ip"], file: "manual", environment: { SAMSA_PAGE: "README" }, core: true }],
+  ),
+  ...covering(
+    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md"],
+    [
+      {
+        name: "manual",
+        needs: ["ip", "kcat", "psql", "tables", "postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis"],
+        short: {
+          needs: ["ip", "kcat"],
+          environment: { SAMSA_PAGE: "running|command-line|queues|develop/sql\\.md|apply" },
+        },
+      },
+    ],
+  ),
+  ...covering(
+    ["deploy"],
+    [
+      { name: "deploy-files", needs: ["prometheus", "systemd"], core: true },
+      { name: "kubernetes", needs: ["kubernetes"], short: { only: /warns about tables/ } },
+    ],
+  ),
+];
