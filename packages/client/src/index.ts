@@ -42,6 +42,9 @@ export type { QueueCounts } from "./queue/queue-state.ts";
 export type { ShareConsumer } from "./share-consumer/share-consumer.ts";
 export type { ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 export type { ShareRecord } from "./share-consumer/share-record.ts";
+export type { TableChange } from "./table/table-changes.ts";
+export type { TableOptions } from "./table/table-options.ts";
+export type { TopicTable } from "./table/topic-table.ts";
 export { type JsonOptions, json, type StandardSchema } from "./values/json.ts";
 export { bigint64, float32, float64, int16, int32, int64, uuid } from "./values/numbers.ts";
 export {

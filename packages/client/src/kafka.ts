@@ -6,8 +6,9 @@
  * await using kafka = new Kafka({ brokers: "127.0.0.1:9092" });
  * ```
  */
+
 import { createRealWorld, type Logger } from "@samsa/env";
-import { Admin, FencedWriter, GroupMember, Producer, Queue, ShareConsumer } from "#parts";
+import { Admin, FencedWriter, GroupMember, loadTableClass, Producer, Queue, ShareConsumer } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
@@ -31,14 +32,18 @@ import type { ProducerOptions, SendingLimits } from "./producer/producer-options
 import type { QueueOptions } from "./queue/queue-options.ts";
 import type { StoppableWorker } from "./queue/queue-worker.ts";
 import { resolveShareConsumerSettings, type ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
+import type { TableOptions } from "./table/table-options.ts";
+import type { TopicTable } from "./table/topic-table.ts";
 import { textOrBytes, type ValueType } from "./values/value-type.ts";
 
 /** Some firewalls and load balancers drop connections that were idle for four minutes. */
 const connectionIdleMsMax = 180_000;
 /** A gateway has the connections of many pages. Those with a request in flight, such as a fetch, are not idle. */
 const gatewayIdleMsMax = 10_000;
+/** The time for the last commits and records, after handlers have used up the timeout of `close`. */
+const closeGraceMs = 2000;
 
-/** A producer or a consumer. */
+/** A producer, a consumer, a queue or a table. */
 interface Part {
   readonly recordsWaiting?: number;
   lag?(): readonly { readonly records: number }[];
@@ -72,12 +77,16 @@ export class Kafka {
   readonly #connections: ConnectionPool;
   readonly #cluster: Cluster;
   readonly #activity: ClientActivityRecorder;
+  /** Producers and tables. */
   readonly #parts = new Set<Part>();
+  readonly #consumers = new Set<Part>();
   readonly #queues = new Set<Part>();
   readonly #workers = new Set<StoppableWorker>();
   /** The number of producers and consumers so far. */
   #numbers = 0;
   #deadLetters: DeadLetterWriter | undefined;
+  /** Resolves when the producers that earlier calls of `close` have closed are flushed. */
+  #flushing: Promise<unknown> | undefined;
 
   /** Does not connect yet. Throws KafkaError if an option or an address is invalid. */
   constructor(options: KafkaOptions) {
@@ -182,7 +191,7 @@ export class Kafka {
       timeoutMs,
       deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record, settings.group),
       closed: (part: Part) => {
-        this.#parts.delete(part);
+        this.#consumers.delete(part);
         this.#connections.endOf(`consumer ${settings.number}`);
       },
     };
@@ -192,7 +201,7 @@ export class Kafka {
     };
     const consumer = new Consumer<Key, Value>(context, types, options);
     setCallWarningLogger(this.#logger, consumer);
-    this.#parts.add(consumer);
+    this.#consumers.add(consumer);
     return consumer;
   }
 
@@ -211,7 +220,7 @@ export class Kafka {
       logger,
     });
     const closed = (part: Part) => {
-      this.#parts.delete(part);
+      this.#consumers.delete(part);
       this.#connections.endOf(`consumer ${settings.number}`);
     };
     const types = {
@@ -222,8 +231,26 @@ export class Kafka {
     const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, admin, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
     setCallWarningLogger(this.#logger, consumer);
-    this.#parts.add(consumer);
+    this.#consumers.add(consumer);
     return consumer;
+  }
+
+  /**
+   * Loads a topic into memory, and follows it. A row is the last value of its key, or what `evolve` has folded. Resolves
+   * when the table has all records that the topic has now.
+   */
+  async table<Key = string, Value = Buffer, Row = NonNullable<Value>, RowKey = Key>(
+    topic: string,
+    options: TableOptions<Key, Value, Row, RowKey> = {},
+  ): Promise<TopicTable<RowKey, Row>> {
+    const Table = await loadTableClass();
+    const closed = (): void => void this.#parts.delete(table);
+    const context = { kafka: this, logger: this.#logger, timeoutMs: this.#settings.timeoutMs, closed };
+    const table = new Table(context, topic, options as TableOptions<unknown, unknown, Row, RowKey>);
+    setCallWarningLogger(this.#logger, table);
+    this.#parts.add(table);
+    await table.load(options);
+    return table;
   }
 
   /** Creates a queue of jobs with delays and retries. Its values are JSON, unless `value` is another type. */
@@ -245,7 +272,7 @@ export class Kafka {
    */
   statistics(): ClientStatistics {
     const { requests, requestsFailed, retries, recordsSent, recordsLost, recordsReceived } = this.#activity;
-    const parts = [...this.#parts];
+    const parts = [...this.#parts, ...this.#consumers];
     const lags = parts.flatMap((part) => part.lag?.() ?? []).filter(({ records }) => !Number.isNaN(records));
     return {
       connections: this.#connections.openCount,
@@ -316,22 +343,34 @@ export class Kafka {
   }
 
   /** A job that closes the client does not wait for its own worker. */
-  async #stopWorkers({ timeoutMs = Number.POSITIVE_INFINITY, signal }: CallOptions): Promise<void> {
-    const deadline = new Deadline(this.#cluster.world.clock, timeoutMs, signal);
+  async #stopWorkers(deadline: Deadline): Promise<void> {
     const stops = Array.from(this.#workers, (worker) => [worker.isCalling, worker.stop(deadline)] as const);
     for (const [isCalling, stopping] of stops) if (!isCalling) await stopping;
   }
 
   /**
-   * Closes the queues, the producers and consumers, then the connections. It can be called several times. Rejects if a
-   * sent record could not be delivered; everything is closed even then.
+   * Stops the workers and the consumers and lets their handlers finish. Then it closes the queues, producers and tables
+   * that they use, and the connections. It can be called several times. Rejects if a sent record could not be
+   * delivered; everything is closed even then.
    */
   async close(options: CallOptions = {}): Promise<void> {
-    const closeAll = (parts: Set<Part>) => Promise.allSettled(Array.from(parts, (part) => part.close(options)));
-    // Running jobs still need producers, and other queues for their successors.
-    if (this.#workers.size > 0) await this.#stopWorkers(options);
-    const closed = this.#queues.size > 0 ? await closeAll(this.#queues) : [];
-    closed.push(...(await closeAll(this.#parts)));
+    const { timeoutMs, signal } = options;
+    const deadline = new Deadline(this.#cluster.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
+    const closeAll = (parts: Set<Part>): Promise<PromiseSettledResult<void>[]> => {
+      const leftMs = Math.max(Math.ceil(deadline.leftMs), closeGraceMs);
+      const left = timeoutMs === undefined ? options : { ...options, timeoutMs: Math.min(timeoutMs, leftMs) };
+      return Promise.allSettled(Array.from(parts, (part) => part.close(left)));
+    };
+    // A running job may read from a consumer.
+    if (this.#workers.size > 0) await this.#stopWorkers(deadline);
+    const closed = this.#consumers.size > 0 ? await closeAll(this.#consumers) : [];
+    if (this.#queues.size > 0) closed.push(...(await closeAll(this.#queues)));
+    const earlier = this.#flushing;
+    // The last handlers may have created consumers.
+    const flushing = closeAll(new Set([...this.#consumers, ...this.#parts]));
+    this.#flushing = Promise.all([earlier, flushing]);
+    closed.push(...(await flushing));
+    if (earlier !== undefined) await deadline.wait(earlier);
     this.#activity.close();
     await this.#connections.close();
     for (const outcome of closed) if (outcome.status === "rejected") throw outcome.reason;

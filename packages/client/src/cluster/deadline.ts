@@ -40,6 +40,12 @@ export class Deadline {
     return this.leftMs === 0;
   }
 
+  /** The options for a call that is a part of this one. */
+  get remaining(): CallOptions {
+    const { leftMs, signal } = this;
+    return { timeoutMs: Math.ceil(leftMs), ...(signal && { signal }) };
+  }
+
   /** Throws if the caller has aborted the call. */
   check(): void {
     if (this.signal?.aborted === true) throw this.#abortedError();

@@ -41,11 +41,12 @@ export const methodsOfConsumer: Readonly<Record<"batches" | "run" | "commitOffse
   "close": {"caller":"consumer.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
-export const methodsOfGroupsAdmin: Readonly<Record<"list" | "describe" | "delete" | "offsets" | "offsetsOf" | "waitingMs" | "planOffsets" | "alterOffsets" | "deleteOffsets" | "removeMembers", FunctionShape>> = {
+export const methodsOfGroupsAdmin: Readonly<Record<"list" | "describe" | "delete" | "offsets" | "caughtUp" | "offsetsOf" | "waitingMs" | "planOffsets" | "alterOffsets" | "deleteOffsets" | "removeMembers", FunctionShape>> = {
   "list": {"caller":"admin.groups.list","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","states?":{"list":"text"},"types?":{"list":"text"},"onMissing?":"function"}},"isOptional":true}],"isPromise":true},
   "describe": {"caller":"admin.groups.describe","parameters":[{"name":"groupIds","shape":{"list":"text"},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "delete": {"caller":"admin.groups.delete","parameters":[{"name":"groupIds","shape":{"list":"text"},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "offsets": {"caller":"admin.groups.offsets","parameters":[{"name":"groupId","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "caughtUp": {"caller":"admin.groups.caughtUp","parameters":[{"name":"groupId","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","onProgress?":"function"}},"isOptional":true}],"isPromise":true},
   "offsetsOf": {"caller":"admin.groups.offsetsOf","parameters":[{"name":"groupIds","shape":{"list":"text"},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "waitingMs": {"caller":"admin.groups.waitingMs","parameters":[{"name":"offsets","shape":{"list":{"fields":{"topic":"text","partition":"number","offset":"number"}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "planOffsets": {"caller":"admin.groups.planOffsets","parameters":[{"name":"groupId","shape":"text","isOptional":false},{"name":"goal","shape":{"oneOf":[{"fields":{"to":{"words":["earliest","latest","current"]}}},{"fields":{"offset":"number"}},{"fields":{"shiftBy":"number"}},{"fields":{"time":"number"}},{"fields":{"offsets":{"list":{"fields":{"topic":"text","partition":"number","offset":"number"}}}}}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","partitions?":{"list":{"fields":{"topic":"text","partition":"number"}}}}},"isOptional":true}],"isPromise":true},
@@ -54,9 +55,10 @@ export const methodsOfGroupsAdmin: Readonly<Record<"list" | "describe" | "delete
   "removeMembers": {"caller":"admin.groups.removeMembers","parameters":[{"name":"groupId","shape":"text","isOptional":false},{"name":"members","shape":{"list":{"oneOf":[{"fields":{"memberId":"text"}},{"fields":{"instanceId":"text"}}]}},"isOptional":true},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
-export const methodsOfKafka: Readonly<Record<"connect" | "admin" | "queue" | "close", FunctionShape>> = {
+export const methodsOfKafka: Readonly<Record<"connect" | "admin" | "table" | "queue" | "close", FunctionShape>> = {
   "connect": {"caller":"kafka.connect","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "admin": {"caller":"kafka.admin","parameters":[{"name":"options","shape":{"fields":{"brokerTimeoutMs?":"number","patienceMs?":"number"}},"isOptional":true}],"isPromise":false},
+  "table": {"caller":"kafka.table","parameters":[{"name":"topic","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"key?":"valueType","value?":"valueType","initial?":"function","evolve?":"function","by?":"function","asOfMs?":"number","onBadRecord?":{"oneOf":[{"words":["stop","skip"]},"function"]},"bytesMax?":"number","timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "queue": {"caller":"kafka.queue","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"value?":"valueType"}},"isOptional":true}],"isPromise":false},
   "close": {"caller":"kafka.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
@@ -121,6 +123,12 @@ export const methodsOfTokensAdmin: Readonly<Record<"create" | "renew" | "expire"
   "renew": {"caller":"admin.tokens.renew","parameters":[{"name":"hmac","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","periodMs?":"number"}},"isOptional":true}],"isPromise":true},
   "expire": {"caller":"admin.tokens.expire","parameters":[{"name":"hmac","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","afterMs?":"number"}},"isOptional":true}],"isPromise":true},
   "describe": {"caller":"admin.tokens.describe","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","owners?":{"list":"text"}}},"isOptional":true}],"isPromise":true},
+};
+
+export const methodsOfTopicTable: Readonly<Record<"caughtUp" | "reached" | "changes", FunctionShape>> = {
+  "caughtUp": {"caller":"topicTable.caughtUp","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "reached": {"caller":"topicTable.reached","parameters":[{"name":"sent","shape":{"oneOf":[{"fields":{"topic?":"text","partition":"number","offset":"number"}},{"list":{"fields":{"topic?":"text","partition":"number","offset":"number"}}}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "changes": {"caller":"topicTable.changes","parameters":[{"name":"options","shape":{"fields":{"signal?":"signal"}},"isOptional":true}],"isPromise":false},
 };
 
 export const methodsOfTopicsAdmin: Readonly<Record<"list" | "describe" | "create" | "delete" | "addPartitions", FunctionShape>> = {

@@ -2,6 +2,7 @@
  * The same names as in `parts.ts`, for web pages: what a page does not use is not loaded. The arguments of constructors
  * are checked when the part is loaded, so the first call rejects instead.
  */
+import { importClientModule } from "../import-client-module.ts";
 import { createLazyProxy } from "./lazy-proxy.ts";
 import type * as parts from "./parts.ts";
 
@@ -61,6 +62,9 @@ export class Queue {
     return stand;
   }
 }
+
+export const loadTableClass: typeof parts.loadTableClass = async () =>
+  (await importClientModule(() => import("./tables.ts"))).TopicTable;
 
 /** For Samsa's other packages, which run in Node. */
 function missing(): never {

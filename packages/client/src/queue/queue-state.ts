@@ -1,6 +1,6 @@
 /** Reads the state of queues from their topics and groups. It creates nothing. */
 import type { Admin } from "../admin/admin.ts";
-import type { Outcome } from "../admin/requests/requests.ts";
+import { successful } from "../admin/requests/requests.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels, readJobFields, type StoredJob } from "./job-record.ts";
@@ -130,14 +130,6 @@ async function readRanges(admin: Admin, topic: string): Promise<{ partition: num
   const starts = successful(await admin.records.offsets(all, "earliest"));
   const ends = successful(await admin.records.offsets(all, "latest"));
   return ends.map(({ partition, offset }, index) => ({ partition, start: starts[index]?.offset ?? 0, end: offset }));
-}
-
-/** Throws the first error. */
-export function successful<Each extends Outcome<object>>(
-  outcomes: readonly Each[],
-): Exclude<Each, { error: KafkaError }>[] {
-  for (const { error } of outcomes) if (error !== undefined) throw error;
-  return outcomes as Exclude<Each, { error: KafkaError }>[];
 }
 
 /** A group exists only after its first worker. */

@@ -9,7 +9,9 @@
  * Invariants: each added job succeeds or becomes dead. It can run twice after a failure, and its id never changes. No
  * job starts early by its worker's clock.
  */
+
 import type { Logger, World } from "@samsa/env";
+import { successful } from "../admin/requests/requests.ts";
 import { checkOption, checkOptions, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
@@ -32,7 +34,7 @@ import {
   workOptionRules,
 } from "./queue-options.ts";
 import { configureQueueGroup, createQueueTopics } from "./queue-setup.ts";
-import { deadJobBatches, type QueueCounts, readQueueCounts, successful } from "./queue-state.ts";
+import { deadJobBatches, type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
 
 export interface QueueContext {

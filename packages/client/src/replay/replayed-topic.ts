@@ -1,11 +1,14 @@
 /**
- * A topic that is the state of a server: created if it is missing, replayed from its first record, and then followed.
+ * A topic that is the state of a server or a table: replayed from its first record, and then followed.
  * Writing and fencing are up to its user.
  *
  * Invariant: when `caughtUp` resolves, every record that was committed before the call has been replayed, and the
  * state has none that the topic is known to have lost.
  */
+
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
+import type { Deadline } from "../cluster/deadline.ts";
+import { KafkaError } from "../kafka-error.ts";
 
 export interface ReplayedRecord {
   readonly partition: number;
@@ -15,9 +18,9 @@ export interface ReplayedRecord {
   readonly value: string | null;
 }
 
-export interface ReplayedBatch {
+export interface ReplayedBatch<Record = ReplayedRecord> {
   readonly partition: number;
-  readonly records: readonly ReplayedRecord[];
+  readonly records: readonly Record[];
   /** The position after this part. The last offsets may have no records, such as those of transaction markers. */
   readonly nextOffset: number;
 }
@@ -26,32 +29,36 @@ export interface ReplayedBatch {
 export type EndOffsets = ReadonlyMap<number, number>;
 
 /** `createKafkaReplaySource` reads a topic of a cluster. Tests have one in memory. */
-export interface ReplaySource {
+export interface ReplaySource<Record = ReplayedRecord> {
   readonly name: string;
   /** The id that the last `open` has found. */
   readonly topicId?: string | undefined;
-  /** Creates the topic if it does not exist. Rejects if it is unsuitable. */
-  open(): Promise<EndOffsets>;
-  ends(): Promise<EndOffsets>;
+  /** A server's source creates a missing topic. Rejects if the topic is unsuitable. */
+  open(deadline?: Deadline): Promise<EndOffsets>;
+  ends(deadline?: Deadline): Promise<EndOffsets>;
   /** Whether the topic has other records than those that were read. `read` then throws. */
   isReplaced?(): Promise<boolean>;
   /** Yields all records in order, and new ones until the signal is aborted. Throws if the topic has lost records. */
-  read(signal: AbortSignal): AsyncIterable<ReplayedBatch>;
+  read(signal: AbortSignal): AsyncIterable<ReplayedBatch<Record>>;
 }
 
-export interface ReplayedTopicOptions {
-  readonly source: ReplaySource;
+export interface ReplayedTopicOptions<Record> {
+  readonly source: ReplaySource<Record>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** If it throws, reading has failed. */
-  readonly replay: (record: ReplayedRecord) => void;
+  readonly replay: (record: Record, partition: number) => void;
   /**
    * What follows when reading has failed. `clear` discards the state, and the topic is replayed again; `replayed`
    * resolves when that has ended, and stays pending if the topic is closed. `isRecreated`: the state is that of a topic
-   * with another id. `stop` ends the replay, and returns the error for all callers that wait.
+   * with another id. `stop` ends the replay, and returns the error for all callers that wait. With both, `clear`
+   * follows if `stop` returns nothing.
    */
   readonly onFailure:
-    | { readonly clear: (replayed: Promise<void>, isRecreated: boolean) => void }
+    | {
+        readonly clear: (replayed: Promise<void>, isRecreated: boolean) => void;
+        readonly stop?: (error: unknown) => Error | undefined;
+      }
     | { readonly stop: (error: unknown) => Error };
   /** Returns the error for a caller that waits when the topic is closed, or when too many wait. */
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
@@ -68,8 +75,8 @@ const outdatedPollMs = 100;
 /** Callers may wait for offsets that are never written. Above this number, the oldest one is rejected. */
 const waitingMax = 10_000;
 
-export class ReplayedTopic {
-  readonly #options: ReplayedTopicOptions;
+export class ReplayedTopic<Record = ReplayedRecord> {
+  readonly #options: ReplayedTopicOptions<Record>;
   readonly #closing = new AbortController();
   readonly #positions = new Map<number, number>();
   #waiting: Waiting[] = [];
@@ -78,7 +85,7 @@ export class ReplayedTopic {
   /** Why nothing is replayed any more. */
   #end: Error | undefined;
 
-  constructor(options: ReplayedTopicOptions) {
+  constructor(options: ReplayedTopicOptions<Record>) {
     this.#options = options;
   }
 
@@ -91,22 +98,30 @@ export class ReplayedTopic {
     return this.#positions.get(0) ?? 0;
   }
 
-  /** Resolves when all existing records are replayed. */
-  async open(): Promise<void> {
-    const ends = await this.#options.source.open();
-    void this.#follow();
-    await this.#reach(ends);
+  /** The offset after the last replayed record of each partition. */
+  get positions(): ReadonlyMap<number, number> {
+    return this.#positions;
   }
 
-  async caughtUp(): Promise<void> {
+  /** Resolves when all existing records are replayed. */
+  async open(deadline?: Deadline): Promise<void> {
+    const ends = await this.#options.source.open(deadline);
+    void this.#follow();
+    await this.reachedAll(ends, deadline);
+  }
+
+  async caughtUp(deadline?: Deadline): Promise<void> {
     const { source, clock } = this.#options;
     for (;;) {
       const positions = [...this.#positions];
-      const ends = await source.ends();
-      await this.#reach(ends);
+      const ends = await source.ends(deadline);
+      await this.reachedAll(ends, deadline);
       // The ends can show a loss before the reader notices it.
       const isShorter = positions.some(([partition, position]) => (ends.get(partition) ?? position) < position);
-      if (!isShorter && !(await source.isReplaced?.()) && this.#failure === undefined) return;
+      const comparing = Promise.resolve(isShorter || source.isReplaced?.());
+      const isOutdated = await (deadline?.within(comparing, `${this.name} was not replayed`) ?? comparing);
+      if (!isOutdated && this.#failure === undefined) return;
+      if (deadline?.isOver) throw deadline.error(`replaying ${this.name}`, undefined);
       await sleep(clock, outdatedPollMs, { signal: this.#closing.signal });
       if (this.#end !== undefined) throw this.#end;
     }
@@ -115,6 +130,20 @@ export class ReplayedTopic {
   /** Resolves when all records of partition 0 before the offset are replayed. */
   reached(nextOffset: number): Promise<void> {
     return this.#reach(new Map([[0, nextOffset]]));
+  }
+
+  /** Resolves when all records before these offsets are replayed. */
+  reachedAll(ends: EndOffsets, deadline?: Deadline): Promise<void> {
+    if (deadline === undefined) return this.#reach(ends);
+    return deadline.within(this.#reach(ends), `${this.name} was not replayed`).catch((error: unknown) => {
+      this.#waiting = this.#waiting.filter((each) => each.ends !== ends);
+      if (!KafkaError.is(error) || error.code !== "TIMED_OUT") throw error;
+      const behind = [...ends].flatMap(([partition, end]) => {
+        const count = end - (this.#positions.get(partition) ?? 0);
+        return count > 0 ? `${this.name}-${partition} by ${count}` : [];
+      });
+      throw new KafkaError("TIMED_OUT", `${error.message}: it is behind in ${behind.join(", ")}`);
+    });
   }
 
   /** No record is replayed after this call. */
@@ -165,18 +194,19 @@ export class ReplayedTopic {
         for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
       } catch (error) {
         if (signal.aborted) return;
-        if ("stop" in onFailure) return this.#stop(onFailure.stop(error));
+        const end = onFailure.stop?.(error);
+        if (end !== undefined) return this.#stop(end);
         logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
         this.#failure = {};
-        await sleep(clock, retryMs);
+        await sleep(clock, retryMs, { signal });
       }
     }
   }
 
-  #replay({ partition, records, nextOffset }: ReplayedBatch): void {
-    for (const record of records) this.#options.replay(record);
+  #replay({ partition, records, nextOffset }: ReplayedBatch<Record>): void {
+    for (const record of records) this.#options.replay(record, partition);
     this.#positions.set(partition, Math.max(this.#positions.get(partition) ?? 0, nextOffset));
     const waiting = this.#waiting;
     this.#waiting = [];

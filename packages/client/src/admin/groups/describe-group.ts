@@ -15,7 +15,7 @@ import {
 } from "@samsa/protocol/messages/describe-groups-response";
 import type { Deadline } from "../../cluster/deadline.ts";
 import type { BrokerAddress } from "../../connections/broker-address.ts";
-import { decodeAssignment } from "../../consumer/group/classic/consumer-protocol.ts";
+import { decodeAssignment, decodeSubscribedTopics } from "../../consumer/group/classic/consumer-protocol.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import { type AdminRequestSender, throwOnErrorCode } from "../requests/requests.ts";
@@ -65,7 +65,10 @@ export interface GroupDescription {
   readonly members: readonly GroupMember[];
 }
 
-export type GroupWithoutCoordinator = Omit<GroupDescription, "coordinator">;
+export interface GroupWithoutCoordinator extends Omit<GroupDescription, "coordinator"> {
+  /** The topics that the group subscribes to. A name may occur several times. */
+  readonly topics: readonly string[];
+}
 
 const consumerApi = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
 const classicApi = { request: describeGroupsRequest, response: describeGroupsResponse };
@@ -79,11 +82,22 @@ export async function describeGroup(
   groupId: string,
   deadline: Deadline,
 ): Promise<GroupDescription> {
-  const described =
+  const { topics: _, ...described } = await describeGroupWithTopics(requests, groupId, deadline);
+  return { ...described, coordinator: await findGroupCoordinator(requests, groupId, deadline) };
+}
+
+export async function describeGroupWithTopics(
+  requests: AdminRequestSender,
+  groupId: string,
+  deadline: Deadline,
+): Promise<GroupWithoutCoordinator> {
+  const group =
     (await unlessNone(consumerGroup(requests, groupId, deadline))) ??
     (await unlessNone(describeStreamsGroup(requests, groupId, deadline))) ??
     (await classicGroup(requests, groupId, deadline));
-  return { ...described, coordinator: await findGroupCoordinator(requests, groupId, deadline) };
+  // The topics of a pattern appear only in the assignments.
+  const assigned = group.members.flatMap(({ targetPartitions }) => targetPartitions.map(({ topic }) => topic));
+  return { ...group, topics: [...group.topics, ...assigned] };
 }
 
 export async function findGroupCoordinator(
@@ -98,7 +112,7 @@ export async function findGroupCoordinator(
 }
 
 /** Returns undefined if there is no such group of that type, or if the broker does not support the type. */
-async function unlessNone(described: Promise<GroupWithoutCoordinator>): Promise<GroupWithoutCoordinator | undefined> {
+export async function unlessNone<Group>(described: Promise<Group>): Promise<Group | undefined> {
   try {
     return await described;
   } catch (error) {
@@ -130,6 +144,7 @@ async function consumerGroup(
     assignor: group.assignorName,
     epoch: group.groupEpoch,
     targetEpoch: group.assignmentEpoch,
+    topics: group.members.flatMap(({ subscribedTopicNames }) => subscribedTopicNames),
     members: group.members.map(consumerMember),
   };
 }
@@ -179,6 +194,7 @@ async function classicGroup(
     assignor: group.protocolData,
     epoch: -1,
     targetEpoch: -1,
+    topics: isOfConsumers ? group.members.flatMap(({ memberMetadata }) => decodeSubscribedTopics(memberMetadata)) : [],
     members: group.members.map((member) => classicMember(member, isOfConsumers)),
   };
 }

@@ -37,6 +37,10 @@ export async function describeStreamsGroup(
     assignor: "",
     epoch: group.groupEpoch,
     targetEpoch: group.assignmentEpoch,
+    topics: (group.topology?.subtopologies ?? []).flatMap(({ sourceTopics, repartitionSourceTopics }) => [
+      ...sourceTopics,
+      ...repartitionSourceTopics.map(({ name }) => name),
+    ]),
     members: group.members.map((member): GroupMember => {
       const { memberId, instanceId, clientId, clientHost: host, memberEpoch: epoch, isClassic } = member;
       return {

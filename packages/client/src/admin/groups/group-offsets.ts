@@ -10,7 +10,7 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { loadCodecs } from "@samsa/protocol/records";
 import { coordinatorErrorCodes } from "../../cluster/coordinator-errors.ts";
-import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
+import type { Deadline } from "../../cluster/deadline.ts";
 import { FetchedRecords } from "../../consumer/fetched-records.ts";
 import { importClientModule } from "../../import-client-module.ts";
 import type { OffsetToCommit } from "../../offsets/group-identity.ts";
@@ -107,7 +107,7 @@ export class GroupOffsets {
     deadline: Deadline,
   ): Promise<Outcome<CommittedOffset, OffsetWithLag>[][]> {
     const partitions = new Map(groups.flat().map((committed) => [formatTopicPartition(committed), committed]));
-    const found = await this.#records.offsets([...partitions.values()], "latest", timeLeft(deadline));
+    const found = await this.#records.offsets([...partitions.values()], "latest", deadline.remaining);
     const ends = new Map(found.map((end) => [formatTopicPartition(end), end]));
     return groups.map((offsets) =>
       offsets.map((committed) => {
@@ -232,7 +232,7 @@ export class GroupOffsets {
     const returned = response.responses[0]?.partitions[0];
     if (returned?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
       // Retention has deleted the record, so the oldest remaining one has waited longest.
-      const [start] = await this.#records.offsets([{ topic, partition }], "earliest", timeLeft(deadline));
+      const [start] = await this.#records.offsets([{ topic, partition }], "earliest", deadline.remaining);
       if (start?.offset !== undefined && start.offset > offset)
         return this.#timestampAt(broker, { topic, partition, offset: start.offset }, deadline);
     }
@@ -253,10 +253,6 @@ function partitionOutcome(
 ): Outcome<TopicPartition> {
   const partition = returned.partitionIndex;
   return errorCodeToOutcome({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
-}
-
-function timeLeft({ leftMs, signal }: Deadline): CallOptions {
-  return signal === undefined ? { timeoutMs: leftMs } : { timeoutMs: leftMs, signal };
 }
 
 /**

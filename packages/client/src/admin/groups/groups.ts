@@ -2,6 +2,7 @@
  * `admin.groups`: classic groups, consumer groups (KIP-848) and streams groups (KIP-1071), with their members and
  * offsets.
  */
+
 import { errorCode } from "@samsa/protocol";
 import { deleteGroupsRequest } from "@samsa/protocol/messages/delete-groups-request";
 import { deleteGroupsResponse } from "@samsa/protocol/messages/delete-groups-response";
@@ -23,7 +24,9 @@ import {
 } from "../requests/requests.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
 import { type CommittedOffset, GroupOffsets, type GroupOffsetsWithLag, type OffsetWithLag } from "./group-offsets.ts";
+import { GroupWaiter, type PartitionBehind } from "./group-waiter.ts";
 import { type OffsetResetTarget, type PlannedOffset, planOffsetReset } from "./offset-plan.ts";
+import { ShareGroupsAdmin } from "./share-groups.ts";
 
 /**
  * A group as the brokers list it. The type and the state are in Kafka's words, such as `Stable`; "" when the broker is
@@ -42,6 +45,11 @@ export interface ListGroupsOptions extends CallOptions {
   /** Lists only groups of these types. Upper and lower case are the same. */
   readonly types?: readonly string[];
   readonly onMissing?: OnMissing;
+}
+
+export interface CaughtUpOptions extends CallOptions {
+  /** Called after each check that finds partitions behind. */
+  readonly onProgress?: (behind: readonly PartitionBehind[]) => void;
 }
 
 /** Names a member by the id that the broker has given it, or by the instance id that it has chosen itself. */
@@ -138,6 +146,17 @@ export class GroupsAdmin {
    */
   async offsets(groupId: string, options: CallOptions = {}): Promise<Outcome<CommittedOffset, OffsetWithLag>[]> {
     return this.#offsets.committed(groupId, this.#requests.deadline(options));
+  }
+
+  /**
+   * Resolves when the group has processed and committed all records that were committed before the call. For a streams
+   * application this includes the records that it derives from them and reads again. It also waits for a group that
+   * does not exist yet. The error of a timeout names the partitions that are behind.
+   */
+  async caughtUp(groupId: string, { onProgress, ...options }: CaughtUpOptions = {}): Promise<void> {
+    const requests = this.#requests;
+    const shareGroups = new ShareGroupsAdmin(requests, this);
+    await new GroupWaiter(groupId, { requests, shareGroups, deadline: requests.deadline(options), onProgress }).wait();
   }
 
   /** Does the same as `offsets` for many groups, with few requests. */

@@ -210,3 +210,11 @@ export function sortInRequestOrder<Item, ItemResponse>(
   const indexOf = (returned: ItemResponse) => indexes.get(nameOf(returned)) ?? items.length;
   return responses.toSorted((a, b) => indexOf(a) - indexOf(b));
 }
+
+/** Throws the first error. */
+export function successful<Each extends Outcome<object>>(
+  outcomes: readonly Each[],
+): Exclude<Each, { error: KafkaError }>[] {
+  for (const { error } of outcomes) if (error !== undefined) throw error;
+  return outcomes as Exclude<Each, { error: KafkaError }>[];
+}

@@ -1,0 +1,60 @@
+/** The options of a table, and the rules for them. */
+import type { Logger } from "@samsa/env";
+import {
+  abortSignalRule,
+  anyOfRule,
+  checkOptions,
+  functionRule,
+  minimumRule,
+  type OptionRules,
+  objectRule,
+  oneOfRule,
+} from "../check-options.ts";
+import type { BadRecord } from "../consumer/consumer-options.ts";
+import { KafkaError } from "../kafka-error.ts";
+import type { ValueType } from "../values/value-type.ts";
+
+export interface TableOptions<Key, Value, Row = NonNullable<Value>, RowKey = Key> {
+  /** The type of the keys; `text` by default. */
+  readonly key?: ValueType<Key>;
+  /** The type of the values, such as `json()`. By default they are bytes. */
+  readonly value?: ValueType<Value>;
+  /** Returns a row before its first record. It is required with `evolve`. */
+  readonly initial?: () => Row;
+  /** Returns the row after a record, or null to delete it. By default a row is the last value of its key. */
+  readonly evolve?: (row: Row, value: NonNullable<Value>) => NoInfer<Row> | null;
+  /** Returns the key of the record's row, or null to skip the record. By default it is the record's key. */
+  readonly by?: (value: NonNullable<Value>, key: Key) => RowKey | null | undefined;
+  /** Each key stops at its first record after this time, in milliseconds since 1970. */
+  readonly asOfMs?: number;
+  /**
+   * What to do with a record that cannot be deserialized, or for which `by` or `evolve` throws. With `stop` (the
+   * default) the table fails. A function skips the record, unless it throws; it is not awaited.
+   */
+  readonly onBadRecord?: "stop" | "skip" | ((record: BadRecord) => unknown);
+  /** The table fails when the estimated memory of its rows exceeds this; 256 MiB by default. */
+  readonly bytesMax?: number;
+  /** The time limit for loading the table. By default only the first requests have one, that of the client. */
+  readonly timeoutMs?: number;
+  /** Aborts the loading. It has no effect on a loaded table. */
+  readonly signal?: AbortSignal;
+}
+
+const rules: OptionRules<TableOptions<never, never>> = {
+  key: objectRule,
+  value: objectRule,
+  initial: functionRule,
+  evolve: functionRule,
+  by: functionRule,
+  asOfMs: minimumRule(0),
+  onBadRecord: anyOfRule('"stop", "skip" or a function', oneOfRule("stop", "skip"), functionRule),
+  bytesMax: minimumRule(1),
+  timeoutMs: minimumRule(0),
+  signal: abortSignalRule,
+};
+
+export function checkTableOptions<Row, Key>(options: TableOptions<unknown, unknown, Row, Key>, logger: Logger): void {
+  checkOptions<typeof options>("kafka.table", options, rules, logger);
+  if (!options.initial !== !options.evolve)
+    throw new KafkaError("BAD_OPTION", "kafka.table needs both `initial` and `evolve`, or neither");
+}

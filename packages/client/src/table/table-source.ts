@@ -1,0 +1,142 @@
+/** The topic of a table. It may be created later or get more partitions, and counts as empty while it is missing. */
+import { type Logger, sleep } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
+import { Deadline } from "../cluster/deadline.ts";
+import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
+import type { Kafka } from "../kafka.ts";
+import { KafkaError } from "../kafka-error.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
+import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
+import { TopicReader } from "../replay/topic-reader.ts";
+import { waitUntilDeserializable } from "../values/prepare-record.ts";
+
+export interface TableSourceOptions {
+  readonly kafka: Kafka;
+  readonly logger: Logger;
+  /** The default timeout of a call. */
+  readonly timeoutMs: number;
+  /** Whether the rows are wrong without the topic's first records. */
+  readonly needsHistory: boolean;
+  /** Returns a promise if the record cannot be deserialized yet. */
+  readonly prepare: (record: RawRecord) => Promise<unknown> | undefined;
+}
+
+const discoveryIntervalMs = { missing: 1000, direct: 5000, gateway: 30_000 };
+const bufferBytes = 4_194_304;
+
+export class TableSource implements ReplaySource<RawRecord> {
+  readonly name: string;
+  topicId: string | undefined;
+  readonly #options: TableSourceOptions;
+  /** The first offset of each known partition. */
+  #starts = new Map<number, number>();
+  #reader: TopicReader | undefined;
+
+  constructor(name: string, options: TableSourceOptions) {
+    this.name = name;
+    this.#options = options;
+  }
+
+  /** The end of the committed records in the last response for each partition; -1 before the first one. */
+  get knownEnds(): EndOffsets {
+    const endOf = (partition: number): number => this.#reader?.partitions.get(partition)?.lastStableOffset ?? -1;
+    return new Map(Array.from(this.#starts.keys(), (partition) => [partition, endOf(partition)]));
+  }
+
+  async open(deadline?: Deadline): Promise<EndOffsets> {
+    const { logger, needsHistory } = this.#options;
+    this.topicId = undefined;
+    this.#starts = new Map();
+    const ends = await this.ends(this.#deadline(deadline?.signal, deadline?.leftMs));
+    if (ends.size === 0) logger.warn(`The topic ${this.name} does not exist yet, so its table is empty`);
+    if (needsHistory && [...this.#starts.values()].some((offset) => offset > 0))
+      logger.warn(`The first records of ${this.name} were deleted, so its table is computed from the remaining ones`);
+    return ends;
+  }
+
+  /** Returns the high watermarks, because a commit is acknowledged before its markers are written. */
+  async ends(deadline: Deadline = this.#deadline()): Promise<EndOffsets> {
+    return this.#offsets(await this.#discover(deadline), "latest", deadline);
+  }
+
+  async isReplaced(): Promise<boolean> {
+    return (await this.#reader?.isReplaced()) === true;
+  }
+
+  async *read(signal: AbortSignal): AsyncGenerator<ReplayedBatch<RawRecord>, void, undefined> {
+    const { kafka, prepare } = this.#options;
+    const reader = new TopicReader(kafka, this.name, kafka.cluster.isBehindGateway ? {} : { bufferBytes });
+    const ending = new AbortController();
+    this.#reader = reader;
+    for (const [partition, offset] of this.#starts) reader.add(partition, offset);
+    void this.#keepDiscovering(ending.signal);
+    try {
+      for await (const batch of reader.read(signal)) {
+        for (const record of batch.records) {
+          const preparing = prepare(record);
+          if (preparing !== undefined && !(await waitUntilDeserializable(signal, preparing))) return;
+        }
+        yield batch;
+      }
+    } finally {
+      this.#reader = undefined;
+      ending.abort();
+    }
+  }
+
+  async #keepDiscovering(signal: AbortSignal): Promise<void> {
+    const { kafka, logger } = this.#options;
+    const { world, isBehindGateway } = kafka.cluster;
+    for (;;) {
+      const route = isBehindGateway ? "gateway" : "direct";
+      await sleep(world.clock, discoveryIntervalMs[this.#starts.size === 0 ? "missing" : route], { signal });
+      if (signal.aborted) return;
+      await this.#discover(this.#deadline(signal)).catch((error: unknown) =>
+        logger.debug("A table could not look for new partitions", { topic: this.name, error }),
+      );
+    }
+  }
+
+  /** Returns the topic's partitions, and starts to read the new ones. */
+  async #discover(deadline: Deadline): Promise<number[]> {
+    const { cluster } = this.#options.kafka;
+    const starts = this.#starts;
+    const { topics, errors } = await cluster.uncachedMetadata([this.name], deadline);
+    const topic = topics.get(this.name);
+    if (topic === undefined) {
+      const error = KafkaError.ofCode(
+        errors.get(this.name) ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        `reading ${this.name}`,
+      );
+      if (!error.retriable) throw error;
+      return [...starts.keys()];
+    }
+    this.topicId ??= topic.id;
+    if (topic.id !== this.topicId) this.#reader?.failAsDeleted();
+    const partitions = [...topic.partitions.keys()];
+    const added = partitions.filter((partition) => !starts.has(partition));
+    for (const [partition, offset] of await this.#offsets(added, "earliest", deadline)) {
+      starts.set(partition, offset);
+      if (starts === this.#starts) this.#reader?.add(partition, offset);
+    }
+    return partitions;
+  }
+
+  async #offsets(partitions: readonly number[], at: "earliest" | "latest", deadline: Deadline): Promise<EndOffsets> {
+    if (partitions.length === 0) return new Map();
+    const requested = partitions.map((partition) => ({ topic: this.name, partition }));
+    const options = { isReadCommitted: false, deadline };
+    const found = await listOffsetsForTimestamp(
+      this.#options.kafka.cluster,
+      requested,
+      listOffsetsTimestamps[at],
+      options,
+    );
+    return new Map(found.map(({ partition, offset }) => [partition, offset]));
+  }
+
+  #deadline(signal?: AbortSignal, leftMs: number = Number.POSITIVE_INFINITY): Deadline {
+    const { kafka, timeoutMs } = this.#options;
+    return new Deadline(kafka.cluster.world.clock, Math.min(timeoutMs, Math.ceil(leftMs)), signal);
+  }
+}
