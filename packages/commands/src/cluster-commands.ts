@@ -3,6 +3,7 @@
  * the command is called, so that it does not delay the start of a node.
  */
 import type { Command } from "commander";
+import { checkUnusedOptions } from "./calling/unused-options.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 export interface ClusterCommand {
@@ -115,6 +116,10 @@ export async function addClusterCommands(
 ): Promise<void> {
   for (const [name, { description, load }] of Object.entries(commands)) {
     const command = program.command(name).description(description);
-    if (isCalled(name)) (await load()).defineCommand(command, terminal);
+    if (!isCalled(name)) continue;
+    (await load()).defineCommand(command, terminal);
+    checkUnusedOptions(command, (line) => terminal.writeMessage(line));
+    const { checkConfiguredAddress } = await import("./cluster-command/configured-address.ts");
+    command.hook("preAction", (_, called) => checkConfiguredAddress(called, terminal));
   }
 }

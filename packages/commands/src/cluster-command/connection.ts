@@ -16,20 +16,35 @@ export interface ClusterOptions extends OutputOptions {
   readonly world?: World;
 }
 
-const defaultBrokers = "localhost:9092";
+export const defaultBrokers = "localhost:9092";
 const connectTimeoutMs = 10_000;
 const defaultTimeoutMs = 30_000;
 const brokerTimeoutShare = 1 / 15;
 
 /** `olderName`: a deprecated name of --command-config that Kafka's tool still accepts. */
 export function addClusterOptions(command: Command, olderName?: string): void {
-  const configFlags = `${olderName === undefined ? "" : `${olderName}, `}--command-config <file>`;
   command
-    .option("--bootstrap-server <list>", "comma-separated broker addresses", defaultBrokers)
-    .option(configFlags, "a configuration file for Kafka's clients, for example with security settings", (path) =>
-      resolveFromCallerDirectory(path),
-    )
+    .addOption(bootstrapServerOption().default(defaultBrokers))
+    .addOption(commandConfigOption(olderName))
     .addOption(new Option("--bootstrap-controller <list>").hideHelp());
+}
+
+export function bootstrapServerOption(): Option {
+  return withVariable(
+    new Option("--bootstrap-server <list>", "comma-separated broker addresses"),
+    "SAMSA_BOOTSTRAP_SERVER",
+  );
+}
+
+export function commandConfigOption(olderName?: string): Option {
+  const flags = `${olderName === undefined ? "" : `${olderName}, `}--command-config <file>`;
+  const option = new Option(flags, "a configuration file for Kafka's clients, with TLS and the login");
+  return withVariable(option, "SAMSA_COMMAND_CONFIG").argParser((path) => resolveFromCallerDirectory(path));
+}
+
+/** An empty variable counts as not set. */
+function withVariable(option: Option, name: string): Option {
+  return process.env[name]?.trim() === "" ? option : option.env(name);
 }
 
 /** Adds the options for commands that print one complete result. */

@@ -5,7 +5,13 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
-import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import {
+  addClusterOptions,
+  addOutputOptions,
+  type ClusterOptions,
+  collectRepeatedOption,
+  withAdmin,
+} from "../cluster-command/connection.ts";
 import { formatEntityConfigs } from "../kafka-output/cluster.ts";
 import { readProperties } from "../properties/read-properties.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
@@ -18,8 +24,8 @@ type Resource = Parameters<Admin["configs"]["describe"]>[0][number];
 type Type = Resource["type"];
 
 interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
-  readonly entityType?: string;
-  readonly entityName?: string;
+  readonly entityType?: readonly string[];
+  readonly entityName?: readonly string[];
   readonly entityDefault?: true;
   readonly topic?: string;
   readonly broker?: string;
@@ -41,8 +47,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option(
       "--entity-type <type>",
       "topics, brokers, groups, client-metrics, broker-loggers, users, clients or ips; may be repeated for users with clients",
+      collectRepeatedOption,
     )
-    .option("--entity-name <name>", "the name of the entity")
+    .option("--entity-name <name>", "the name of the entity", collectRepeatedOption)
     .option("--entity-default", "the default of all brokers, users, clients or ips")
     .option("--topic <name>", "same as --entity-type topics --entity-name <name>")
     .option("--broker <id>", "a broker")
@@ -117,8 +124,8 @@ function resourceOf(options: ConfigsOptions, words: readonly string[]): { resour
     throw new StartError("Specify only one resource: a topic, a broker, a group or a client metrics subscription.");
   if (short[0] !== undefined) return { resource: { type: short[0].type, name: short[0].name }, rest: words };
   if (options.entityType !== undefined) {
-    const name = options.entityDefault === true ? "" : options.entityName;
-    return { resource: { type: typeOf(options.entityType), name }, rest: words };
+    const name = options.entityDefault === true ? "" : options.entityName?.at(-1);
+    return { resource: { type: typeOf(options.entityType.at(-1) ?? ""), name }, rest: words };
   }
   const [type, name, ...rest] = words;
   return {

@@ -162,7 +162,7 @@ function addServiceOptions(command: Command): Command {
 
 /** Options may stand before or after the sub-command. */
 async function opened(called: Command, terminal: Terminal) {
-  const options: ConnectOptions = { ...called.parent?.opts(), ...called.opts() };
+  const options = called.optsWithGlobals<ConnectOptions>();
   const found = await findServer(options.url, {
     kind: sidecarServerKinds.connect,
     options,

@@ -5,10 +5,11 @@
 
 import { readFileSync } from "node:fs";
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
-import type { Command } from "commander";
+import type { Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { parseWholeNumber } from "../cluster-command/connection.ts";
+import { option } from "../cluster-command/actions.ts";
+import { collectRepeatedOption, parseWholeNumber } from "../cluster-command/connection.ts";
 import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
 import { formatResetOffsets } from "../kafka-output/groups.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
@@ -17,7 +18,7 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** The offsets of either kind of group: `admin.groups` or `admin.shareGroups`. */
-interface MovedGroups extends Pick<Admin["groups"] | Admin["shareGroups"], "planOffsets" | "alterOffsets"> {
+export interface MovedGroups extends Pick<Admin["groups"] | Admin["shareGroups"], "planOffsets" | "alterOffsets"> {
   describe(
     groups: readonly string[],
   ): Promise<Outcome<{ readonly groupId: string }, { readonly state: string; readonly members: readonly unknown[] }>[]>;
@@ -48,6 +49,11 @@ interface NewOffset extends TopicPartition {
   readonly offset: number;
 }
 
+interface GroupGoal {
+  readonly group: string;
+  readonly goal: OffsetResetTarget;
+}
+
 const goals = [
   "toEarliest",
   "toLatest",
@@ -72,9 +78,11 @@ export async function resetOffsets(
       "Specify exactly one of --to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration and --from-file.",
     );
   const rows: (NewOffset & { readonly group: string })[] = [];
-  for (const group of groups) {
+  const targets = groups.map((group) => ({ group, goal: goalOf(options, group) }));
+  for (const target of targets) await refuseOtherTopics(admin, target, options);
+  for (const { group, goal } of targets) {
     await refuseActive(admin, group);
-    const offsets = await offsetsToSet(terminal, admin, group, options);
+    const offsets = await offsetsToSet(terminal, admin, { group, goal }, options);
     const done =
       options.execute === true
         ? successfulOutcomes(terminal, await admin.groups.alterOffsets(group, offsets))
@@ -108,6 +116,23 @@ export async function resetOffsets(
     terminal.writeMessage("Dry run: nothing was changed. --execute applies the change.");
 }
 
+/** `--all-topics` and `--from-file` select the partitions, so they must not go beyond `--topic`. */
+async function refuseOtherTopics(
+  admin: ResetAdmin,
+  { group, goal }: GroupGoal,
+  options: ResetOffsetsOptions,
+): Promise<void> {
+  if (options.topic === undefined || (options.fromFile ?? options.allTopics) === undefined) return;
+  const named = await resolvePartitionArguments(admin, options.topic);
+  const other = (await admin.groups.planOffsets(group, goal)).find(
+    ({ topic, partition }) => !named.some((each) => each.topic === topic && each.partition === partition),
+  );
+  if (other !== undefined)
+    throw new StartError(
+      `${options.fromFile === undefined ? "--all-topics" : "--from-file"} includes ${other.topic}-${other.partition}, but --topic does not. Give only one of them.`,
+    );
+}
+
 async function refuseActive(admin: ResetAdmin, group: string): Promise<void> {
   const [described] = await admin.groups.describe([group]);
   if (described?.error !== undefined) {
@@ -123,10 +148,9 @@ async function refuseActive(admin: ResetAdmin, group: string): Promise<void> {
 async function offsetsToSet(
   terminal: Terminal,
   admin: ResetAdmin,
-  group: string,
+  { group, goal }: GroupGoal,
   options: ResetOffsetsOptions,
 ): Promise<NewOffset[]> {
-  const goal = goalOf(options, group);
   if (!("offsets" in goal) && options.allTopics !== true && options.topic === undefined)
     throw new StartError("Missing --topic or --all-topics.");
   const partitions =
@@ -191,21 +215,24 @@ function offsetsOfFile(file: string, group: string): NewOffset[] {
   });
 }
 
-export function addResetOptions(command: Command): Command {
-  return command
-    .option("--all-topics", "reset-offsets: all topics for which the group has offsets")
-    .option("--to-earliest", "reset-offsets: to the earliest offset")
-    .option("--to-latest", "reset-offsets: to the latest offset")
-    .option("--to-current", "reset-offsets: to the current offset, or to the latest where the group has none")
-    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
-    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
-    .option(
-      "--to-datetime <time>",
-      "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
-    )
-    .option("--by-duration <duration>", "reset-offsets: to the first record since this duration ago, such as PT1H30M")
-    .option("--from-file <file>", "reset-offsets: to the offsets in a CSV file, as written by --export")
-    .option("--dry-run", "reset-offsets: show the new offsets without applying them (default)")
-    .option("--execute", "reset-offsets: apply the new offsets")
-    .option("--export", "reset-offsets: print the new offsets as CSV");
+export function resetOptions(): Option[] {
+  return [
+    option(
+      "--topic <topic>",
+      "a topic, or some of its partitions such as orders:0,1; may be repeated",
+      collectRepeatedOption,
+    ),
+    option("--all-topics", "all topics for which the group has offsets"),
+    option("--to-earliest", "to the earliest offset"),
+    option("--to-latest", "to the latest offset"),
+    option("--to-current", "to the current offset, or to the latest where the group has none"),
+    option("--to-offset <offset>", "to this offset", parseWholeNumber),
+    option("--shift-by <number>", "by this number of records, forward or back", parseWholeNumber),
+    option("--to-datetime <time>", "to the first record since this time, such as 2026-12-31T23:59:00.000"),
+    option("--by-duration <duration>", "to the first record since this duration ago, such as PT1H30M"),
+    option("--from-file <file>", "to the offsets in a CSV file, as written by --export"),
+    option("--dry-run", "show the new offsets without applying them (default)"),
+    option("--execute", "apply the new offsets"),
+    option("--export", "print the new offsets as CSV"),
+  ];
 }

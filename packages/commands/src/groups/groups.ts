@@ -5,21 +5,28 @@ import { messageOf } from "@samsa/env";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireSingleGroup } from "../cluster-command/actions.ts";
+import { defineActions, option, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
   collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { addGroupOptions, chooseGroups, type GroupCommandOptions, listGroups } from "./group-command.ts";
+import {
+  deleteAction,
+  describeAction,
+  type GroupCommandOptions,
+  groupAction,
+  listGroups,
+  resetAction,
+} from "./group-command.ts";
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
-import { addResetOptions, resetOffsets } from "./groups-reset.ts";
 
 interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
   readonly type?: string | true;
@@ -27,41 +34,61 @@ interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
   readonly validateRegex?: string;
 }
 
-const actions = ["list", "describe", "delete", "delete-offsets", "remove-member", "reset-offsets"] as const;
-
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  addGroupOptions(command, "group")
-    .option("--type [types]", "list: include the type, or filter by types")
-    .option("--verbose", "describe: include epochs and assignments")
-    .option(
-      "--topic <topic>",
-      "delete-offsets, reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
-      collectRepeatedOption,
-    )
-    .option("--member <id>", "remove-member: the member id; may be repeated", collectRepeatedOption);
-  addResetOptions(command).option(
-    "--validate-regex <pattern>",
-    "check whether this regular expression is valid for subscriptions of consumer groups",
-  );
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: GroupsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    if (options.validateRegex !== undefined) return validateRegex(terminal, options.validateRegex);
-    await withAdmin(options, async (admin, kafka) => {
-      if (action === undefined) return showGroupsOverview(terminal, admin, options);
-      if (action === "list") return listGroups(terminal, admin.groups, options);
-      const groups = await chooseGroups(terminal, admin, { noun: "group", action, names }, options);
-      if (action === "describe") return describeGroups(terminal, admin, groups, options);
-      if (action === "delete") return remove(terminal, admin, groups, options);
-      if (action === "remove-member") return removeMembers(terminal, admin, groups, options);
-      // The first commit in a cluster creates the `__consumer_offsets` topic, which may take longer than the timeout of
-      // a single broker.
-      if (action === "reset-offsets")
-        return resetOffsets(terminal, { ...admin, groups: kafka.admin().groups }, groups, options);
-      return deleteOffsets(terminal, admin, groups, options);
-    });
+  defineActions<GroupsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      options: [
+        option("--all-groups", "show all groups on a terminal, not only those with the largest lag"),
+        option("--validate-regex <pattern>", "only check whether this regular expression is valid for subscriptions"),
+      ],
+      example: "samsa groups",
+      refuses: ["--execute"],
+      run: (_, options) =>
+        options.validateRegex === undefined
+          ? withAdmin(options, (admin) => showGroupsOverview(terminal, admin, options))
+          : validateRegex(terminal, options.validateRegex),
+    },
+    actions: {
+      list: {
+        description: "print the names of all groups",
+        options: [
+          option("--state [states]", "include the state, or filter by states"),
+          option("--type [types]", "include the type, or filter by types"),
+        ],
+        example: "samsa groups list --state Empty",
+        toleratesArguments: true,
+        run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.groups, options)),
+      },
+      describe: describeAction<GroupsOptions>(terminal, "group", describeGroups),
+      "reset-offsets": resetAction(terminal, "group"),
+      "delete-offsets": groupAction(terminal, "group", "delete-offsets", {
+        description: "delete the offsets of one group in some topics",
+        options: [
+          option(
+            "--topic <topic>",
+            "a topic, or some of its partitions such as orders:0,1; may be repeated",
+            collectRepeatedOption,
+          ),
+          dryRunOption(),
+        ],
+        example: "samsa groups delete-offsets billing --topic orders",
+        changes: true,
+        tolerates: ["--offsets"],
+        run: (admin, groups, options) => deleteOffsets(terminal, admin, groups, options),
+      }),
+      "remove-member": groupAction(terminal, "group", "remove-member", {
+        description: "remove members from one group, which then rebalances",
+        options: [option("--member <id>", "the member id; may be repeated", collectRepeatedOption), dryRunOption()],
+        example: "samsa groups remove-member shipping --member MEMBER_ID",
+        changes: true,
+        tolerates: ["--members", "--all-topics"],
+        run: (admin, groups, options) => removeMembers(terminal, admin, groups, options),
+      }),
+      delete: deleteAction(terminal, "group"),
+    },
   });
 }
 
@@ -76,17 +103,6 @@ function validateRegex(terminal: Terminal, pattern: string): void {
   }
 }
 
-async function remove(
-  terminal: Terminal,
-  admin: Admin,
-  groups: readonly string[],
-  options: GroupsOptions,
-): Promise<void> {
-  const outcomes = await admin.groups.delete(groups);
-  const deleted = successfulOutcomes(terminal, outcomes);
-  printResult(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted group ${groupId}.\n`).join(""));
-}
-
 async function deleteOffsets(
   terminal: Terminal,
   admin: Admin,
@@ -96,6 +112,15 @@ async function deleteOffsets(
   const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const partitions = await resolvePartitionArguments(admin, options.topic);
+  if (options.dryRun) {
+    const [described] = successfulOutcomes(terminal, await admin.groups.describe([group]));
+    const read = new Set(described?.members.flatMap((member) => member.partitions.map(({ topic }) => topic)));
+    for (const topic of new Set(partitions.map((each) => each.topic)))
+      if (read.has(topic)) terminal.writeError(`Group ${group} is reading ${topic}, so the cluster would refuse.`);
+    const unread = partitions.filter(({ topic }) => !read.has(topic));
+    const changes = unread.map(({ topic, partition }) => `delete the offset of ${group} in ${topic}-${partition}`);
+    return printDryRun(terminal, options, unread, changes);
+  }
   const outcomes = await admin.groups.deleteOffsets(group, partitions);
   const deleted = successfulOutcomes(terminal, outcomes);
   printResult(terminal, options, outcomes, () =>
@@ -115,10 +140,19 @@ async function removeMembers(
 ): Promise<void> {
   const group = requireSingleGroup(groups, "Members are removed");
   if (options.member === undefined) throw new StartError("Missing --member.");
-  const outcomes = await admin.groups.removeMembers(
-    group,
-    options.member.map((memberId) => ({ memberId })),
-  );
+  const members = options.member.map((memberId) => ({ memberId }));
+  if (options.dryRun) {
+    const [described] = successfulOutcomes(terminal, await admin.groups.describe([group]));
+    const unknown = options.member.find((id) => !described?.members.some(({ memberId }) => memberId === id));
+    if (unknown !== undefined) throw new StartError(`Group ${group} has no member ${unknown}.`);
+    return printDryRun(
+      terminal,
+      options,
+      members,
+      options.member.map((id) => `remove member ${id}`),
+    );
+  }
+  const outcomes = await admin.groups.removeMembers(group, members);
   const removed = successfulOutcomes(terminal, outcomes);
   printResult(terminal, options, outcomes, () =>
     removed.map(({ memberId }) => `Removed member ${memberId}.\n`).join(""),

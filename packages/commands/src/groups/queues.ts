@@ -4,37 +4,69 @@ import { listQueueNames, readDeadJobs, readQueueState } from "@samsa/client/inte
 import type { Command } from "commander";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { defineActions } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printResult, resultOrKafkaError, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-const actions = ["list", "dead", "redrive"] as const;
+type QueuesOptions = ClusterOptions & DryRunOptions;
+
 const deadJobsMax = 100;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
+  const showCounts = (names: readonly string[], options: QueuesOptions): Promise<void> =>
+    withQueues(names, options, (kafka, all) => list(terminal, kafka, names.length > 0 ? names : all, options));
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: ClusterOptions & OutputOptions) => {
-    const { action = "list", names } = parseAction(command, actions, words);
-    if (action !== "list" && names.length > 1) throw new StartError(`samsa queues ${action} takes one queue.`);
-    const name = action === "list" ? "" : requireArgument(names[0], `samsa queues ${action} NAME`);
-    await withKafka(options, async (kafka) => {
-      const all = await listQueueNames(kafka.admin());
-      for (const each of names) checkExists(each, all);
-      if (action === "list") return list(terminal, kafka, names.length > 0 ? names : all, options);
-      if (action === "dead") return showDead(terminal, kafka, name, options);
-      const jobs = await kafka.queue(name).redrive();
-      printResult(
-        terminal,
-        options,
-        { name, jobs },
-        () => `Redrove ${jobs} dead job${jobs === 1 ? "" : "s"} of ${name}.\n`,
-      );
-    });
+  defineActions<QueuesOptions>(command, terminal, {
+    withoutAction: { example: "samsa queues", run: showCounts },
+    actions: {
+      list: {
+        description: "count the jobs and workers of queues",
+        arguments: { "[names...]": "the queues; by default all" },
+        example: "samsa queues list mails",
+        run: showCounts,
+      },
+      dead: {
+        description: "list the oldest dead jobs of a queue, with their errors",
+        arguments: { "<name>": "the queue" },
+        example: "samsa queues dead mails",
+        run: ([name = ""], options) => withQueues([name], options, (kafka) => showDead(terminal, kafka, name, options)),
+      },
+      redrive: {
+        description: "move all dead jobs back into their queue",
+        arguments: { "<name>": "the queue" },
+        options: [dryRunOption()],
+        example: "samsa queues redrive mails",
+        changes: true,
+        run: ([name = ""], options) => withQueues([name], options, (kafka) => redrive(terminal, kafka, name, options)),
+      },
+    },
   });
+}
+
+/** Rejects with `StartError` unless the named queues exist. */
+function withQueues(
+  names: readonly string[],
+  options: ClusterOptions,
+  work: (kafka: Kafka, all: readonly string[]) => Promise<void>,
+): Promise<void> {
+  return withKafka(options, async (kafka) => {
+    const all = await listQueueNames(kafka.admin());
+    for (const name of names) checkExists(name, all);
+    await work(kafka, all);
+  });
+}
+
+async function redrive(terminal: Terminal, kafka: Kafka, name: string, options: QueuesOptions): Promise<void> {
+  const jobs = options.dryRun
+    ? (await readQueueState(kafka.admin(), name, kafka.cluster.world.clock.nowMs())).dead
+    : await kafka.queue(name).redrive();
+  const what = `${jobs} dead job${jobs === 1 ? "" : "s"} of ${name}`;
+  if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`redrive ${what}`]);
+  else printResult(terminal, options, { name, jobs }, () => `Redrove ${what}.\n`);
 }
 
 function checkExists(name: string, all: readonly string[]): void {

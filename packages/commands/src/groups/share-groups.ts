@@ -2,18 +2,26 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireSingleGroup } from "../cluster-command/actions.ts";
+import { defineActions, option, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
   collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { addGroupOptions, chooseGroups, type GroupCommandOptions, listGroups } from "./group-command.ts";
-import { addResetOptions, resetOffsets } from "./groups-reset.ts";
+import {
+  deleteAction,
+  describeAction,
+  type GroupCommandOptions,
+  groupAction,
+  groupsWithoutMembers,
+  listGroups,
+  resetAction,
+} from "./group-command.ts";
 import {
   type DescribeShareGroupOptions,
   describeShareGroups,
@@ -22,45 +30,37 @@ import {
 
 type ShareGroupsOptions = GroupCommandOptions & DescribeShareGroupOptions;
 
-const actions = ["list", "describe", "delete", "delete-offsets", "reset-offsets"] as const;
-
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  addGroupOptions(command, "share group")
-    .option("--verbose", "describe: epochs, too")
-    .option(
-      "--topic <topic>",
-      "delete-offsets: a topic; reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
-      collectRepeatedOption,
-    );
-  addResetOptions(command);
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: ShareGroupsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    await withAdmin(options, async (admin) => {
-      if (action === undefined) return showShareGroupsOverview(terminal, admin, options);
-      if (action === "list") return listGroups(terminal, admin.shareGroups, options);
-      const groups = await chooseGroups(terminal, admin, { noun: "share group", action, names }, options);
-      if (action === "describe") return describeShareGroups(terminal, admin, groups, options);
-      if (action === "delete") return remove(terminal, admin, groups, options);
-      if (action === "delete-offsets") return deleteOffsets(terminal, admin, groups, options);
-      return resetOffsets(terminal, { topics: admin.topics, groups: admin.shareGroups }, groups, options);
-    });
+  defineActions<ShareGroupsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      example: "samsa share-groups",
+      refuses: ["--execute"],
+      run: (_, options) => withAdmin(options, (admin) => showShareGroupsOverview(terminal, admin, options)),
+    },
+    actions: {
+      list: {
+        description: "print the names of all share groups",
+        options: [option("--state [states]", "include the state, or filter by states")],
+        example: "samsa share-groups list --state",
+        toleratesArguments: true,
+        run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.shareGroups, options)),
+      },
+      describe: describeAction<ShareGroupsOptions>(terminal, "share group", describeShareGroups),
+      "reset-offsets": resetAction(terminal, "share group"),
+      "delete-offsets": groupAction(terminal, "share group", "delete-offsets", {
+        description: "delete the offsets of one share group in some topics",
+        options: [option("--topic <topic>", "a topic; may be repeated", collectRepeatedOption), dryRunOption()],
+        example: "samsa share-groups delete-offsets workers --topic orders",
+        changes: true,
+        tolerates: ["--offsets"],
+        run: (admin, groups, options) => deleteOffsets(terminal, admin, groups, options),
+      }),
+      delete: deleteAction(terminal, "share group"),
+    },
   });
-}
-
-async function remove(
-  terminal: Terminal,
-  admin: Admin,
-  groups: readonly string[],
-  options: ShareGroupsOptions,
-): Promise<void> {
-  const outcomes = await admin.shareGroups.delete(groups);
-  const deleted = successfulOutcomes(terminal, outcomes);
-  printResult(terminal, options, outcomes, () =>
-    deleted.map(({ groupId }) => `Deleted share group ${groupId}.\n`).join(""),
-  );
 }
 
 async function deleteOffsets(
@@ -71,6 +71,17 @@ async function deleteOffsets(
 ): Promise<void> {
   const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
+  if (options.dryRun) {
+    const isEmpty = (await groupsWithoutMembers(terminal, admin.shareGroups, [group])).length > 0;
+    const found = isEmpty ? successfulOutcomes(terminal, await admin.topics.describe(options.topic)) : [];
+    const topics = found.map(({ name: topic }) => ({ topic }));
+    return printDryRun(
+      terminal,
+      options,
+      topics,
+      topics.map(({ topic }) => `delete the offsets of ${group} in ${topic}`),
+    );
+  }
   const outcomes = await admin.shareGroups.deleteOffsets(group, options.topic);
   const deleted = successfulOutcomes(terminal, outcomes);
   printResult(terminal, options, outcomes, () =>

@@ -11,7 +11,8 @@ import {
   problemOwnerKinds,
 } from "@samsa/health/problems";
 import { Argument, type Command, InvalidArgumentError } from "commander";
-import { openKafka } from "../cluster-command/connection.ts";
+import { setUsage } from "../calling/usage.ts";
+import { addClusterOptions, addOutputOptions, openKafka } from "../cluster-command/connection.ts";
 import { findServerInCluster, sidecarServerKinds } from "../servers/find-server.ts";
 import { printResult } from "../terminal/output.ts";
 import { escapeControlCharacters } from "../terminal/readable.ts";
@@ -27,13 +28,20 @@ export function defineAcknowledge(health: Command, terminal: Terminal): void {
   const command = health
     .enablePositionalOptions(false)
     .command("acknowledge")
-    .configureHelp({ ...health.configureHelp(), showGlobalOptions: true })
     .description("end the problems of a connector, query or table that you have dealt with")
-    .addArgument(new Argument("<kind>").choices(problemOwnerKinds))
-    .argument("<name>")
+    .addArgument(new Argument("<kind>", "what has the problems").choices(problemOwnerKinds))
+    .argument("<name>", "its name")
     .option("--code <code>", "only the problems with this code", parseProblemCode)
     .option("--subject <subject>", "only the problems of this table, topic or file");
-  command.action(async (kind: keyof typeof serverNames, name: string, filter: ProblemFilter) => {
+  addClusterOptions(command);
+  addOutputOptions(command);
+  setUsage(command, {
+    example: "samsa health acknowledge connector lines --code records-missed",
+    changes: true,
+    tolerates: ["--without", "--erase", "--wait"],
+  });
+  command.action(async (kind: keyof typeof serverNames, name: string, { code, subject }: ProblemFilter) => {
+    const filter = { ...(code !== undefined && { code }), ...(subject !== undefined && { subject }) };
     const options = health.opts<NodeStopCheckOptions>();
     const serverKind = sidecarServerKinds[serverNames[kind]];
     await using kafka = await openKafka(options);

@@ -14,7 +14,12 @@ import type { RegistryOptions } from "@samsa/registry/api";
 import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { openKafka } from "../cluster-command/connection.ts";
+import {
+  bootstrapServerOption,
+  commandConfigOption,
+  defaultBrokers,
+  openKafka,
+} from "../cluster-command/connection.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type LoginOptions, loginFromOptions, type ServerLogin } from "./access.ts";
 import { type BrokerWithSidecars, describeBrokersWithSidecars, type SidecarOnBroker } from "./cluster-servers.ts";
@@ -99,14 +104,13 @@ interface Search {
 }
 
 const startWait = { msMax: 20_000, pollMs: 100 };
-const defaultBrokers = "localhost:9092";
 const probeMsMax = 1000;
 
 /** The options for finding a server and for logging in. The command adds the one for the server's address. */
 export function addServerOptions(command: Command, { passwordVariable }: SidecarServerKind): Command {
   return command
-    .option("--bootstrap-server <list>", "comma-separated addresses of brokers, which report where the server is")
-    .option("--command-config <file>", "a configuration file for Kafka's clients, with the truststore and the login")
+    .addOption(bootstrapServerOption())
+    .addOption(commandConfigOption())
     .option("-u, --user <name>", "log in as this user instead; the password is prompted for")
     .option("--password-file <file>", `read the password from the first line of a file; or set ${passwordVariable}`);
 }

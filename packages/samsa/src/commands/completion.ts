@@ -32,17 +32,20 @@ export function completion(terminal: Terminal, program: Command, shell: string |
 }
 
 function completedOf(command: Command): Completed {
+  const words = [
+    ...command.commands.map((each) => each.name()),
+    ...command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
+  ];
+  // If an option has two names, the short one is left out.
+  const options = [command, ...command.commands]
+    .flatMap((each) => each.options)
+    .flatMap(({ hidden, short, long }) => (hidden ? [] : [short, long]))
+    .filter((name): name is string => name?.startsWith("--") === true);
   return {
     name: command.name(),
     description: command.description(),
-    words: [
-      ...command.commands.map((each) => each.name()),
-      ...command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
-    ],
-    // If an option has two names, the short one is left out.
-    options: command.options.flatMap(({ hidden, short, long }) =>
-      hidden ? [] : [short, long].filter((name): name is string => name?.startsWith("--") === true),
-    ),
+    words: [...new Set(words)],
+    options: [...new Set(options)],
   };
 }
 

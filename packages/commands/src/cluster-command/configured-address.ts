@@ -1,0 +1,68 @@
+/** The `bootstrap.servers` in the file of `--command-config`. As in Kafka's tools, `--bootstrap-server` overrides it. */
+import { statSync } from "node:fs";
+import { KafkaError } from "@samsa/client";
+import { silentLogger, splitCommaList } from "@samsa/env";
+import type { Command } from "commander";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { isChange } from "../calling/usage.ts";
+import { resolveConfigProviders } from "../properties/provided-values.ts";
+import { readProperties } from "../properties/read-properties.ts";
+import { resultOrKafkaError } from "../terminal/output.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { type ClusterOptions, defaultBrokers, withKafka } from "./connection.ts";
+
+const clusterIdTimeoutMs = 5000;
+
+/** Rejects with `StartError` if the call would change another cluster than the file's. */
+export async function checkConfiguredAddress(called: Command, terminal: Terminal): Promise<void> {
+  const options = called.optsWithGlobals<Partial<ClusterOptions>>();
+  const { commandConfig: file, bootstrapServer: used = defaultBrokers } = options;
+  const source = called.getOptionValueSourceWithGlobals("bootstrapServer");
+  if (file === undefined || source === "cli" || namesItsServer(called)) return;
+  const configured = await addressesIn(resolveFromCallerDirectory(file));
+  if (configured === "") return;
+  // Only for the variable: scripts of earlier releases rely on localhost with the option.
+  if (source !== "env" && called.getOptionValueSourceWithGlobals("commandConfig") === "env") {
+    for (const each of [called, called.parent]) each?.setOptionValueWithSource("bootstrapServer", configured, "config");
+    return;
+  }
+  if (normalized(configured).some((address) => normalized(used).includes(address))) return;
+  const difference = `${file} has bootstrap.servers=${configured}, but the command uses ${used}`;
+  const ids = isChange(called)
+    ? await Promise.all([configured, used].map((bootstrapServer) => clusterIdAt({ ...options, bootstrapServer })))
+    : [];
+  if (ids[0] && ids[1] && ids[0] !== ids[1])
+    throw new StartError(
+      `${difference}, which is another cluster. Choose one with --bootstrap-server.\nNothing was changed.`,
+    );
+  terminal.writeMessage(`Warning: ${difference}. --bootstrap-server or SAMSA_BOOTSTRAP_SERVER sets the address.`);
+}
+
+/** With the address of its HTTP server, a command uses no broker. */
+function namesItsServer(called: Command): boolean {
+  const { url, registry } = called.optsWithGlobals();
+  if (called.name() === "sql") return called.args.length > 0;
+  return ([called.name(), called.parent?.name()].includes("schemas") ? registry : url) !== undefined;
+}
+
+async function addressesIn(path: string): Promise<string> {
+  // A pipe can be read only once, and the connection needs its content.
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return "";
+  return resolveConfigProviders(readProperties(path), (settings) => settings.get("bootstrap.servers")?.trim() ?? "");
+}
+
+function normalized(addresses: string): string[] {
+  return splitCommaList(addresses.toLowerCase()).map((address) =>
+    address.replace(/^\w+:\/\//, "").replace(/^(127\.0\.0\.1|\[::1\]):/, "localhost:"),
+  );
+}
+
+async function clusterIdAt(options: ClusterOptions): Promise<string | undefined> {
+  const described = await resultOrKafkaError(
+    withKafka({ ...options, timeout: clusterIdTimeoutMs }, (kafka) => kafka.admin().cluster.describe(), {
+      logger: silentLogger,
+    }),
+  );
+  return KafkaError.is(described) ? undefined : (described.clusterId ?? undefined);
+}
