@@ -1,4 +1,4 @@
-# Samsa with the settings of Apache Kafka's own image: docs/start/docker.md
+# Samsa with the settings of the usual Kafka images: docs/start/docker.md
 FROM node:26-slim AS package
 COPY . /samsa
 RUN cd /samsa && npm run pack -- /packed && mv /packed/samsa-[0-9]*.tgz /packed/samsa.tgz
@@ -19,5 +19,6 @@ VOLUME /var/lib/kafka/data /var/lib/kafka/tables
 EXPOSE 9092 9080 8081 8083 8088 8181 9081
 # A container's own address is reached only where its port is published.
 ENV KAFKA_SAMSA_SERVERS_HOST=0.0.0.0
+ENV KAFKA_HOME=/opt/kafka
 ENV CLUSTER_ID=5L6g3nShT-eMCtK--X86sw
 CMD ["samsa", "start", "--from-environment"]

@@ -25,6 +25,11 @@ export async function readMetaProperties(world: World, directory: string): Promi
   if ((await world.files.status(path)) === undefined) return undefined;
   const values = parseProperties((await world.files.readWhole(path)).toString("utf8"));
   const version = values.get("version");
+  if (version === "0")
+    throw new LogDirectoryError(
+      `${directory} is left unchanged: its data is from a cluster with ZooKeeper (${metaPropertiesFileName} has version 0). ` +
+        "Start with a new volume or directory. To keep the records, run the old cluster and copy it with samsa standby follow.",
+    );
   if (version !== "1") throw new LogDirectoryError(`${path}: version is ${version ?? "missing"}, expected 1`);
   const clusterId = values.get("cluster.id");
   const nodeId = values.get("node.id") ?? "";
@@ -79,7 +84,7 @@ export async function lockDirectory(world: World, directory: string): Promise<Fi
  */
 function parseProperties(text: string): Map<string, string> {
   const values = new Map<string, string>();
-  for (const line of text.split(/\r?\n/)) {
+  for (const line of text.split(/[\r\n]/)) {
     if (/^\s*([#!]|$)/.test(line)) continue;
     const match = /^\s*((?:\\.|[^=:\s\\])+)\s*[=:]?\s*(.*)$/.exec(line);
     if (match?.[1] === undefined) continue;

@@ -7,6 +7,7 @@ export {
   auditLoggerName,
   authorizerConfigKeys,
   readAuthorizerSettings,
+  standardAuthorizerClassName,
 } from "./authorizer-settings.ts";
 export { BrokerConfig, type BrokerConfigLayers, dynamicOnlyKeys } from "./broker-config.ts";
 export {

@@ -7,7 +7,7 @@ import { dirname, resolve } from "node:path";
 import type { KafkaNode } from "@samsa/broker";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
-import { createRealWorld, type Logger, type World } from "@samsa/env";
+import { createRealWorld, type Logger, messageOf, type World } from "@samsa/env";
 import { withIpv6Loopback } from "@samsa/env/platform";
 import { auditLoggerName, type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { metricsSettingsOf, parseRequestedServers, SidecarServers } from "@samsa/servers";
@@ -25,6 +25,7 @@ import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
 import { auditLogLevelOf, disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
+import { createInitialTopics, type InitialTopic } from "../start/initial-topics.ts";
 import { explainStartFailures } from "../start/start-failure.ts";
 import { loadStartSettings } from "../start/start-settings.ts";
 import { type PrepareDirectoriesOptions, prepareLogDirectories } from "../storage/prepare-directories.ts";
@@ -150,7 +151,7 @@ async function runNode(
   options: StartOptions,
   { logger, startedMs, requested }: Run,
 ): Promise<number> {
-  const { config, warnings, prepare, hasDefaultListeners } = await loadSettings(file, options);
+  const { config, warnings, prepare, hasDefaultListeners, container } = await loadSettings(file, options);
   nameProcess(config);
   for (const warning of [...warnings, ...unauthenticatedPortWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
@@ -162,13 +163,14 @@ async function runNode(
     world,
     config,
     requested,
-    folder: dirname(resolve(configuredLogDirectories(config)[0] ?? "")),
+    folder: container?.serversFolder ?? dirname(resolve(configuredLogDirectories(config)[0] ?? "")),
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
     howToSet: (setting) => `--override ${setting}`,
   });
   const serve = (diskless?: DisklessNode): Promise<number> =>
     serveUntilStopped(diskless?.world ?? world, config, {
       prepare,
+      topics: container?.topics ?? [],
       servers,
       diskless,
       file,
@@ -257,6 +259,7 @@ function nameProcess(config: BrokerConfig): void {
 
 interface NodeStart {
   readonly prepare: PrepareDirectoriesOptions;
+  readonly topics: readonly InitialTopic[];
   readonly servers: SidecarServers;
   readonly diskless: DisklessNode | undefined;
 }
@@ -265,7 +268,7 @@ interface NodeStart {
 async function startedNode(
   world: World,
   config: BrokerConfig,
-  { prepare, servers, diskless }: NodeStart,
+  { prepare, topics, servers, diskless }: NodeStart,
 ): Promise<KafkaNode | undefined> {
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
@@ -298,6 +301,8 @@ async function startedNode(
     if (isStopping && (await node.stopped) === undefined) return undefined;
     throw error;
   }
+  // As in wurstmeister's image, an invalid topic does not stop the broker.
+  await createInitialTopics(node, topics).catch((error) => world.logger.warn(`KAFKA_CREATE_TOPICS: ${messageOf(error)}`));
   try {
     await servers.start(node);
   } catch (error) {

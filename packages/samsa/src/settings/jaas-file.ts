@@ -45,7 +45,7 @@ function sectionsOf(file: string): ReadonlyMap<string, readonly LoginModule[]> {
 }
 
 /** Returns an empty list if the listeners are invalid: the validation of all settings reports the reason. */
-function listenersWithLogins(settings: Settings): readonly string[] {
+export function listenersWithLogins(settings: Settings): readonly string[] {
   const config = BrokerConfig.ofFile(settings);
   if (config.firstError() !== undefined) return [];
   try {

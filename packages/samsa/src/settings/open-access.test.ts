@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
-import { settingsFromEnvironment } from "./environment-settings.ts";
+import { settingsFromEnvironment } from "../container/environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "./one-node-defaults.ts";
 import { unauthenticatedPortWarnings } from "./open-access.ts";
 import { validateServerProperties } from "./server-properties.ts";

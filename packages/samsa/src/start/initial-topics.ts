@@ -1,4 +1,4 @@
-/** Creates the initial topics of an embedded node. */
+/** Creates the initial topics of an embedded node or a container. */
 import type { KafkaNode } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -6,18 +6,15 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 /** Only a safeguard: the controller responds much earlier. */
 const timeoutMs = 30_000;
 
-/**
- * Creates the topics, given by name and number of partitions. Topics that already exist in a kept directory are not
- * changed. Throws `StartError`.
- */
-export async function createInitialTopics(node: KafkaNode, topics: Readonly<Record<string, number>>): Promise<void> {
-  const requested = Object.entries(topics).map(([name, numPartitions]) => ({
-    name,
-    numPartitions,
-    replicationFactor: -1,
-    assignments: [],
-    configs: [],
-  }));
+export interface InitialTopic {
+  readonly name: string;
+  readonly numPartitions: number;
+  readonly configs?: { readonly name: string; readonly value: string }[];
+}
+
+/** Topics that already exist in a kept directory are not changed. Throws `StartError`. */
+export async function createInitialTopics(node: KafkaNode, topics: readonly InitialTopic[]): Promise<void> {
+  const requested = topics.map((topic) => ({ replicationFactor: -1, assignments: [], configs: [], ...topic }));
   if (requested.length === 0) return;
   const response = await node.createTopics({ topics: requested, timeoutMs, validateOnly: false });
   const problems = response.topics.filter(

@@ -10,6 +10,7 @@ import {
   type ListenerEndpoint,
   readListeners,
 } from "@samsa/metadata/configuration";
+import { imageWorkingDirectory } from "../container/volumes.ts";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 
 /**
@@ -66,7 +67,9 @@ function directoryFailure(error: FileSystemError, config: BrokerConfig): StartEr
   const verb = made ? "created" : readings.has(error.operation) ? "read" : "written";
   const file = relative(directory, error.path);
   const on = file === "" ? "" : ` on ${file}`;
-  return new StartError(`The log directory ${directory} cannot be ${verb} (${error.code}${on}): ${hint}`, {
+  const isOfVolume = hint === noAccess && process.cwd() === imageWorkingDirectory;
+  const remedy = isOfVolume ? `. Give the volume to the user ${process.getuid?.()}, or give the service "user: root"` : "";
+  return new StartError(`The log directory ${directory} cannot be ${verb} (${error.code}${on}): ${hint}${remedy}`, {
     cause: error,
   });
 }

@@ -235,7 +235,8 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       await node.stop();
       throw error;
     };
-    await createInitialTopics(node, topics).catch(orStop);
+    const initialTopics = Object.entries(topics).map(([name, numPartitions]) => ({ name, numPartitions }));
+    await createInitialTopics(node, initialTopics).catch(orStop);
     const broker = node.listeners.find(({ name }) => name === nodeConfig.interBrokerListenerName);
     const bootstrapServers = broker === undefined ? "" : formatAddress(broker.advertised);
     const clientOptions = {

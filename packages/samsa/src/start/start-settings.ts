@@ -5,19 +5,15 @@
 import { existsSync } from "node:fs";
 import { readProperties, withAllowedOAuthUrls } from "@samsa/commands/properties";
 import { tablesLocationKey } from "@samsa/servers";
-import {
-  clusterIdFromEnvironment,
-  type Environment,
-  settingsFromEnvironment,
-} from "../settings/environment-settings.ts";
+import { type ContainerStart, readContainerStart } from "../container/container-start.ts";
+import type { Environment } from "../container/variables.ts";
+import { imageWorkingDirectory } from "../container/volumes.ts";
 import { withJaasFileSettings } from "../settings/jaas-file.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
 import { isDiskless } from "../settings/samsa-keys.ts";
-import { secretFileSettings } from "../settings/secret-files.ts";
 import { parseOverrides, type ServerProperties, validateServerProperties } from "../settings/server-properties.ts";
-import { parseStorageFormatOptions } from "../storage/format-request.ts";
 import type { PrepareDirectoriesOptions } from "../storage/prepare-directories.ts";
 
 /** Where users mount their configuration file in Apache Kafka's Docker image. */
@@ -34,45 +30,45 @@ export interface StartSettingsSources {
   readonly javaOptions?: string | undefined;
 }
 
+interface StartSettings extends ServerProperties {
+  readonly prepare: PrepareDirectoriesOptions;
+  readonly hasDefaultListeners: boolean;
+  readonly container: ContainerStart | undefined;
+}
+
 /** Rejects with `StartError`. */
 export async function loadStartSettings(
   request: StartSettingsSources,
-): Promise<ServerProperties & { readonly prepare: PrepareDirectoriesOptions; readonly hasDefaultListeners: boolean }> {
+): Promise<StartSettings> {
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
   const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
-  const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
   const overridden = new Map(parseOverrides(overrides));
+  const root = process.cwd() === imageWorkingDirectory ? "/" : undefined;
+  const container = environment && readContainerStart({ environment, file, ofFile, overridden, root });
+  const settings = container?.settings ?? ofFile ?? ofOneNode;
   let written: ReadonlyMap<string, string> = withAllowedOAuthUrls(
-    new Map([...settings, ...overridden]),
+    container?.settings ?? new Map([...settings, ...overridden]),
     request.javaOptions,
   );
   if (isDiskless(written)) {
     const { withDisklessDefaults } = await import("../settings/diskless-defaults.ts");
     written = withDisklessDefaults(written, settings === ofOneNode && !overridden.has(tablesLocationKey));
   }
-  const formatArguments = environment?.STORAGE_FORMAT_ARGS;
+  const { config, warnings } = await resolveServerProperties(written, (all) =>
+    validateServerProperties(withJaasFileSettings(all, request.javaOptions)),
+  );
   return {
-    ...(await resolveServerProperties(written, (all) =>
-      validateServerProperties(withJaasFileSettings(all, request.javaOptions)),
-    )),
+    config,
+    warnings: [...warnings, ...(container?.warnings ?? [])],
+    container,
     hasDefaultListeners: settings === ofOneNode && !overridden.has("listeners"),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {
       formatEmpty: file === undefined || environment !== undefined || isDiskless(written),
       configFile: file,
-      clusterId: environment === undefined ? undefined : clusterIdFromEnvironment(environment),
-      format: formatArguments === undefined ? undefined : parseStorageFormatOptions(formatArguments),
+      ...container?.prepare,
     },
   };
-}
-
-/** Like Apache Kafka's image, reads keystores only if a listener uses TLS. */
-function settingsOfContainer(environment: Environment, file: ReadonlyMap<string, string> | undefined) {
-  const settings = new Map(replaceDeprecatedKeys(settingsFromEnvironment(environment, file)));
-  const isEncrypted = ["listeners", "advertised.listeners", "listener.security.protocol.map"].some((key) =>
-    settings.get(key)?.includes("SSL"),
-  );
-  return isEncrypted ? new Map([...settings, ...secretFileSettings(environment)]) : settings;
 }

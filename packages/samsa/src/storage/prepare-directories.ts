@@ -29,6 +29,7 @@ import {
   inspectLogDirectories,
 } from "./log-directories.ts";
 import { refuseOldKafkaDirectory } from "./old-kafka-directory.ts";
+import { type ScramLogin, scramUserRecordForLogin } from "./scram-users.ts";
 
 export interface PrepareDirectoriesOptions {
   /** Format the directories if none of them is formatted yet. */
@@ -40,6 +41,10 @@ export interface PrepareDirectoriesOptions {
    * new one is generated.
    */
   readonly clusterId?: string | undefined;
+  /** `clusterId` only applies to new directories. */
+  readonly keepsStoredClusterId?: boolean;
+  /** The users of a new cluster. */
+  readonly scramUsers?: readonly ScramLogin[];
   /** The options of `storage format`. If undefined, a controller becomes the only voter. */
   readonly format?: StorageFormatOptions | undefined;
 }
@@ -59,7 +64,11 @@ export async function prepareLogDirectories(
     await formatFresh(world, config, options);
     return;
   }
-  clusterIdOfDirectories(directories, config.number("node.id"), options.clusterId);
+  if (!options.keepsStoredClusterId) clusterIdOfDirectories(directories, config.number("node.id"), options.clusterId);
+  else if (clusterId !== options.clusterId)
+    world.logger.warn(
+      `The cluster keeps its stored id ${clusterId}, not ${options.clusterId}. New nodes need it in CLUSTER_ID, without KAFKA_KRAFT_CLUSTER_ID`,
+    );
   const metadataDirectory = metadataLogDirectory(config);
   const metadata = directories.filter(({ path }) => path === metadataDirectory);
   const data = dataDirectories(directories, config);
@@ -176,7 +185,8 @@ async function formatFresh(world: World, config: BrokerConfig, options: PrepareD
     { config, clusterId },
     { standalone: isAlone || undefined, ...options.format },
   );
-  await formatStorage(world, request, (line) => world.logger.debug(line));
+  const users = (options.scramUsers ?? []).map((login) => scramUserRecordForLogin(login, world.random));
+  await formatStorage(world, { ...request, users: [...users, ...(request.users ?? [])] }, (line) => world.logger.debug(line));
   world.logger.info("Formatted the empty data directory", {
     directory: metadataLogDirectory(config),
     clusterId,

@@ -45,13 +45,15 @@ export function parseScramUserRecord(text: string, random: Random): MetadataReco
   return { type: "UserScramCredentialRecord", version: 0, message };
 }
 
-/** Creates the user with which a node logs in to other nodes. `mechanism` must be supported. */
+export interface ScramLogin {
+  readonly mechanism: string;
+  readonly username: string;
+  readonly password: string;
+}
+
+/** `mechanism` must be supported. */
 export function scramUserRecordForLogin(
-  {
-    mechanism,
-    username,
-    password,
-  }: { readonly mechanism: string; readonly username: string; readonly password: string },
+{ mechanism, username, password }: ScramLogin,
   random: Random,
 ): MetadataRecord {
   const [code, hash] = [...scramHashes].find(([, { name }]) => name === mechanism) ?? [];

@@ -5,11 +5,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  clusterIdFromEnvironment,
-  convertVariablesToSettings,
   settingsFromEnvironment,
 } from "./environment-settings.ts";
-import { validateServerProperties } from "./server-properties.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { convertVariablesToSettings } from "./variables.ts";
 
 test("KAFKA_ variable names map to configuration keys with dots, underscores and dashes", () => {
   const settings = convertVariablesToSettings({
@@ -39,12 +38,10 @@ test("Bitnami's environment variable names are accepted, and the names of Apache
     KAFKA_KRAFT_CLUSTER_ID: "MkU3OEVBNTcwNTJENDM2Qk",
   });
   assert.deepEqual(Object.fromEntries(settings), { "num.partitions": "3", "process.roles": "broker" });
-  assert.equal(clusterIdFromEnvironment({ KAFKA_KRAFT_CLUSTER_ID: "b" }), "b");
-  assert.equal(clusterIdFromEnvironment({ CLUSTER_ID: "a", KAFKA_KRAFT_CLUSTER_ID: "b" }), "a");
 });
 
 const shown = (environment: Record<string, string>, file?: ReadonlyMap<string, string>) => {
-  const { config } = validateServerProperties(settingsFromEnvironment(environment, file), { unknownKeys: "refused" });
+  const { config } = validateServerProperties(settingsFromEnvironment(environment, { ofFile: file }), { unknownKeys: "refused" });
   return ["process.roles", "listeners", "advertised.listeners", "log.dirs"].map((name) => config.list(name).join());
 };
 
@@ -89,7 +86,7 @@ test("environment variables override the configuration file", () => {
     ["num.partitions", "7"],
     ["log.dir", "/elsewhere"],
   ]);
-  const { config } = validateServerProperties(settingsFromEnvironment({ KAFKA_NUM_PARTITIONS: "3" }, file));
+  const { config } = validateServerProperties(settingsFromEnvironment({ KAFKA_NUM_PARTITIONS: "3" }, { ofFile: file }));
   assert.equal(config.number("num.partitions"), 3);
   assert.deepEqual(shown({}, file).at(-1), "");
 });
