@@ -13,7 +13,7 @@ export interface RowFieldDto {
 export interface RowChangeDto {
   readonly operation: "insert" | "update" | "delete" | "snapshot" | "truncate";
   readonly fields: readonly RowFieldDto[];
-  /** False for an update without the old row, whose changed fields are unknown. */
+  /** False for an update or a deletion whose old row is unknown. */
   readonly isCompared: boolean;
 }
 
@@ -34,15 +34,19 @@ interface ChangeEvent {
   readonly operation: RowChangeDto["operation"];
   readonly before: PlainObject | undefined;
   readonly after: PlainObject | undefined;
+  readonly connector: unknown;
 }
+
+const payloadOf = (json: PlainObject): PlainObject =>
+  "schema" in json && isPlainObject(json.payload) ? json.payload : json;
 
 function changeEventOf(json: unknown): ChangeEvent | undefined {
   if (!isPlainObject(json)) return undefined;
-  const event = "schema" in json && isPlainObject(json.payload) ? json.payload : json;
+  const event = payloadOf(json);
   const operation = operations.get(event.op);
   if (operation === undefined || !isPlainObject(event.source)) return undefined;
   const rowOf = event.source.connector === "mongodb" ? documentOf : objectOf;
-  return { operation, before: rowOf(event.before), after: rowOf(event.after) };
+  return { operation, before: rowOf(event.before), after: rowOf(event.after), connector: event.source.connector };
 }
 
 const objectOf = (value: unknown): PlainObject | undefined => (isPlainObject(value) ? value : undefined);
@@ -78,11 +82,22 @@ function parseChangeEvent(value: Buffer | string | null): ChangeEvent | undefine
 
 /** Returns undefined unless the value is a change event in JSON. `previous`: the value of its key's previous record. */
 export function toRowChangeDto(
-  value: Buffer | string | null,
+  { key, value }: Readonly<Record<"key" | "value", Buffer | string | null>>,
   previous: Buffer | null = null,
 ): RowChangeDto | undefined {
   const event = parseChangeEvent(value);
   if (event === undefined) return undefined;
+  // By default PostgreSQL sends only the key of a deleted row, and sources fill the other columns with defaults. The
+  // event does not say so. A table without a key always sends whole rows.
+  if (event.operation === "delete" && key !== null && (event.connector === "postgresql" || !event.before)) {
+    const row = parseChangeEvent(previous)?.after;
+    const ofKey = key.length > eventBytesMax ? undefined : objectOf(parseJsonWithBigints(key.toString()));
+    return {
+      operation: "delete",
+      fields: formatRowFields(row ?? payloadOf(ofKey ?? {})),
+      isCompared: row !== undefined,
+    };
+  }
   const { operation, after, before = parseChangeEvent(previous)?.after } = event;
   const fields = formatRowFields(after ?? before ?? {}, after && before);
   return { operation, fields, isCompared: operation !== "update" || before !== undefined };

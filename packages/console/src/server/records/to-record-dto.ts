@@ -53,13 +53,14 @@ export function toRecordDto(partition: number, record: RawRecord, schemas?: Sche
   const headers = record.headers?.headers ?? [];
   const invalidNames = findInvalidHeaderNames(record);
   const reading = decodeWithSchema("value", record, schemas);
-  const change = toRowChangeDto(reading?.text ?? record.value);
+  const keyReading = decodeWithSchema("key", record, schemas);
+  const change = toRowChangeDto({ key: keyReading?.text ?? record.key, value: reading?.text ?? record.value });
   return {
     partition,
     offset: record.offset,
     timestamp: record.timestamp,
     timestampType: record.timestampType,
-    key: shownPart(record.key, decodeWithSchema("key", record, schemas)),
+    key: shownPart(record.key, keyReading),
     value: shownPart(record.value, reading),
     ...(change && { change }),
     headers: headers.slice(0, headersMax).map(({ key, value }, index) => ({

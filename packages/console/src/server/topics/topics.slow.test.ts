@@ -62,6 +62,14 @@ test("the console creates, alters, empties and deletes a topic, and gives the re
   const change = { type: "topic", name: topic, setting: "retention.ms" } as const;
   assert.deepEqual(await changeSetting.handle(context, { ...change, value: "1000" }), []);
   const settings = await describeSettings.handle(context, { type: "topic", name: topic });
+  const withoutEffect = (all: typeof settings): string[] =>
+    all.filter((each) => !each.hasEffect).map(({ name }) => name);
+  assert.deepEqual(withoutEffect(settings).sort(), ["compression.lz4.level", "preallocate"]);
+  const ofBroker = withoutEffect(await describeSettings.handle(context, { type: "broker", name: "1" }));
+  assert.deepEqual(
+    ["num.network.threads", "num.replica.fetchers", "num.io.threads"].map((name) => ofBroker.includes(name)),
+    [true, true, false],
+  );
   const retention = settings.find(({ name }) => name === "retention.ms");
   assert.deepEqual([retention?.value, retention?.source], ["1000", "DYNAMIC_TOPIC_CONFIG"]);
   assert.match((await changeSetting.handle(context, { ...change, value: "soon" }))[0]?.message ?? "", /retention\.ms/);

@@ -125,7 +125,10 @@ function columnsWith(
     {
       title: "A change",
       width: "10.5rem",
-      cell: ({ isReadOnly }) => (isReadOnly ? "needs a restart" : "takes effect at once"),
+      cell: ({ hasEffect, isReadOnly }) => {
+        if (!hasEffect) return "has no effect";
+        return isReadOnly ? "needs a restart" : "takes effect at once";
+      },
     },
   ];
 }
@@ -155,6 +158,7 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
       close={close}
     >
       {setting.documentation && <p>{setting.documentation}</p>}
+      {!setting.hasEffect && <p>Samsa stores this setting, but it has no effect.</p>}
       <LabelledField title="Value">
         <input
           className="field"

@@ -1,4 +1,4 @@
-/** Marks the changed fields of an update that lacks the old row, by the previous record of its key. */
+/** Completes an update or a deletion that lacks the old row, by the previous record of its key. */
 import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
@@ -40,7 +40,7 @@ export const compareRow = defineApiOperation({
     }
     if (previous === undefined) return null;
     await prefetchRecordSchemas(context, [record, previous]);
-    const jsonOf = (each: RawRecord): Buffer | null => decodeRecordToJson(each, context.schemas).value;
-    return toRowChangeDto(jsonOf(record), jsonOf(previous)) ?? null;
+    const { schemas } = context;
+    return toRowChangeDto(decodeRecordToJson(record, schemas), decodeRecordToJson(previous, schemas).value) ?? null;
   },
 });

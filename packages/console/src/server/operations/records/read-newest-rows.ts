@@ -18,7 +18,7 @@ export const readNewestRows = defineApiOperation({
     const keys = new Set<string | undefined>();
     for (const record of await readNewestRecords(context, topic)) {
       const { value } = record;
-      const change = toRowChangeDto(value);
+      const change = toRowChangeDto(record);
       if (rows.length === rowsMax || (isLatest && change?.operation === "truncate")) break;
       const key = record.key?.toString("latin1");
       const isReplaced = isLatest && ((key !== undefined && keys.has(key)) || change?.operation === "delete");

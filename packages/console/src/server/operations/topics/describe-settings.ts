@@ -3,16 +3,20 @@ import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { configResourceSchema, requiredConfigPermissions } from "../../topics/config-input.ts";
 import { htmlToPlainText } from "../../topics/plain-text.ts";
+import { hasEffectInSamsa, isSamsa } from "../../topics/settings-without-effect.ts";
 
 export const describeSettings = defineApiOperation({
   access: "read",
   input: Type.Object(configResourceSchema),
   needs: (resource) => requiredConfigPermissions(resource, "DescribeConfigs"),
-  async handle({ admin }, resource) {
+  async handle({ admin, kafka }, resource) {
     const [described] = await admin.configs.describe([resource], { documentation: true });
     if (described?.error !== undefined) throw described.error;
+    const { type, name } = resource;
+    const isOfSamsa = await isSamsa(kafka, type === "broker" && name !== "" ? Number(name) : undefined);
     return (described?.configs ?? []).map(({ synonyms, ...setting }) => ({
       ...setting,
+      hasEffect: !isOfSamsa || hasEffectInSamsa(setting.name),
       documentation: setting.documentation === null ? null : htmlToPlainText(setting.documentation),
       /** The value after a reset; null if there is none. */
       inherited: synonyms.find(({ source }) => source !== setting.source)?.value ?? null,

@@ -63,9 +63,14 @@ export function RowChangeDetails({ change, at }: { readonly change: RowChangeDto
         </tbody>
       </table>
       {isCompared && !change.isCompared && (
-        <p className="quiet small">Compared with the previous record of this key.</p>
+        <p className="quiet small">
+          {operation === "delete" ? "From" : "Compared with"} the previous record of this key.
+        </p>
       )}
-      {!isCompared && !isFetching && (
+      {!isCompared && !isFetching && operation === "delete" && (
+        <p className="quiet small">Only the key is shown, because other values of a deletion can be placeholders.</p>
+      )}
+      {!isCompared && !isFetching && operation === "update" && (
         <p className="quiet small">
           The record lacks the old row, so changed fields are not marked. PostgreSQL sends it with REPLICA IDENTITY
           FULL, and MongoDB with pre-images.
