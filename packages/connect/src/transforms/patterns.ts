@@ -4,6 +4,7 @@ import { RE2JS } from "re2js";
 
 export interface CompiledRegex {
   matches(text: string): boolean;
+  isFoundIn(text: string): boolean;
   /**
    * Returns undefined if the expression does not match the whole text. `replacement` has Java's syntax: `$0`, `$1`,
    * `${name}` and `\$`. Throws if it names a group that does not exist.
@@ -16,6 +17,7 @@ export function compileRegex(expression: string): CompiledRegex {
   const compiled = RE2JS.compile(checkedRe2Pattern(expression));
   return {
     matches: (text) => compiled.matches(text),
+    isFoundIn: (text) => compiled.matcher(text).find(),
     replaced(text, replacement) {
       const matcher = compiled.matcher(text);
       // As in Kafka, the first match is replaced, which a lazy expression ends before the end of the text.

@@ -8,6 +8,7 @@ import {
   type SourceOffset,
   type SourceRecord,
 } from "../../connector/index.ts";
+import type { CompiledRegex } from "../../transforms/patterns.ts";
 import { type CsvLayout, detectCsvLayout, joinedRowsWarning, unclearDelimiterWarning } from "./csv-layout.ts";
 import { type FileFormat, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
@@ -15,7 +16,7 @@ import { FileChanged, type FilePosition, fileStartPosition, TailedFile, type Tex
 import { isLineLikelyComplete } from "./last-line.ts";
 import { type RecordParser, recordParsersByFormat } from "./read-records.ts";
 import { csvRowEndPositions, lineEndPositions } from "./record-ends.ts";
-import { byteOrderMarkWarning, invalidEncodingErrorText } from "./text-encoding.ts";
+import { byteOrderMarkWarning, invalidEncodingErrorText, withoutByteOrderMark } from "./text-encoding.ts";
 
 /** After so long without a change, the writer of a file has ended or paused. */
 export const fileIdleMsMin = 5000;
@@ -36,6 +37,7 @@ export interface FileReaderOptions {
   readonly encoding: string;
   readonly delimiter: string;
   readonly hasHeader: boolean;
+  readonly skippedRows?: CompiledRegex | undefined;
   /** One of `lastLineModes`. */
   readonly lastLine: string;
   /** Invalid bytes make bad records and do not fail the task, so that one file does not block the others. */
@@ -357,6 +359,8 @@ export class FileReader {
   #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
     const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.hasGrown };
     if (text.endsWith("\r") && layout === undefined) return false;
+    // The rest of a skipped row would become a record.
+    if (this.isLog && this.#isSkipped(text)) return true;
     const unchangedMs = this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
     // Some programs give a file its size first, and then replace the zeros.
     const isPadded = text.endsWith("\0\0");
@@ -396,16 +400,21 @@ export class FileReader {
     throw new ConfigurationRefused(invalidEncodingErrorText(path, from.position, read));
   }
 
+  #isSkipped(row: string): boolean {
+    return this.#options.skippedRows?.isFoundIn(withoutByteOrderMark(row).replace(/\r?\n$|\r$/, "")) === true;
+  }
+
   #recordsIn(read: TextChunk, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
     // The line break of a line that was read without it makes no empty record.
     const start = read.lineBreakLength;
     const taken = read.text.slice(start, ends.at(-1));
     const warning = layout && joinedRowsWarning(path, taken, layout);
     if (warning !== undefined) this.#reportMalformed(warning);
-    if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
+    if (this.#options.skippedRows === undefined && taken.isWellFormed()) return this.#recordsOf(taken, layout);
     return ends.flatMap((end, index) => {
       const from = ends[index - 1] ?? start;
       const text = read.text.slice(from, end);
+      if (this.#isSkipped(text)) return [];
       if (text.isWellFormed()) return this.#recordsOf(text, layout);
       const refused = invalidEncodingErrorText(path, read.after(from).position, { text, label: read.label });
       return [{ value: { value: text.toWellFormed() }, refused }];

@@ -6,6 +6,7 @@
 import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
+import { compileRegex, regexSyntaxError } from "../../transforms/patterns.ts";
 import { splitIntoTasks } from "../task-split.ts";
 import { type FileFormat, fileFormats, validateDelimiterSetting } from "./file-formats.ts";
 import { isGlobPattern } from "./file-glob.ts";
@@ -61,6 +62,13 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         importance: "low",
         doc: "Whether CSV files have a header with the names of the columns.",
       },
+      "skip.rows.regex": {
+        type: "string",
+        default: "",
+        importance: "low",
+        doc: "Skips the rows or lines in which this expression is found, such as units and totals. It has the syntax of RE2.",
+        check: regexSyntaxError,
+      },
       "last.line": {
         type: "string",
         default: "auto",
@@ -94,6 +102,7 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         ...config,
         lastLine: lastLine === "auto" && isLikeKafka ? "wait" : lastLine,
         isOneOfSeveral: isGlobPattern(config.file),
+        skippedRows: config["skip.rows.regex"] === "" ? undefined : compileRegex(config["skip.rows.regex"]),
         hasHeader: config.header,
         recordsMax: config["batch.size"],
       };

@@ -453,3 +453,17 @@ test("the CSV file sink reports a header that would be read as other columns", a
     assert.equal(problems.length, index < 2 ? 1 : 0, name);
   }
 });
+
+test("skip.rows.regex leaves out the rows of units and totals, which are records without it", async () => {
+  for (const end of ["\n", "\r\n", "\r"]) {
+    save("weights.csv", ["item,weight", ",kg", "a,2", '"b\nTotal,",3', "Total,5"].join(end));
+    assert.equal((await read({ file: "weights.csv" })).values.length, 4);
+    assert.deepEqual((await read({ file: "weights.csv", "skip.rows.regex": "^(,kg|Total,)" })).values, [
+      { item: "a", weight: "2" },
+      { item: "b\nTotal,", weight: "3" },
+    ]);
+  }
+  save("remarks.jsonl", '\uFEFF# export\n{"a":1}\n');
+  const { values, refused } = await read({ file: "remarks.jsonl", "skip.rows.regex": "^#.*t$" });
+  assert.deepEqual([values, refused], [[{ a: 1 }], []]);
+});
