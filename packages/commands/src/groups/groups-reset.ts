@@ -204,7 +204,7 @@ function timeOf({ toDatetime, byDuration }: ResetOffsetsOptions): number {
 /** Parses a CSV file with topic, partition and offset, preceded by the group if there are several. */
 function offsetsOfFile(file: string, group: string): NewOffset[] {
   const lines = decodeTextFile(readFileSync(resolveFromCallerDirectory(file)), "utf-8")
-    .split("\n")
+    .split(/[\r\n]/)
     .filter((line) => line.trim() !== "");
   return lines.flatMap((line) => {
     const fields = line.split(",").map((field) => field.trim().replace(/^"(.*)"$/, "$1"));

@@ -76,7 +76,7 @@ async function passwordOf(
 
 function firstLineOf(file: string): string {
   try {
-    const [line = ""] = readFileSync(resolveFromCallerDirectory(file), "utf8").split(/\r?\n/);
+    const [line = ""] = readFileSync(resolveFromCallerDirectory(file), "utf8").split(/[\r\n]/);
     if (line !== "") return line;
   } catch (error) {
     throw new StartError(`${file} cannot be read: ${messageOf(error)}`);

@@ -41,7 +41,7 @@ export class SqlHistory {
 }
 
 /** Matches strings and quoted names, which are kept, and whitespace and comments, which become a space. */
-const parts = /'[^']*'|"[^"]*"|`[^`]*`|(?:\s|--[^\n]*|\/\*[\s\S]*?\*\/)+/g;
+const parts = /'[^']*'|"[^"]*"|`[^`]*`|(?:\s|--[^\r\n]*|\/\*[\s\S]*?\*\/)+/g;
 
 function inOneLine(statement: string): string {
   return statement.replace(parts, (part) => (/^['"`]/.test(part) ? part : " ")).trim();

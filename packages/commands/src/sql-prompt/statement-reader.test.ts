@@ -37,3 +37,10 @@ test("StatementReader pads each statement to its original line and column in the
     assert.equal(script.split("\n")[lines.length - 1]?.[column - 1], text[0], text);
   }
 });
+
+test("a carriage return ends a comment and a line, and is kept in a string", () => {
+  assert.deepEqual(new SqlStatementSplitter().add("-- orders\rSHOW -- all;\rSTREAMS;\r\n-- b\rSELECT '\r';\r\n"), [
+    { text: "SHOW -- all;\rSTREAMS;", margin: "\n" },
+    { text: "SELECT '\r';", margin: "\n\n\n\n" },
+  ]);
+});

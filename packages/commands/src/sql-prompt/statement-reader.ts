@@ -12,11 +12,10 @@ const closings = new Map([
   ["'", "'"],
   ['"', '"'],
   ["`", "`"],
-  ["--", "\n"],
   ["/*", "*/"],
 ]);
-const firstOfStatement = /--|\/\*|[^\s;]/g;
-const nextInStatement = /--|\/\*|['"`;]/g;
+const firstOfStatement = /--[^\r\n]*|\/\*|[^\s;]/g;
+const nextInStatement = /--[^\r\n]*|\/\*|['"`;]/g;
 
 export interface EnteredSqlStatement {
   readonly text: string;
@@ -24,7 +23,7 @@ export interface EnteredSqlStatement {
   readonly margin: string;
 }
 
-const quotedOrComment = /('[^']*'|"[^"]*"|`[^`]*`)|--[^\n]*|\/\*.*?\*\//gs;
+const quotedOrComment = /('[^']*'|"[^"]*"|`[^`]*`)|--[^\r\n]*|\/\*.*?\*\//gs;
 
 /** For input with invalid bytes, which were decoded as U+FFFD. Throws `StartError` unless they are in comments. */
 export function refuseReplacedCharacters({ text, margin }: EnteredSqlStatement): void {
@@ -86,7 +85,7 @@ export class SqlStatementSplitter {
       if (match === null) break;
       const [found] = match;
       this.#closing = closings.get(found);
-      const isComment = found === "--" || found === "/*";
+      const isComment = found.startsWith("--") || found === "/*";
       if (!isComment) this.#start ??= match.index;
       this.#position = match.index + found.length;
       if (found === ";") return this.#position;
@@ -108,7 +107,7 @@ export class SqlStatementSplitter {
   }
 
   #cut(length: number): void {
-    const lines = this.#text.slice(0, length).split("\n");
+    const lines = this.#text.slice(0, length).split(/\r\n?|\n/);
     this.#linesBefore += lines.length - 1;
     this.#columnsBefore = (lines.length > 1 ? 0 : this.#columnsBefore) + (lines.at(-1)?.length ?? 0);
     this.#text = this.#text.slice(length);

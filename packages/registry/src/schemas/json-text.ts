@@ -38,6 +38,11 @@ export function checkSchemaTextSize(text: string): void {
     throw new InvalidSchema(`the schema has ${text.length} characters; at most ${schemaCharactersMax} are allowed`);
 }
 
+/** Converts a text whose lines end with CR. Among line feeds a CR ends no comment, or stored schemas would change. */
+export function withLineFeeds(text: string): string {
+  return text.trimEnd().includes("\n") ? text : text.replaceAll(/\r(?!\n)/g, "\n");
+}
+
 /** Strings and comments may lack their end. Otherwise, each of many quotes would search for it in the whole text. */
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\n]*|\/\*.*?(?:\*\/|$)|[[\]{}]/gs;
 
@@ -48,7 +53,7 @@ const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\n]*|\/\*.*?(?:\*\/|$)|[[\]{}]/g
 export function stripJsonComments(text: string): string {
   checkSchemaTextSize(text);
   let depth = 0;
-  return stripBom(text).replace(tokens, (token) => {
+  return withLineFeeds(stripBom(text)).replace(tokens, (token) => {
     if (token.startsWith("/")) return token.replaceAll(/[^\r\n]/g, " ");
     if (token === "[" || token === "{") depth++;
     else if (token === "]" || token === "}") depth--;

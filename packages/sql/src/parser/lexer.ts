@@ -14,7 +14,7 @@ export interface Token {
   readonly end: number;
 }
 
-const blankOrComment = /\s+|--[^\n]*|\/\*[\s\S]*?\*\//y;
+const blankOrComment = /\s+|--[^\r\n]*|\/\*[\s\S]*?\*\//y;
 const word = /[A-Za-z0-9_]+/y;
 const number = /(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?/y;
 const symbol = /->|=>|:=|<=|>=|<>|!=|\|\||[-+*/%=<>()[\],.;]/y;

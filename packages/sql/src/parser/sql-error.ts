@@ -14,7 +14,8 @@ export class SqlError extends Error {
   readonly reason: string;
 
   constructor(text: string, offset: number, reason: string) {
-    const lineStart = offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
+    const lineStart =
+      offset === 0 ? 0 : Math.max(text.lastIndexOf("\n", offset - 1), text.lastIndexOf("\r", offset - 1)) + 1;
     const line = lineOf(text, lineStart);
     const column = offset - lineStart + 1;
     super(`Line ${line}, column ${column}: ${reason}\n${excerpt(text, lineStart, offset)}`);
@@ -26,14 +27,14 @@ export class SqlError extends Error {
 
 function lineOf(text: string, lineStart: number): number {
   let line = 1;
-  for (let at = text.indexOf("\n"); at !== -1 && at < lineStart; at = text.indexOf("\n", at + 1)) line++;
+  for (const _ of text.slice(0, lineStart).matchAll(/\r\n?|\n/g)) line++;
   return line;
 }
 
 function excerpt(text: string, lineStart: number, offset: number): string {
-  const lineEnd = text.indexOf("\n", offset);
+  const restLength = text.slice(offset, offset + shownBehind).search(/[\r\n]|$/);
   const start = Math.max(lineStart, offset - shownBefore);
-  const end = Math.min(lineEnd === -1 ? text.length : lineEnd, offset + shownBehind);
+  const end = offset + restLength;
   const omitted = start > lineStart ? "… " : "";
   const shown = `${omitted}${replaceControlCharacters(text.slice(start, end)).trimEnd()}`;
   return `  ${shown}\n  ${" ".repeat(omitted.length + offset - start)}^`;

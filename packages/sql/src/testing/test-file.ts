@@ -42,7 +42,7 @@ export function parseSqlTestFile(text: string): SqlTest[] {
     const end = tests[index + 1]?.start ?? text.length;
     const error = directives.get("expected.error");
     const message = directives.get("expected.message");
-    const before = text.slice(0, start).replaceAll(/[^\n]/g, " ");
+    const before = text.slice(0, start).replaceAll(/[^\r\n]/g, " ");
     const failure = error === undefined && message === undefined ? undefined : { error, message };
     return { name, text: before + text.slice(start, end), failure };
   });

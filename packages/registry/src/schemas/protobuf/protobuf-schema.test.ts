@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type protobuf from "protobufjs";
 import descriptors from "protobufjs/ext/descriptor.js";
 import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
+import { stripJsonComments } from "../json-text.ts";
 import { googleTypeSchemas } from "./google-types.ts";
 import { messageTypeAtIndexes, messageTypeByName, type ProtobufSchema } from "./index.ts";
 
@@ -427,4 +428,10 @@ test("a compiled schema of an edition keeps the features of its file and its res
     compiledOf(text.replace(/features.field_presence = IMPLICIT/, "features = { field_presence: IMPLICIT }")),
     compiledOf(text),
   );
+});
+
+test("comments end at the line ends of a schema that has only carriage returns", () => {
+  const text = 'syntax = "proto3";\n// orders\nmessage Order { int32 id = 1; }\n';
+  assert.equal(parse(text.replaceAll("\n", "\r")).canonicalText, parse(text).canonicalText);
+  assert.equal(JSON.parse(stripJsonComments('// orders\r"int"\r')), "int");
 });

@@ -1,7 +1,7 @@
 /** Protobuf as a format of the registry. */
 import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
-import { checkSchemaTextSize, stripBom } from "../json-text.ts";
+import { checkSchemaTextSize, stripBom, withLineFeeds } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { descriptorToProtoText, serializeFileDescriptor } from "./descriptors.ts";
 import { addWellKnownImport } from "./known-imports.ts";
@@ -103,7 +103,7 @@ function textOf(schema: string, { isLegacy = false } = {}): string {
   checkSchemaTextSize(schema);
   return /^[A-Za-z0-9+/]+={0,2}$/.test(schema)
     ? descriptorToProtoText(Buffer.from(schema, "base64"), { isLegacy })
-    : stripBom(schema);
+    : withLineFeeds(stripBom(schema));
 }
 
 function readFile(
