@@ -302,7 +302,9 @@ async function startedNode(
     throw error;
   }
   // As in wurstmeister's image, an invalid topic does not stop the broker.
-  await createInitialTopics(node, topics).catch((error) => world.logger.warn(`KAFKA_CREATE_TOPICS: ${messageOf(error)}`));
+  await createInitialTopics(node, topics).catch((error) =>
+    world.logger.warn(`KAFKA_CREATE_TOPICS: ${messageOf(error)}`),
+  );
   try {
     await servers.start(node);
   } catch (error) {

@@ -1,4 +1,6 @@
 /** What `samsa start --from-environment` takes from the variables, files and volumes of a container. */
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { splitCommaList } from "@samsa/env";
 import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
 import { isDiskless } from "../settings/samsa-keys.ts";
@@ -6,6 +8,7 @@ import type { InitialTopic } from "../start/initial-topics.ts";
 import { parseStorageFormatOptions } from "../storage/format-request.ts";
 import type { PrepareDirectoriesOptions } from "../storage/prepare-directories.ts";
 import { withBitnamiUsers } from "./bitnami-users.ts";
+import { oldAddressKeys } from "./derived-listeners.ts";
 import { settingsFromEnvironment } from "./environment-settings.ts";
 import { secretFileSettings } from "./secret-files.ts";
 import { convertVariablesToSettings, type Environment, type Warn } from "./variables.ts";
@@ -20,7 +23,7 @@ export interface ContainerStart {
   readonly settings: Settings;
   readonly warnings: readonly string[];
   readonly topics: readonly InitialTopic[];
-  readonly prepare: Pick<PrepareDirectoriesOptions, "clusterId" | "keepsStoredClusterId" | "format" | "scramUsers">;
+  readonly prepare: Omit<PrepareDirectoriesOptions, "formatEmpty" | "configFile">;
   /** The folder for tables and SQL's state, if it is not the parent of the log directory. */
   readonly serversFolder: string | undefined;
 }
@@ -40,14 +43,19 @@ export function readContainerStart(sources: ContainerSources): ContainerStart {
   const warnings: string[] = [];
   const warn: Warn = (message) => void warnings.push(message);
   const given = new Map([...(ofFile ?? []), ...convertVariablesToSettings(environment), ...overridden]);
-  const derived = new Map(replaceDeprecatedKeys(settingsFromEnvironment(environment, { ofFile, overridden, warn })));
+  const volumes = root === undefined || isDiskless(given) ? undefined : new ContainerVolumes(root, warn);
+  const directory = volumes && logDirectoryIn(volumes, given, [file, environment.KAFKA_OPTS ?? ""]);
+  const [first = ""] = splitCommaList(directory ?? given.get("log.dirs") ?? given.get("log.dir") ?? "data");
+  const path = root === undefined ? first : join(root, resolve(imageWorkingDirectory, first));
+  const { ignoresOldAddress, markerFile } = oldAddressUse(given, path, warn);
+  const derived = new Map(
+    replaceDeprecatedKeys(settingsFromEnvironment(environment, { ofFile, ignoresOldAddress, warn })),
+  );
   // Like Apache Kafka's image, reads keystores only if a listener uses TLS.
   const isEncrypted = ["listeners", "advertised.listeners", "listener.security.protocol.map"].some((key) =>
     given.get(key)?.includes("SSL"),
   );
-  if (isEncrypted) for (const [key, value] of secretFileSettings(environment)) derived.set(key, overridden.get(key) ?? value);
-  const volumes = root === undefined || isDiskless(given) ? undefined : new ContainerVolumes(root, warn);
-  const directory = volumes && logDirectoryIn(volumes, given, [file, environment.KAFKA_OPTS ?? ""]);
+  if (isEncrypted) for (const [key, value] of secretFileSettings(environment)) derived.set(key, value);
   if (directory !== undefined) derived.set("log.dirs", directory);
   const { settings, scramUsers } = withBitnamiUsers(derived, environment);
   const formatArguments = environment.STORAGE_FORMAT_ARGS;
@@ -56,7 +64,7 @@ export function readContainerStart(sources: ContainerSources): ContainerStart {
     settings,
     warnings,
     topics: topicsToCreate(environment, Boolean(given.get("process.roles")), warn),
-    prepare: { ...clusterIdOptions(environment, isDiskless(given)), format, scramUsers },
+    prepare: { ...clusterIdOptions(environment, isDiskless(given)), format, scramUsers, markerFile },
     serversFolder: directory && imageWorkingDirectory,
   };
 }
@@ -68,6 +76,26 @@ function logDirectoryIn(volumes: ContainerVolumes, given: Settings, named: reado
   const others = [...given].filter(([key]) => !/^log\.dir|listeners$|^zookeeper\./.test(key)).map(([, value]) => value);
   volumes.reportUnused(splitCommaList(chosen ?? configured ?? "data"), [...others, ...named]);
   return chosen;
+}
+
+/**
+ * Releases up to 0.6 ignored `advertised.host.name` and its ports, and the clients of such a node use the address that it
+ * has. So these keys only apply to a log directory that was formatted with them, which a file marks.
+ */
+function oldAddressUse(
+  given: Settings,
+  directory: string,
+  warn: Warn,
+): { ignoresOldAddress: boolean; markerFile?: string } {
+  if (given.get("process.roles") || given.get("advertised.listeners")) return { ignoresOldAddress: false };
+  if (!oldAddressKeys.some((key) => given.get(key))) return { ignoresOldAddress: false };
+  const markerFile = join(directory, ".advertised-host-name");
+  const isOlder = existsSync(join(directory, "meta.properties")) && !existsSync(markerFile);
+  if (!isOlder && !isDiskless(given)) return { ignoresOldAddress: false, markerFile };
+  warn(
+    "This node keeps its address in spite of KAFKA_ADVERTISED_HOST_NAME and its ports. Change it with KAFKA_ADVERTISED_LISTENERS",
+  );
+  return { ignoresOldAddress: true };
 }
 
 function clusterIdOptions(environment: Environment, isInStore: boolean): ContainerStart["prepare"] {

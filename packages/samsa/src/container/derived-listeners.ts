@@ -29,6 +29,8 @@ export function namesQuorum(settings: Settings): boolean {
 }
 
 /** The keys from before Kafka 3.0, which `advertised.listeners` overrides. */
+export const oldAddressKeys: readonly string[] = ["advertised.host.name", "advertised.port", "port"];
+
 export function withOldAddressKeys(given: Settings): Settings {
   const host = given.get("advertised.host.name")?.trim();
   if (given.has("advertised.listeners") || !(host || given.has("zookeeper.connect"))) return given;
@@ -41,7 +43,7 @@ export function withOldAddressKeys(given: Settings): Settings {
   const advertisedPort = portOf("advertised.port") ?? port;
   settings.set("advertised.listeners", `${name}://${host || "localhost"}:${advertisedPort}`);
   if (advertisedPort !== port && !given.has("listeners")) settings.set("listeners", `${name}://:${port}`);
-  for (const key of ["advertised.host.name", "advertised.port", "port"]) settings.delete(key);
+  for (const key of oldAddressKeys) settings.delete(key);
   return settings;
 }
 
@@ -59,7 +61,7 @@ export function withDerivedListeners(given: Settings, isSingleNode: boolean): Se
   const findController = (): Listener | undefined =>
     parseListeners(settings.get("listeners")).find(({ name }) => name === controller.toUpperCase());
   // A voter on loopback would never be reached by the others.
-  const mayAdd = given.get("process.roles")?.includes("controller") && (voterIds(given).length <= 1 || !given.has("listeners"));
+  const mayAdd = voterIds(given).length <= 1 || !given.has("listeners");
   if (isSingleNode && mayAdd && findController() === undefined) addControllerListener(settings, controller, given);
   const own = findController();
   if (isSingleNode && own !== undefined && !namesQuorum(given))

@@ -4,10 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  settingsFromEnvironment,
-} from "./environment-settings.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
+import { settingsFromEnvironment } from "./environment-settings.ts";
 import { convertVariablesToSettings } from "./variables.ts";
 
 test("KAFKA_ variable names map to configuration keys with dots, underscores and dashes", () => {
@@ -41,7 +39,9 @@ test("Bitnami's environment variable names are accepted, and the names of Apache
 });
 
 const shown = (environment: Record<string, string>, file?: ReadonlyMap<string, string>) => {
-  const { config } = validateServerProperties(settingsFromEnvironment(environment, { ofFile: file }), { unknownKeys: "refused" });
+  const { config } = validateServerProperties(settingsFromEnvironment(environment, { ofFile: file }), {
+    unknownKeys: "refused",
+  });
   return ["process.roles", "listeners", "advertised.listeners", "log.dirs"].map((name) => config.list(name).join());
 };
 

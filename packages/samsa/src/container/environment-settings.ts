@@ -23,20 +23,20 @@ const keysUnsetIfEmpty = [
 
 interface OtherSources {
   readonly ofFile?: Settings | undefined;
-  readonly overridden?: Settings;
+  /** `advertised.host.name`, `advertised.port` and `port` do not apply. */
+  readonly ignoresOldAddress?: boolean;
   readonly warn?: Warn;
 }
 
 /** Throws `StartError`. */
 export function settingsFromEnvironment(
   environment: Environment,
-  { ofFile, overridden, warn = () => {} }: OtherSources = {},
+  { ofFile, ignoresOldAddress, warn = () => {} }: OtherSources = {},
 ): Settings {
   const written = new Map([...(ofFile ?? []), ...convertVariablesToSettings(environment)]);
   for (const key of keysUnsetIfEmpty) if (written.get(key)?.trim() === "") written.delete(key);
   const roles = written.get("process.roles");
-  for (const [key, value] of overridden ?? []) written.set(key, value);
-  const given = new Map(roles === undefined ? withOldAddressKeys(written) : written);
+  const given = new Map(roles === undefined && !ignoresOldAddress ? withOldAddressKeys(written) : written);
   checkForeignVariables(environment, given, warn);
   replaceForeignClasses(given, warn);
   // ZooKeeper would have generated an id.

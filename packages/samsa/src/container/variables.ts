@@ -63,4 +63,3 @@ function keyOf(name: string): string {
     .replaceAll("_", ".");
   return dotted.replaceAll("...", "-").replaceAll("..", "_");
 }
-

@@ -19,11 +19,14 @@ const directoryByMountPoint: ReadonlyMap<string, string> = new Map([
   ["/kafka/kafka-logs", "/kafka/kafka-logs"],
   // wurstmeister's image appends the host name, which is another one in each container.
   ["/kafka", "/kafka/kafka-logs"],
+  // The image's anonymous volume hides `data` in this one.
+  [imageWorkingDirectory, `${imageWorkingDirectory}/kafka-logs`],
   ["/tmp/kraft-combined-logs", "/tmp/kraft-combined-logs"],
   ["/tmp/kafka-logs", "/tmp/kafka-logs"],
 ]);
 const foreignConfigFolders = ["/bitnami/kafka/config", "/opt/bitnami/kafka/config", "/opt/kafka/config"];
-const notForData = /^\/($|(proc|sys|dev|etc|run|usr|var\/run|var\/lib\/kafka\/tables)(\/|$))|\/(config|secrets|certs)\b/;
+const notForData =
+  /^\/($|(proc|sys|dev|etc|run|usr|var\/run|var\/lib\/kafka\/tables)(\/|$))|\/(config|secrets|certs)\b/;
 
 const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
@@ -69,7 +72,8 @@ export class ContainerVolumes {
   subdirectoryFor(configured: string): string | undefined {
     const path = resolve(imageWorkingDirectory, configured.trim());
     if (this.#isFormatted(path) || !this.#exists(`${path}/data`)) return undefined;
-    return path === imageWorkingDirectory ? defaultDirectory : directoryByMountPoint.get(path);
+    const isDefaultKept = path === imageWorkingDirectory && this.#volumeOf(defaultDirectory) !== undefined;
+    return isDefaultKept ? defaultDirectory : directoryByMountPoint.get(path);
   }
 
   /** `otherValues`: the settings that may name files in a volume. */

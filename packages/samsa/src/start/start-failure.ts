@@ -68,7 +68,9 @@ function directoryFailure(error: FileSystemError, config: BrokerConfig): StartEr
   const file = relative(directory, error.path);
   const on = file === "" ? "" : ` on ${file}`;
   const isOfVolume = hint === noAccess && process.cwd() === imageWorkingDirectory;
-  const remedy = isOfVolume ? `. Give the volume to the user ${process.getuid?.()}, or give the service "user: root"` : "";
+  const remedy = isOfVolume
+    ? `. Give the volume to the user ${process.getuid?.()}, or give the service "user: root"`
+    : "";
   return new StartError(`The log directory ${directory} cannot be ${verb} (${error.code}${on}): ${hint}${remedy}`, {
     cause: error,
   });

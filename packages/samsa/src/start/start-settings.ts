@@ -37,19 +37,19 @@ interface StartSettings extends ServerProperties {
 }
 
 /** Rejects with `StartError`. */
-export async function loadStartSettings(
-  request: StartSettingsSources,
-): Promise<StartSettings> {
+export async function loadStartSettings(request: StartSettingsSources): Promise<StartSettings> {
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
-  const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file)));
+  const fileWarnings: string[] = [];
+  const warn = (message: string): void => void fileWarnings.push(message);
+  const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file, "latin1", warn)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
   const overridden = new Map(parseOverrides(overrides));
   const root = process.cwd() === imageWorkingDirectory ? "/" : undefined;
   const container = environment && readContainerStart({ environment, file, ofFile, overridden, root });
   const settings = container?.settings ?? ofFile ?? ofOneNode;
   let written: ReadonlyMap<string, string> = withAllowedOAuthUrls(
-    container?.settings ?? new Map([...settings, ...overridden]),
+    new Map([...settings, ...overridden]),
     request.javaOptions,
   );
   if (isDiskless(written)) {
@@ -61,7 +61,7 @@ export async function loadStartSettings(
   );
   return {
     config,
-    warnings: [...warnings, ...(container?.warnings ?? [])],
+    warnings: [...fileWarnings, ...warnings, ...(container?.warnings ?? [])],
     container,
     hasDefaultListeners: settings === ofOneNode && !overridden.has("listeners"),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.

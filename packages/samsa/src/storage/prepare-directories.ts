@@ -43,6 +43,8 @@ export interface PrepareDirectoriesOptions {
   readonly clusterId?: string | undefined;
   /** `clusterId` only applies to new directories. */
   readonly keepsStoredClusterId?: boolean;
+  /** The path of a hidden file to create when the directories are formatted. */
+  readonly markerFile?: string | undefined;
   /** The users of a new cluster. */
   readonly scramUsers?: readonly ScramLogin[];
   /** The options of `storage format`. If undefined, a controller becomes the only voter. */
@@ -185,8 +187,14 @@ async function formatFresh(world: World, config: BrokerConfig, options: PrepareD
     { config, clusterId },
     { standalone: isAlone || undefined, ...options.format },
   );
+  if (options.markerFile !== undefined) {
+    await makeLogDirectory(world.files, resolve(options.markerFile, ".."));
+    await world.files.replace(resolve(options.markerFile), "");
+  }
   const users = (options.scramUsers ?? []).map((login) => scramUserRecordForLogin(login, world.random));
-  await formatStorage(world, { ...request, users: [...users, ...(request.users ?? [])] }, (line) => world.logger.debug(line));
+  await formatStorage(world, { ...request, users: [...users, ...(request.users ?? [])] }, (line) =>
+    world.logger.debug(line),
+  );
   world.logger.info("Formatted the empty data directory", {
     directory: metadataLogDirectory(config),
     clusterId,

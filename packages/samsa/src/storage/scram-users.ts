@@ -52,10 +52,7 @@ export interface ScramLogin {
 }
 
 /** `mechanism` must be supported. */
-export function scramUserRecordForLogin(
-{ mechanism, username, password }: ScramLogin,
-  random: Random,
-): MetadataRecord {
+export function scramUserRecordForLogin({ mechanism, username, password }: ScramLogin, random: Random): MetadataRecord {
   const [code, hash] = [...scramHashes].find(([, { name }]) => name === mechanism) ?? [];
   assert(code !== undefined && hash !== undefined, `${mechanism} is not a SCRAM mechanism`);
   const salt = random.bytes(saltBytes);

@@ -11,6 +11,7 @@ import { type TestContext, test } from "node:test";
 import kafkajs from "kafkajs";
 import { type Daemon, startDaemon } from "../processes.ts";
 import { freePorts, kafkaTool, samsaCommand } from "../targets.ts";
+import { composeServices } from "./compose-services.ts";
 import { containerAddress, installGlobally, instructions, startContainer } from "./image.ts";
 import { newExternalDirectory as newInstalledPlace } from "./packed-package.ts";
 
@@ -218,4 +219,23 @@ test("the container image has Kafka's scripts, with their names and options", as
     exitCode: 1,
     text: "kafka-jmx is not in this image: Samsa has no command that does its work.\n",
   });
+});
+
+for (const { kind, checks, ...service } of composeServices)
+  test(`a service for ${kind} starts, and passes its checks`, async (context) => {
+    const { daemon, exec } = await startContainer(context, await installedPackage(), service);
+    await daemon.printed(/Samsa is ready/);
+    const variables = Object.entries(service.variables).map((pair) => pair.join("="));
+    for (const check of checks) assert.equal((await exec([...variables, "sh", "-c", check])).exitCode, 0, check);
+  });
+
+test("the container of deploy/compose.yaml serves registry, Connect and SQL under their usual names", async (context) => {
+  const file = readFileSync(join(import.meta.dirname, "../../../../deploy/compose.yaml"), "utf8");
+  const pairs = file.replaceAll("//kafka:", `//${containerAddress}:`).matchAll(/^ +(KAFKA_\w+): (.*)$/gm);
+  const variables = Object.fromEntries(Array.from(pairs, ([, name, value]) => [name, value]));
+  const { daemon, exec } = await startContainer(context, await installedPackage(), { variables });
+  await daemon.printed(/Samsa is ready/, 120_000);
+  const urls = ["schema-registry:8081/subjects", "connect:8083/connectors", "ksqldb-server:8088/info"];
+  const { stdout } = await exec(["curl", "-sS", "--connect-to", `::${containerAddress}:`, ...urls]);
+  assert.match(stdout.toString(), /^\[\]\[\].*RUNNING/);
 });
