@@ -4,10 +4,13 @@
  */
 import type { Command } from "commander";
 import { checkUnusedOptions } from "./calling/unused-options.ts";
+import { setUsage } from "./calling/usage.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 export interface ClusterCommand {
   readonly description: string;
+  /** For a command that does not call `setUsage` itself. */
+  readonly example?: string;
   readonly load: () => Promise<{ readonly defineCommand: (command: Command, terminal: Terminal) => void }>;
 }
 
@@ -114,10 +117,11 @@ export async function addClusterCommands(
   isCalled: (name: string) => boolean,
   commands: Readonly<Record<string, ClusterCommand>> = clusterCommands,
 ): Promise<void> {
-  for (const [name, { description, load }] of Object.entries(commands)) {
+  for (const [name, { description, example, load }] of Object.entries(commands)) {
     const command = program.command(name).description(description);
     if (!isCalled(name)) continue;
     (await load()).defineCommand(command, terminal);
+    if (example !== undefined) setUsage(command, { example });
     checkUnusedOptions(command, (line) => terminal.writeMessage(line));
     const { checkConfiguredAddress } = await import("./cluster-command/configured-address.ts");
     command.hook("preAction", (_, called) => checkConfiguredAddress(called, terminal));

@@ -5,6 +5,7 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   ...clusterCommands,
   console: {
     description: "serve a web console for the cluster",
+    example: "samsa console --read-only",
     load: () => import("@samsa/servers/console-command"),
   },
   connect: {
@@ -13,6 +14,7 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   },
   gateway: {
     description: "run a gateway that connects clients in web pages to the cluster",
+    example: "samsa gateway --max-connections 100",
     load: () => import("@samsa/servers/gateway-command"),
   },
   "remote-storage": {
@@ -21,6 +23,7 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   },
   registry: {
     description: "run a Confluent-compatible schema registry",
+    example: "samsa registry --port 8081",
     load: () => import("@samsa/servers/registry-command"),
   },
   sql: {

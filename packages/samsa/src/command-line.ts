@@ -4,14 +4,21 @@
  */
 
 import { addClusterCommands } from "@samsa/commands";
-import { isUserFacingError, resolveFromCallerDirectory, unwrapSuppressedError } from "@samsa/commands/calling";
-import { escapeControlsKeepingLines, processTerminal } from "@samsa/commands/terminal";
+import {
+  checkUnusedOptions,
+  isUserFacingError,
+  joinRepeatedList,
+  resolveFromCallerDirectory,
+  unwrapSuppressedError,
+} from "@samsa/commands/calling";
+import { escapeControlsKeepingLines, processTerminal, type Terminal } from "@samsa/commands/terminal";
 import { samsaVersion } from "@samsa/env";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
 import { addServerStartOptions } from "@samsa/servers/start-options";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
 import { allClusterCommands } from "./cluster-commands.ts";
+import { arrangeHelp } from "./help/help.ts";
 
 /** Resolves when the command has ended; a node's command ends the process itself. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
@@ -21,7 +28,10 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   // A command may wait for work that only has background timers. Node would end it with exit code 13.
   const alive = setInterval(() => {}, 3_600_000);
   try {
-    await program.parseAsync(args, { from: "user" });
+    // Commander's `help` would ignore the action in `help topics create`.
+    await program.parseAsync(args[0] === "help" && args.length > 2 ? [...args.slice(1, 3), "--help"] : args, {
+      from: "user",
+    });
     clearInterval(alive);
   } catch (thrown) {
     const error = unwrapSuppressedError(thrown);
@@ -34,7 +44,10 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
 }
 
 /** All commands. Of those that talk to a cluster, only the called ones get their options. */
-export async function buildCommandLine(isCalled: (name: string) => boolean): Promise<Command> {
+export async function buildCommandLine(
+  isCalled: (name: string) => boolean,
+  terminal: Terminal = processTerminal,
+): Promise<Command> {
   const program = new Command("samsa")
     .description("The Kafka platform in TypeScript: broker, controller and tools in one process.")
     .version(samsaVersion)
@@ -45,7 +58,9 @@ export async function buildCommandLine(isCalled: (name: string) => boolean): Pro
   addSecurity(program);
   addDumpLog(program);
   addCompletion(program);
-  await addClusterCommands(program, processTerminal, isCalled, allClusterCommands);
+  for (const command of program.commands) checkUnusedOptions(command, terminal.writeMessage);
+  await addClusterCommands(program, terminal, isCalled, allClusterCommands);
+  arrangeHelp(program);
   // Otherwise `samsa schemas show orders-value --version 1` would print the version of Samsa.
   if (program.commands.some(({ options }) => options.some(({ long }) => long === "--version")))
     program.enablePositionalOptions();
@@ -134,7 +149,7 @@ function addDumpLog(program: Command): void {
   const command = program
     .command("dump-log")
     .description("print segments, indexes, producer snapshots and metadata snapshots, like kafka-dump-log.sh")
-    .option("--files <list>", "comma-separated file paths")
+    .option("--files <list>", "comma-separated file paths", joinRepeatedList)
     .addOption(
       new Option(
         "--verify <path...>",

@@ -20,13 +20,9 @@ import { formatAclTable } from "./acls-table.ts";
 export async function explainAcls(
   terminal: Terminal,
   acls: Admin["acls"],
-  [user, operationName, what, ...more]: readonly string[],
+  [user = "", operationName = "", what = ""]: readonly string[],
   options: OutputOptions & { readonly host?: string },
 ): Promise<void> {
-  if (user === undefined || operationName === undefined || what === undefined || more.length > 0)
-    throw new StartError(
-      "Specify a principal, an operation and a resource: samsa acls explain User:shop READ topic:orders",
-    );
   const resource = resourceOf(what);
   const { resourceType, resourceName } = resource;
   const operation = aclOperationsByResourceType[resourceType].find((each) => each === parseAclOperation(operationName));

@@ -1,8 +1,8 @@
 /** `samsa acls`: kafka-acls.sh with its options, and `explainAcls`, which shows the ACL that decides. */
 import type { Admin } from "@samsa/client";
-import { type Command, Option } from "commander";
+import type { Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
+import { defineActions, option } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -10,11 +10,13 @@ import {
   collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
   type Acl,
+  type AclBinding,
   type AclOptions,
   aclBindingsFromOptions,
   aclResourcesFromOptions,
@@ -23,66 +25,113 @@ import {
 import { explainAcls } from "./acls-explain.ts";
 import { formatAclTable } from "./acls-table.ts";
 
-interface AclsOptions extends ClusterOptions, AclOptions {
+interface AclsOptions extends ClusterOptions, AclOptions, DryRunOptions {
   readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
   readonly principal?: readonly string[];
   readonly host?: string;
   readonly force?: true;
 }
 
-const actions = ["list", "add", "remove", "explain"] as const;
+const resourceOptions = (): Option[] => [
+  option("--topic <name>", "a topic, * for all; all resource options may be repeated", collectRepeatedOption),
+  option("--group <name>", "a group", collectRepeatedOption),
+  option("--cluster", "the cluster resource"),
+  option("--transactional-id <id>", "a transactional id", collectRepeatedOption),
+  option("--delegation-token <id>", "a delegation token", collectRepeatedOption),
+  option(
+    "--user-principal <user>",
+    "a user whose delegation tokens may be created or described",
+    collectRepeatedOption,
+  ),
+  option(
+    "--resource-pattern-type <type>",
+    "an exact name or a prefix; for existing ACLs also any type, or all that match the name",
+  ).choices(["literal", "prefixed", "any", "match"]),
+];
+
+const entryOptions = (): Option[] => [
+  option("--allow, --allow-principal <user>", "a principal to allow, such as User:shop", collectRepeatedOption),
+  option("--deny, --deny-principal <user>", "a principal to deny, which overrides every allow", collectRepeatedOption),
+  option("--allow-host <address>", "allow only from this address", collectRepeatedOption),
+  option("--deny-host <address>", "deny only from this address", collectRepeatedOption),
+  option("--operation <name>", "Read, Write, Describe …; all by default", collectRepeatedOption),
+  option("--producer", "the operations of a producer on its --topic and --transactional-id"),
+  option("--consumer", "the operations of a consumer on its --topic and --group"),
+  option("--idempotent", "with --producer: required by brokers before Kafka 2.8"),
+];
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option("--topic <name>", "a topic, * for all; all resource options may be repeated", collectRepeatedOption)
-    .option("--group <name>", "a group", collectRepeatedOption)
-    .option("--cluster", "the cluster resource")
-    .option("--transactional-id <id>", "a transactional id", collectRepeatedOption)
-    .option("--delegation-token <id>", "a delegation token", collectRepeatedOption)
-    .option(
-      "--user-principal <user>",
-      "a user whose delegation tokens may be created or described",
-      collectRepeatedOption,
-    )
-    .addOption(
-      new Option(
-        "--resource-pattern-type <type>",
-        "add: an exact name or a prefix; list, remove: only ACLs of this type, any type, or all that match the name",
-      ).choices(["literal", "prefixed", "any", "match"]),
-    )
-    .option(
-      "--allow, --allow-principal <user>",
-      "add, remove: a principal to allow, such as User:shop",
-      collectRepeatedOption,
-    )
-    .option(
-      "--deny, --deny-principal <user>",
-      "add, remove: a principal to deny, which overrides every allow",
-      collectRepeatedOption,
-    )
-    .option("--allow-host <address>", "add, remove: allow only from this address", collectRepeatedOption)
-    .option("--deny-host <address>", "add, remove: deny only from this address", collectRepeatedOption)
-    .option("--operation <name>", "add, remove: Read, Write, Describe …; all by default", collectRepeatedOption)
-    .option("--producer", "add, remove: the operations of a producer on its --topic and --transactional-id")
-    .option("--consumer", "add, remove: the operations of a consumer on its --topic and --group")
-    .option("--idempotent", "with --producer: required by brokers before Kafka 2.8")
-    .option("--principal <user>", "list: only ACLs of this principal", collectRepeatedOption)
-    .option("--host <address>", "explain: the client's address")
-    .option("--force", "remove: without confirmation");
+  const onAcls =
+    (work: typeof list) =>
+    (_: unknown, options: AclsOptions): Promise<void> =>
+      withAdmin(options, ({ acls }) => work(terminal, acls, options));
+  const listing = {
+    options: [...resourceOptions(), option("--principal <user>", "only ACLs of this principal", collectRepeatedOption)],
+    run: onAcls(list),
+  };
+  const change = {
+    changes: true,
+    tolerates: ["--idempotent"],
+    hints: { "--principal": "Use --allow or --deny.", "--host": "Use --allow-host or --deny-host." },
+    unusedWithout: {
+      "--allow-principal": ["--allow-host"],
+      "--deny-principal": ["--deny-host"],
+      "--producer": ["--idempotent"],
+    },
+  };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: AclsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    if (action !== "explain" && names.length > 0)
-      throw new StartError(`Unexpected arguments: ${names.join(" ")}. Use options such as --topic.`);
-    await withAdmin(options, async ({ acls }) => {
-      if (action === "explain") await explainAcls(terminal, acls, names, options);
-      else if (action === "add") await add(terminal, acls, options);
-      else if (action === "remove") await remove(terminal, acls, options);
-      else await list(terminal, acls, options);
-    });
+  defineActions<AclsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: { ...listing, example: "samsa acls" },
+    actions: {
+      list: {
+        ...listing,
+        description: "show all ACLs, or those of a resource",
+        example: "samsa acls list --topic orders",
+      },
+      add: {
+        ...change,
+        description: "allow or deny operations on resources",
+        options: [...resourceOptions(), ...entryOptions(), dryRunOption()],
+        example: "samsa acls add --allow User:shop --producer --topic orders",
+        run: onAcls(add),
+      },
+      explain: {
+        description: "show whether an operation is allowed, and the ACL that decides",
+        arguments: {
+          "<principal>": "such as User:shop",
+          "<operation>": "such as READ",
+          "<resource>": "such as topic:orders, group:billing or cluster",
+        },
+        options: [option("--host <address>", "the client's address")],
+        example: "samsa acls explain User:shop WRITE topic:orders",
+        run: (names, options) => withAdmin(options, ({ acls }) => explainAcls(terminal, acls, names, options)),
+      },
+      remove: {
+        ...change,
+        description: "remove some ACLs of resources, or without --allow and --deny all of them",
+        options: [...resourceOptions(), ...entryOptions(), option("--force", "without confirmation"), dryRunOption()],
+        example: "samsa acls remove --allow User:shop --producer --topic orders --force",
+        run: onAcls(remove),
+      },
+    },
   });
+}
+
+/** Warns of resources that `--producer` and `--consumer` do not cover. */
+function requestedRules(terminal: Terminal, options: AclsOptions): AclBinding[] {
+  const rules = aclBindingsFromOptions(options);
+  for (const { resourceType, resourceName } of rules.length === 0 ? [] : aclResourcesFromOptions(options))
+    if (!rules.some((rule) => rule.resourceType === resourceType))
+      terminal.writeMessage(
+        `Warning: ${options.producer ? "--producer" : "--consumer"} has no effect on ${resourceType} ${resourceName}.`,
+      );
+  return rules;
+}
+
+function textOf({ permissionType, principal, host, operation, patternType, resourceType, resourceName }: Acl): string {
+  return `${permissionType} ${principal} from ${host} to ${operation} ${resourceType} ${resourceName} (${patternType})`;
 }
 
 /** Without a pattern type, lists all ACLs that match the name, because that is what users mostly need. */
@@ -98,19 +147,27 @@ async function add(terminal: Terminal, acls: Admin["acls"], options: AclsOptions
   const { resourcePatternType: type = "literal" } = options;
   if (type !== "literal" && type !== "prefixed")
     throw new StartError(`--resource-pattern-type ${type} only works for searching; a new ACL is literal or prefixed.`);
-  const rules = aclBindingsFromOptions(options);
+  const rules = requestedRules(terminal, options);
   if (rules.length === 0) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
   const patternType = type === "literal" ? "LITERAL" : "PREFIXED";
-  const outcomes = await acls.create(
-    rules.map((rule) => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType })),
+  const added = rules.map(
+    (rule): Acl => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType }),
   );
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      added,
+      added.map((acl) => `add ${textOf(acl)}`),
+    );
+  const outcomes = await acls.create(added);
   const created = successfulOutcomes(terminal, outcomes);
   printResult(terminal, options, outcomes, () => formatAclTable(created));
 }
 
 async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOptions): Promise<void> {
   const pattern = patternFilter(options.resourcePatternType ?? "literal");
-  const rules = aclBindingsFromOptions(options);
+  const rules = requestedRules(terminal, options);
   const isPart = options.operation !== undefined || options.producer === true || options.consumer === true;
   if (rules.length === 0 && isPart) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
   const filters = (rules.length > 0 ? rules : aclResourcesFromOptions(options)).map((each) => ({
@@ -119,6 +176,13 @@ async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOpti
   }));
   const found = unique((await Promise.all(filters.map((filter) => acls.list(filter)))).flat());
   if (found.length === 0) throw new StartError("No ACL matches; samsa acls list shows the existing ones.");
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      found,
+      found.map((acl) => `remove ${textOf(acl)}`),
+    );
   if (options.force !== true) {
     terminal.writeMessage(formatAclTable(found).trimEnd());
     if (!(await promptForConfirmation(terminal, "Remove these ACLs?")))

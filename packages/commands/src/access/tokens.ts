@@ -1,8 +1,8 @@
 /** `samsa tokens`: kafka-delegation-tokens.sh with its options. A token's id is accepted in place of its HMAC. */
 import type { Admin } from "@samsa/client";
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { defineActions, option, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -11,13 +11,14 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { parsePrincipal } from "./acl-options.ts";
 
-interface TokensOptions extends ClusterOptions {
+interface TokensOptions extends ClusterOptions, DryRunOptions {
   readonly ownerPrincipal?: readonly string[];
   readonly renewerPrincipal?: readonly string[];
   readonly maxLifeTimePeriod?: number;
@@ -29,48 +30,101 @@ interface TokensOptions extends ClusterOptions {
 type Tokens = Admin["tokens"];
 type Token = Awaited<ReturnType<Tokens["create"]>>;
 
-const actions = ["describe", "create", "renew", "expire"] as const;
-
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option(
-      "--owner, --owner-principal <user>",
-      "create: the user that the token authenticates as; describe: only this user's tokens",
-      collectRepeatedOption,
-    )
-    .option(
-      "--renewer, --renewer-principal <user>",
-      "create: a user who may renew the token besides its owner, such as User:shop",
-      collectRepeatedOption,
-    )
-    .option("--max-life-time-period <ms>", "create: the maximum lifetime, including renewals", parseWholeNumber)
-    .option("--renew-time-period <ms>", "renew: how long the token is valid from now on", parseWholeNumber)
-    .option(
-      "--expiry-time-period <ms>",
-      "expire: the time until it expires; by default it expires at once",
-      parseWholeNumber,
-    )
-    .option("--hmac <secret>", "renew, expire: the HMAC of the token instead of its id");
+  const owner = (description: string): Option =>
+    option("--owner, --owner-principal <user>", description, collectRepeatedOption);
+  const listing = {
+    options: [owner("only this user's tokens")],
+    run: (_: unknown, options: TokensOptions) =>
+      withAdmin(options, ({ tokens }) => describe(terminal, tokens, options)),
+  };
+  const hmac = option("--hmac <secret>", "the HMAC of the token instead of its id");
+  const change = {
+    arguments: { "[id]": "the id of the token" },
+    changes: true,
+    tolerates: ["--owner-principal", "--renewer-principal"],
+  };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: TokensOptions) => {
-    const { action = "describe", names } = parseAction(command, actions, words);
-    await withAdmin(options, async ({ tokens }) => {
-      if (action === "create") return create(terminal, tokens, options);
-      if (action === "describe") return describe(terminal, tokens, options);
-      const hmac = options.hmac ?? (await secretOf(tokens, requireArgument(names[0], `samsa tokens ${action} ID`)));
-      const ended =
-        action === "renew"
-          ? await tokens.renew(hmac, period("periodMs", options.renewTimePeriod))
-          : await tokens.expire(hmac, period("afterMs", options.expiryTimePeriod));
-      printResult(
-        terminal,
-        options,
-        { expiryTimestamp: ended },
-        () => `The token expires at ${formatTimestamp(ended)}.\n`,
-      );
-    });
+  defineActions<TokensOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: { ...listing, example: "samsa tokens" },
+    actions: {
+      describe: {
+        ...listing,
+        description: "show the tokens that you may see",
+        example: "samsa tokens describe --owner User:shop",
+        toleratesArguments: true,
+      },
+      create: {
+        description: "create a token, and print a client's configuration for it",
+        options: [
+          owner("the user that the token authenticates as"),
+          option(
+            "--renewer, --renewer-principal <user>",
+            "a user who may renew the token besides its owner, such as User:shop",
+            collectRepeatedOption,
+          ),
+          option("--max-life-time-period <ms>", "the maximum lifetime, including renewals", parseWholeNumber),
+        ],
+        example: "samsa tokens create --renewer User:shop",
+        changes: true,
+        run: (_, options) => withAdmin(options, ({ tokens }) => create(terminal, tokens, options)),
+      },
+      renew: {
+        ...change,
+        description: "extend the validity of a token",
+        options: [
+          hmac,
+          option("--renew-time-period <ms>", "how long the token is valid from now on", parseWholeNumber),
+        ],
+        example: "samsa tokens renew TOKEN_ID",
+        run: ([id], options) => changeExpiry(terminal, "renew", id, options),
+      },
+      expire: {
+        ...change,
+        description: "end the validity of a token",
+        options: [
+          hmac,
+          option(
+            "--expiry-time-period <ms>",
+            "the time until it expires; by default it expires at once",
+            parseWholeNumber,
+          ),
+          dryRunOption(),
+        ],
+        example: "samsa tokens expire TOKEN_ID",
+        run: ([id], options) => changeExpiry(terminal, "expire", id, options),
+      },
+    },
+  });
+}
+
+function changeExpiry(
+  terminal: Terminal,
+  action: "renew" | "expire",
+  id: string | undefined,
+  options: TokensOptions,
+): Promise<void> {
+  return withAdmin(options, async ({ tokens }) => {
+    const hmac = id ? await secretOf(tokens, id) : requireArgument(options.hmac, `samsa tokens ${action} ID`);
+    if (hmac !== (options.hmac ?? hmac))
+      throw new StartError(`--hmac is not that of token ${id}. Give only one of them.`);
+    if (options.dryRun) {
+      const token = (await tokens.describe()).find((each) => each.hmac === hmac);
+      if (token === undefined) throw new StartError("No token that is visible to you has this HMAC.");
+      return printDryRun(terminal, options, { id: token.id }, [`expire token ${token.id} of ${token.owner}`]);
+    }
+    const expiryTimestamp =
+      action === "renew"
+        ? await tokens.renew(hmac, period("periodMs", options.renewTimePeriod))
+        : await tokens.expire(hmac, period("afterMs", options.expiryTimePeriod));
+    printResult(
+      terminal,
+      options,
+      { expiryTimestamp },
+      () => `The token expires at ${formatTimestamp(expiryTimestamp)}.\n`,
+    );
   });
 }
 

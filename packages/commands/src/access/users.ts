@@ -4,7 +4,8 @@
  */
 import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { StartError } from "../calling/start-error.ts";
+import { defineActions, option } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,6 +13,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { promptForSecret } from "../terminal/secret.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -20,50 +22,71 @@ import type { Terminal } from "../terminal/terminal.ts";
 type Users = Admin["users"];
 type Mechanism = Parameters<Users["delete"]>[0][number]["mechanism"];
 
-interface UsersOptions extends ClusterOptions {
+interface UsersOptions extends ClusterOptions, DryRunOptions {
   readonly mechanism?: Mechanism;
   readonly iterations?: number;
 }
 
-const actions = ["list", "add", "remove"] as const;
 const mechanisms: readonly Mechanism[] = ["SCRAM-SHA-256", "SCRAM-SHA-512"];
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
-  command
-    .addOption(new Option("--mechanism <name>", "only this SCRAM mechanism; by default all").choices(mechanisms))
-    .option("--iterations <number>", "add: the number of hash iterations, 4096 to 16384", parseWholeNumber)
-    .addHelpText(
-      "after",
-      "\nThe password is prompted for, or read from standard input: samsa users add shop < password.txt",
-    );
+  const mechanism = new Option("--mechanism <name>", "only this SCRAM mechanism; by default all").choices(mechanisms);
+  const show = (names: readonly string[], options: UsersOptions): Promise<void> =>
+    withAdmin(options, ({ users }) => list(terminal, users, names, options));
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: UsersOptions) => {
-    const { action = "list", names } = parseAction(command, actions, words);
-    if (action === "list") return withAdmin(options, ({ users }) => list(terminal, users, names, options));
-    const name = requireArgument(names[0], `samsa users ${action} NAME`);
-    const requested = options.mechanism === undefined ? mechanisms : [options.mechanism];
-    if (action === "remove")
-      return withAdmin(options, ({ users }) => remove(terminal, users, { name, requested }, options));
-    const password = await promptForSecret(terminal, `Password of ${name}:`);
-    const { iterations } = options;
-    const credentials = requested.map((mechanism) => ({
-      name,
-      mechanism,
-      password,
-      ...(iterations === undefined ? {} : { iterations }),
-    }));
-    await withAdmin(options, async ({ users }) => {
-      // A request can contain only one change per user.
-      const outcomes = [];
-      for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
-      successfulOutcomes(terminal, outcomes);
-      const isDone = outcomes.every(({ error }) => error === undefined);
-      printResult(terminal, options, outcomes, () =>
-        isDone ? `${name} can log in with ${requested.join(" and ")}.\n` : "",
-      );
-    });
+  defineActions<UsersOptions>(command, terminal, {
+    withoutAction: { example: "samsa users", run: show },
+    actions: {
+      list: {
+        description: "show users and their mechanisms",
+        arguments: { "[names...]": "the users; by default all" },
+        example: "samsa users list",
+        run: show,
+      },
+      add: {
+        description: "add a user or change the password, which is prompted for or read from standard input",
+        arguments: { "<name>": "the user" },
+        options: [
+          mechanism,
+          option("--iterations <number>", "the number of hash iterations, 4096 to 16384", parseWholeNumber),
+        ],
+        example: "samsa users add shop < password.txt",
+        changes: true,
+        run: ([name = ""], options) => add(terminal, name, options),
+      },
+      remove: {
+        description: "delete the credentials of a user",
+        arguments: { "<name>": "the user" },
+        options: [mechanism, dryRunOption()],
+        example: "samsa users remove shop",
+        changes: true,
+        tolerates: ["--iterations"],
+        run: ([name = ""], options) => withAdmin(options, ({ users }) => remove(terminal, users, name, options)),
+      },
+    },
+  });
+}
+
+async function add(terminal: Terminal, name: string, options: UsersOptions): Promise<void> {
+  const requested = options.mechanism === undefined ? mechanisms : [options.mechanism];
+  const password = await promptForSecret(terminal, `Password of ${name}:`);
+  const { iterations } = options;
+  const credentials = requested.map((mechanism) => ({
+    name,
+    mechanism,
+    password,
+    ...(iterations === undefined ? {} : { iterations }),
+  }));
+  await withAdmin(options, async ({ users }) => {
+    // A request can contain only one change per user.
+    const outcomes = [];
+    for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
+    successfulOutcomes(terminal, outcomes);
+    const isDone = outcomes.every(({ error }) => error === undefined);
+    printResult(terminal, options, outcomes, () =>
+      isDone ? `${name} can log in with ${requested.join(" and ")}.\n` : "",
+    );
   });
 }
 
@@ -80,16 +103,16 @@ async function list(terminal: Terminal, users: Users, names: readonly string[], 
 }
 
 /** Without a mechanism, removes all credentials of the user. */
-async function remove(
-  terminal: Terminal,
-  users: Users,
-  { name, requested }: { readonly name: string; readonly requested: readonly Mechanism[] },
-  options: UsersOptions,
-): Promise<void> {
+async function remove(terminal: Terminal, users: Users, name: string, options: UsersOptions): Promise<void> {
   const [user] = successfulOutcomes(terminal, await users.describe([name]));
   if (user === undefined) return;
   const present = user.credentials.map(({ mechanism }) => mechanism);
-  const removed = options.mechanism === undefined ? present : requested;
+  const removed = options.mechanism === undefined ? present : [options.mechanism];
+  if (options.dryRun) {
+    if (!removed.every((each) => present.includes(each)))
+      throw new StartError(`${name} has no ${options.mechanism} credential.`);
+    return printDryRun(terminal, options, [{ name }], [`delete the login of ${name} with ${removed.join(" and ")}`]);
+  }
   const outcomes = [];
   for (const mechanism of removed) outcomes.push(...(await users.delete([{ name, mechanism }])));
   printErrors(terminal, outcomes);

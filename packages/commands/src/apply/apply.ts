@@ -3,6 +3,7 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
@@ -33,6 +34,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     );
   addClusterOptions(command);
   addOutputOptions(command);
+  setUsage(command, { example: "samsa apply cluster.yaml --yes", changes: (options) => !options.export });
   command.action(async (path: string | undefined, options: ApplyOptions) => {
     if (options.export) return exportTo(terminal, path, options);
     if (path === undefined) throw new StartError("Missing file. Usage: samsa apply FILE, or samsa apply FILE --export");

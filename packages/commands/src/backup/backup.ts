@@ -4,6 +4,7 @@ import { lastBackupKey } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -11,6 +12,7 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { printResult } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -26,7 +28,7 @@ import { formatTruncatedList } from "./restore-plan.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
 import { type ClusterSnapshot, listOffsetsByTopicId, takeClusterSnapshot } from "./snapshot.ts";
 
-interface BackupOptions extends ClusterOptions, StoreOptions {
+interface BackupOptions extends ClusterOptions, DryRunOptions, StoreOptions {
   readonly excludeTopics?: readonly string[];
   readonly keep?: number;
   readonly full?: true;
@@ -45,8 +47,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--full", "copy all records again")
     .option("--force", "continue in a location that has the backups of another cluster");
   addStoreOptions(command);
+  command.addOption(dryRunOption());
   addClusterOptions(command);
   addOutputOptions(command);
+  setUsage(command, { example: "samsa backup ./backups --keep 7", changes: true });
   command.action((location: string, options: BackupOptions) => {
     if (options.keep !== undefined && options.keep < 1) throw new StartError("--keep must be at least 1.");
     return withKafka(options, (kafka) => backUp(terminal, new BackupClient(kafka, options), location, options), {
@@ -64,6 +68,12 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     terminal.writeMessage(text);
   };
   const previous = await previousBackup(client, location, options, warn);
+  if (options.dryRun) {
+    const backup = previous.number + 1;
+    const expired = [...(await location.numbers()), backup].slice(0, -(options.keep ?? Number.MAX_SAFE_INTEGER));
+    const changes = [`write backup ${backup} to ${location.url}`, ...expired.map((each) => `delete backup ${each}`)];
+    return printDryRun(terminal, options, { backup, location: location.url, deletedBackups: expired.length }, changes);
+  }
   location.createFolder();
   const backup = { number: previous.number + 1, id: randomUuid(world.random.bytes(16)) };
   const stored = await location.recordsObjects();

@@ -5,6 +5,7 @@ import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { restoreRegistry } from "@samsa/registry/restore";
 import { type Command, Option } from "commander";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,6 +13,7 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp, readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -47,7 +49,7 @@ import {
 } from "./restore-topics.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
-interface RestoreOptions extends ClusterOptions, StoreOptions, RestoreSelection {
+interface RestoreOptions extends ClusterOptions, DryRunOptions, StoreOptions, RestoreSelection {
   readonly backup?: number;
   readonly list?: true;
   readonly check?: true;
@@ -84,8 +86,15 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--without-groups", "do not restore the offsets of groups")
     .option("--without-acls", "do not restore ACLs");
   addStoreOptions(command);
+  command.addOption(dryRunOption());
   addClusterOptions(command);
   addOutputOptions(command);
+  const omissions = ["--without-schemas", "--without-groups", "--without-acls"];
+  setUsage(command, {
+    example: "samsa restore ./backups --topics orders --as orders-restored",
+    changes: ({ list, check }) => !list && !check,
+    unusedWith: { "--list": ["--backup", ...omissions], "--check": omissions },
+  });
   command.action(async (url: string, options: RestoreOptions) => {
     if (options.as !== undefined && options.topics?.length !== 1)
       throw new StartError("--as needs --topics with the name of one topic of the backup.");
@@ -124,7 +133,16 @@ async function check({ terminal, location, manifest, options }: RestoreRun): Pro
 
 async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   const { terminal, location, manifest, options } = run;
-  const { topics: planned, schemasToMerge } = await planRestore(client, manifest, options);
+  const { topics: planned, schemasToMerge, groups } = await planRestore(client, manifest, options);
+  if (options.dryRun) {
+    const names = { topics: planned.map(({ saved }) => saved.name), groups: groups.map(({ groupId }) => groupId) };
+    return printDryRun(terminal, options, { backup: manifest.number, ...names }, [
+      ...names.topics.map((name) => `restore topic ${name}`),
+      ...names.groups.map((name) => `restore the offsets of group ${name}`),
+      ...(schemasToMerge ? ["add the saved schemas"] : []),
+      ...(options.topics === undefined ? ["restore the cluster's settings and access"] : []),
+    ]);
+  }
   const checked = await verifyBackupRecords(terminal, location, [
     ...planned.map(({ saved }) => saved),
     ...(schemasToMerge ? [schemasToMerge] : []),

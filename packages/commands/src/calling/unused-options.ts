@@ -7,7 +7,7 @@ import { commandPath, isChange, usageOf } from "./usage.ts";
 const alwaysTolerated = ["--yes", "--force", "--execute", "--verbose", "--if-exists", "--if-not-exists"];
 /** A repetition of these names a further target. That of any other option overrides the earlier value. */
 const targetFlag =
-  /^--(topic|partition|broker|broker-logger|group|client|client-metrics|ip|hmac|version|mechanism|code|subject|set|start-offset|(.*-)?id|.*-json-file|from-file|add-config-file)$/;
+  /^--(topic|partition|broker|broker-logger|group|client|client-metrics|ip|hmac|version|mechanism|code|subject|set|start-offset|(.*-)?id|.*-json-file|execute|file|from-file|add-config-file)$/;
 
 interface UnusedOption {
   readonly problem: string;

@@ -43,16 +43,7 @@ export function defineActions<Options>(
   addMissingOptions(command, withoutAction.options ?? []);
   const ofActions = command.commands.flatMap(({ options }) => options.map(copyForParsing));
   setUsage(command, { ...withoutAction, unused: addMissingOptions(command, ofActions) });
-  const kafkaFlags = hasKafkaFlags ? Object.keys(actions).map((name) => new Option(`--${name}`).hideHelp()) : [];
-  addMissingOptions(command, kafkaFlags);
-  const parseOptions = command.parseOptions.bind(command);
-  // Commander selects the sub-command by the first operand, and has no hook before that.
-  command.parseOptions = (args) => {
-    const { operands: typed, unknown } = parseOptions(args);
-    const operands = [...actionOfKafkaFlag(command, kafkaFlags), ...typed];
-    if (unknown.length === 0) checkOperands(command, operands);
-    return { operands, unknown };
-  };
+  resolveActionBeforeDispatch(command, hasKafkaFlags ? Object.keys(actions) : []);
   command
     .usage("[action] [options]")
     .addArgument(new Argument("[words...]").choices(Object.keys(actions)))
@@ -72,12 +63,12 @@ function addAction<Options>(
   setUsage(command, action).description(action.description).helpGroup("Actions:");
   for (const [name, description] of Object.entries(action.arguments ?? {})) command.argument(name, description);
   addMissingOptions(command, [...(action.options ?? []), ...common]);
-  command.allowExcessArguments(action.toleratesArguments === true).action(() => {
-    const surplus = action.toleratesArguments ? command.args.slice(command.registeredArguments.length) : [];
-    for (const word of surplus)
-      terminal.writeMessage(`Warning: the argument "${word}" has no effect on ${commandPath(command)}.`);
-    return action.run(command.args, command.opts() as Options);
-  });
+  command.action(() => action.run(command.args, command.opts() as Options));
+  if (action.toleratesArguments)
+    command.allowExcessArguments().hook("preAction", () => {
+      for (const word of command.args.slice(command.registeredArguments.length))
+        terminal.writeMessage(`Warning: the argument "${word}" has no effect on ${commandPath(command)}.`);
+    });
 }
 
 /** Returns the long names of those that it has added. */
@@ -94,11 +85,26 @@ function copyForParsing(original: Option): Option {
   return Object.assign(new Option(original.flags), original, { hidden: true, mandatory: false, conflictsWith: [] });
 }
 
-/** Maps Kafka's `--describe` to the operand `describe`. */
-function actionOfKafkaFlag(command: Command, flags: readonly Option[]): string[] {
-  const given = flags.filter((flag) => command.getOptionValue(flag.attributeName()) === true);
-  if (given.length > 1) throw new StartError(`${given.map(({ long }) => long).join(" and ")} cannot be combined.`);
-  return given.map((flag) => flag.name());
+/**
+ * Maps Kafka's `--describe` to the operand `describe`, and checks the operands. Commander selects a sub-command by the
+ * first operand, has no hook before that, and collects the leading operands in the program.
+ */
+function resolveActionBeforeDispatch(command: Command, flagNames: readonly string[]): void {
+  const flags = flagNames.map((name) => new Option(`--${name}`).hideHelp());
+  addMissingOptions(command, flags);
+  const program = command.parent as Command;
+  const parseOptions = program.parseOptions.bind(program);
+  program.parseOptions = (args) => {
+    const outer = parseOptions(args);
+    const [name, ...leading] = outer.operands;
+    if (name !== command.name()) return outer;
+    const { operands: others, unknown } = command.parseOptions(outer.unknown);
+    const given = flags.filter((flag) => command.getOptionValue(flag.attributeName()) === true);
+    if (given.length > 1) throw new StartError(`${given.map(({ long }) => long).join(" and ")} cannot be combined.`);
+    const operands = [...given.map((flag) => flag.name()), ...leading, ...others];
+    if (unknown.length === 0) checkOperands(command, operands);
+    return { operands: [name, ...operands], unknown };
+  };
 }
 
 /** Throws `StartError` for an unknown action, and for a required argument that is missing or empty. */
@@ -134,50 +140,6 @@ export function argumentOrOption(
   if (argument && argument !== String(value))
     throw new StartError(`The argument ${argument} and ${flag} ${value} contradict each other. Give only one.`);
   return String(value);
-}
-
-export interface ParsedAction<Action> {
-  /** Undefined if no action was given. */
-  readonly action: Action | undefined;
-  /** The arguments after the action. */
-  readonly names: readonly string[];
-}
-
-/** `asFlags`: also accept the actions as flags, such as `--describe`, because Kafka's tool does. */
-export function addCommandActions(
-  command: Command,
-  actions: readonly string[],
-  { asFlags }: { asFlags: boolean },
-): void {
-  const argument = new Argument("[words...]", "an action and its arguments");
-  // Not set with `choices`, which would also check the names after the action; `parseAction` checks the first word.
-  argument.argChoices = [...actions];
-  command.addArgument(argument);
-  if (asFlags) for (const action of actions) command.addOption(new Option(`--${action}`).hideHelp());
-}
-
-/** Throws `StartError` if the word is not one of the actions. */
-export function parseAction<Action extends string>(
-  command: Command,
-  actions: readonly Action[],
-  words: readonly string[],
-): ParsedAction<Action> {
-  const flags = command.opts<Record<string, unknown>>();
-  const flagged = actions.filter((action) => flags[camelCase(action)] === true);
-  if (flagged.length > 1)
-    throw new StartError(`${flagged.map((action) => `--${action}`).join(" and ")} cannot be combined.`);
-  if (flagged[0] !== undefined) return { action: flagged[0], names: words };
-  const [word, ...names] = words;
-  if (word === undefined) return { action: undefined, names };
-  const action = actions.find((each) => each === word);
-  if (action !== undefined) return { action, names };
-  const nearest = findMostSimilarName(word, actions);
-  const hint = nearest === undefined ? `expected one of: ${actions.join(", ")}` : `did you mean ${nearest}?`;
-  throw new StartError(`Unknown action "samsa ${command.name()} ${word}"; ${hint}`);
-}
-
-function camelCase(name: string): string {
-  return name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
 /** Throws `StartError` if the value is missing. */

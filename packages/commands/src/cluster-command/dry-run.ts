@@ -7,6 +7,8 @@ export interface DryRunOptions extends OutputOptions {
   readonly dryRun?: true;
 }
 
+export const dryRunNotice = "Dry run: nothing was changed.";
+
 export function dryRunOption(): Option {
   return new Option("--dry-run", "show what would change, and change nothing");
 }
@@ -19,5 +21,5 @@ export function printDryRun(
   changes: readonly string[],
 ): void {
   printResult(terminal, options, value, () => changes.map((change) => `Would ${change}.\n`).join(""));
-  terminal.writeMessage("Dry run: nothing was changed.");
+  terminal.writeMessage(dryRunNotice);
 }

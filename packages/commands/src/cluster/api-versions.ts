@@ -8,6 +8,7 @@ import { apis } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import type { Command } from "commander";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -26,6 +27,7 @@ const versionsApi = { request: apiVersionsRequest, response: apiVersionsResponse
 export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
+  setUsage(command, { example: "samsa api-versions" });
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const { brokers } = await kafka.admin().cluster.describe();

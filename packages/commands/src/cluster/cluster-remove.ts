@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "@samsa/client";
 import { type BlockedMove, type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
+import { type DryRunOptions, printDryRun } from "../cluster-command/dry-run.ts";
 import { setBrokerCordoned } from "../reassignment/cordon.ts";
 import { describeClusterLoad, type Reassignment, withTargetReplicas } from "../reassignment/describe-load.ts";
 import { showReassignmentChanges } from "../reassignment/show-changes.ts";
@@ -16,12 +17,12 @@ import { formatPartitionName } from "../reassignment/sizes.ts";
 import { type PartitionReplicasChange, removeThrottles, setReplicationThrottles } from "../reassignment/throttle.ts";
 import { watchReassignment } from "../reassignment/watch-reassignment.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { type OutputOptions, printResult, resultOrKafkaError } from "../terminal/output.ts";
+import { printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { checkVoterRemoval } from "./voter-removal.ts";
 
-export interface RemoveNodeOptions extends OutputOptions {
+export interface RemoveNodeOptions extends DryRunOptions {
   readonly replicationFactor?: number;
   readonly throttle?: number;
   readonly force?: true;
@@ -52,6 +53,8 @@ export async function removeNode(removal: Removal): Promise<void> {
   const losesVote = voter !== undefined && (await checkVote(removal, voters.length));
   const changes = await planDrain(removal);
   if (changes.length > 0 && options.json !== true) await showReassignmentChanges(terminal, admin, changes);
+  if (options.dryRun)
+    return printDryRun(terminal, options, { id }, [`remove node ${id}${losesVote ? " and its vote" : ""}`]);
   if (terminal.isTyped && options.yes !== true && !(await promptForConfirmation(terminal, `Remove node ${id}?`)))
     return terminal.writeMessage("Nothing was changed.");
   if (broker?.isOnline) await setBrokerCordoned(admin, id, true);
@@ -199,6 +202,11 @@ export async function unregisterBroker({ terminal, admin, id, options }: Removal
     throw new StartError(
       `${formatPartitionName(alone)} would have no leader, because only broker ${id} is in sync. samsa cluster remove ${id} copies the replicas first; --force overrides.`,
     );
+  if (options.dryRun) {
+    if (!(await admin.cluster.describe({ includeFenced: true })).brokers.some((each) => each.id === id))
+      throw new StartError(`Broker ${id} is not registered.`);
+    return printDryRun(terminal, options, { id }, [`unregister broker ${id}`]);
+  }
   await admin.cluster.unregister(id);
   printResult(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);
   if (own.length > 0 && !terminal.isForKafkaScripts)

@@ -3,6 +3,7 @@ import type { Admin, KafkaError } from "@samsa/client";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
+import { type DryRunOptions, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -64,7 +65,7 @@ export async function alterQuotaEntity(
   { quotas, users }: Pick<Admin, "quotas" | "users">,
   quotaEntities: readonly QuotaEntity[],
   { set, remove }: { readonly set: ReadonlyMap<string, string>; readonly remove: readonly string[] },
-  options: OutputOptions,
+  options: DryRunOptions,
 ): Promise<void> {
   const unnamed = quotaEntities.find(({ name }) => name === undefined);
   if (unnamed !== undefined) throw new StartError(`Missing name of the ${unnamed.type}.`);
@@ -91,13 +92,30 @@ export async function alterQuotaEntity(
     remove: taken,
   };
   const outcomes: { readonly error?: KafkaError | undefined }[] = [];
-  // A request can contain only one change per user.
-  for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
-  for (const mechanism of logins) outcomes.push(...(await users.delete([{ name, mechanism }])));
-  if (rates.length + taken.length > 0) outcomes.push(...(await quotas.alter([change])));
+  const validateOnly = options.dryRun === true;
+  if (!validateOnly) {
+    // A request can contain only one change per user.
+    for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
+    for (const mechanism of logins) outcomes.push(...(await users.delete([{ name, mechanism }])));
+  }
+  if (rates.length + taken.length > 0) outcomes.push(...(await quotas.alter([change], { validateOnly })));
   printErrors(terminal, outcomes);
   const isDone = outcomes.every(({ error }) => error === undefined);
+  if (validateOnly)
+    return printDryRun(terminal, options, outcomes, isDone ? plannedConfigChanges(titleOf(entity), set, remove) : []);
   printResult(terminal, options, outcomes, () => (isDone ? `Updated the configuration of ${titleOf(entity)}.\n` : ""));
+}
+
+/** Leaves the values out, because some are secrets. */
+export function plannedConfigChanges(
+  title: string,
+  set: ReadonlyMap<string, string>,
+  remove: readonly string[],
+): string[] {
+  return [
+    ...[...set.keys()].map((key) => `set ${key} of ${title}`),
+    ...remove.map((key) => `reset ${key} of ${title}`),
+  ];
 }
 
 /** Brokers silently ignore the removal of unknown quotas. */

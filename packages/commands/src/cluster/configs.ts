@@ -1,10 +1,11 @@
 /** `samsa configs`: kafka-configs.sh, with its options. */
 import type { Admin } from "@samsa/client";
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { joinRepeatedList } from "../calling/unused-options.ts";
+import { defineActions, option, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,18 +13,24 @@ import {
   collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { formatEntityConfigs } from "../kafka-output/cluster.ts";
 import { readProperties } from "../properties/read-properties.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { parseEntityOptions, parseQuotaEntities, type QuotaEntityOptions } from "./configs-entities.ts";
-import { alterQuotaEntity, describeQuotaEntity } from "./configs-users.ts";
+import {
+  type ConfigEntities,
+  parseEntityOptions,
+  parseQuotaEntities,
+  type QuotaEntityOptions,
+} from "./configs-entities.ts";
+import { alterQuotaEntity, describeQuotaEntity, plannedConfigChanges, quotaEntityTypes } from "./configs-users.ts";
 
 type Resource = Parameters<Admin["configs"]["describe"]>[0][number];
 type Type = Resource["type"];
 
-interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
+interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions, DryRunOptions {
   readonly entityType?: readonly string[];
   readonly entityName?: readonly string[];
   readonly entityDefault?: true;
@@ -39,68 +46,139 @@ interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
   readonly deleteConfig?: string;
 }
 
-const actions = ["describe", "alter"] as const;
 const types = ["topic", "broker", "group", "client-metrics", "broker-logger"] as const;
+const entityOptions = (): Option[] => [
+  option(
+    "--entity-type <type>",
+    "topics, brokers, groups, client-metrics, broker-loggers, users, clients or ips; may be repeated for users with clients",
+    collectRepeatedOption,
+  ),
+  option("--entity-name <name>", "the name of the entity", collectRepeatedOption),
+  option("--entity-default", "the default of all brokers, users, clients or ips"),
+  option("--topic <name>", "same as --entity-type topics --entity-name <name>"),
+  option("--broker <id>", "a broker"),
+  option("--broker-defaults", "the default of all brokers"),
+  option("--broker-logger <id>", "the log levels of a broker's loggers"),
+  option("--group <name>", "a group"),
+  option("--client-metrics <name>", "a client metrics subscription"),
+  option("--user <name>", "a user; with --client: only with that client id"),
+  option("--user-defaults", "the default of all users"),
+  option("--client <name>", "a client id"),
+  option("--client-defaults", "the default of all clients"),
+  option("--ip <address>", "a client IP address"),
+  option("--ip-defaults", "the default of all IP addresses"),
+];
+
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option(
-      "--entity-type <type>",
-      "topics, brokers, groups, client-metrics, broker-loggers, users, clients or ips; may be repeated for users with clients",
-      collectRepeatedOption,
-    )
-    .option("--entity-name <name>", "the name of the entity", collectRepeatedOption)
-    .option("--entity-default", "the default of all brokers, users, clients or ips")
-    .option("--topic <name>", "same as --entity-type topics --entity-name <name>")
-    .option("--broker <id>", "a broker")
-    .option("--broker-defaults", "the default of all brokers")
-    .option("--broker-logger <id>", "the log levels of a broker's loggers")
-    .option("--group <name>", "a group")
-    .option("--client-metrics <name>", "a client metrics subscription")
-    .option("--user <name>", "a user; with --client: only with that client id")
-    .option("--user-defaults", "the default of all users")
-    .option("--client <name>", "a client id")
-    .option("--client-defaults", "the default of all clients")
-    .option("--ip <address>", "a client IP address")
-    .option("--ip-defaults", "the default of all IP addresses")
-    .option("--all", "describe: include default values")
-    .option("--add-config <list>", "alter: key=value,key=[a,b]")
-    .option("--add-config-file <file>", "alter: a file with the settings to change", (path) =>
-      resolveFromCallerDirectory(path),
-    )
-    .option("--delete-config <list>", "alter: comma-separated keys to reset to their defaults");
   const entities = parseEntityOptions(command);
+  const typeArgument = { "[type]": [...types, ...quotaEntityTypes].join(", ") };
+  const describing = {
+    options: [...entityOptions(), option("--all", "include default values")],
+    run: (names: readonly string[], options: ConfigsOptions) =>
+      run(terminal, { action: "describe", entities, names }, options),
+  };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: ConfigsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    const { quotaEntities, rest: settings } = parseQuotaEntities(options, entities, names);
-    if (quotaEntities.length > 0) {
-      if (action === "alter")
-        return withAdmin(options, (admin) =>
-          alterQuotaEntity(terminal, admin, quotaEntities, changesOf(options, settings), options),
-        );
-      refuseMore(settings);
-      return withAdmin(options, (admin) => describeQuotaEntity(terminal, admin, quotaEntities, options));
-    }
-    const { resource, rest } = resourceOf(options, names);
-    await withAdmin(options, async ({ configs, topics, cluster }) => {
-      if (action === "alter") return alter(terminal, configs, { ...resource, rest }, options);
-      refuseMore(rest);
-      const all = async (): Promise<string[]> => {
-        if (resource.type === "topic") return (await topics.list()).map(({ name }) => name);
-        if (!resource.type.startsWith("broker")) return configs.list(resource.type);
-        return (await cluster.describe()).brokers.map(({ id }) => String(id));
-      };
-      const chosen = resource.name === undefined ? await all() : [resource.name];
-      await describe(
-        terminal,
-        configs,
-        chosen.map((name) => ({ type: resource.type, name })),
-        options,
-      );
-    });
+  defineActions<ConfigsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      ...describing,
+      example: "samsa configs --topic orders",
+      refuses: ["--add-config", "--add-config-file", "--delete-config"],
+    },
+    actions: {
+      describe: {
+        ...describing,
+        description: "show settings, quotas and logins",
+        arguments: { ...typeArgument, "[name]": "its name; by default all of the type" },
+        example: "samsa configs describe topic orders --all",
+      },
+      alter: {
+        description: "change or reset settings, quotas and logins",
+        arguments: { ...typeArgument, "[name]": "its name", "[settings...]": "as key=value" },
+        options: [
+          ...entityOptions(),
+          option("--add-config <list>", "key=value,key=[a,b]; may be repeated", joinRepeatedList),
+          option("--add-config-file <file>", "a file with the settings to change", (path) =>
+            resolveFromCallerDirectory(path),
+          ),
+          option("--delete-config <list>", "comma-separated keys to reset to their defaults", joinRepeatedList),
+          dryRunOption(),
+        ],
+        example: "samsa configs alter topic orders retention.ms=86400000",
+        changes: true,
+        tolerates: ["--all"],
+        run: (names, options) => run(terminal, { action: "alter", entities, names }, options),
+      },
+    },
   });
+}
+
+interface Call {
+  readonly action: "describe" | "alter";
+  readonly entities: ConfigEntities;
+  readonly names: readonly string[];
+}
+
+async function run(terminal: Terminal, { action, entities, names }: Call, options: ConfigsOptions): Promise<void> {
+  const checkSelection = (used: readonly NamedEntity[]): void => {
+    const unused = findUnusedEntity(options, entities, used);
+    if (unused === undefined) return;
+    const problem = `${unused} has no effect, because the command takes one resource at a time.`;
+    if (action === "alter") throw new StartError(`${problem}\nNothing was changed.`);
+    terminal.writeMessage(`Warning: ${problem}`);
+  };
+  const { quotaEntities, rest: settings } = parseQuotaEntities(options, entities, names);
+  if (quotaEntities.length > 0) {
+    checkSelection(quotaEntities);
+    if (action === "alter")
+      return withAdmin(options, (admin) =>
+        alterQuotaEntity(terminal, admin, quotaEntities, changesOf(options, settings), options),
+      );
+    refuseMore(settings);
+    return withAdmin(options, (admin) => describeQuotaEntity(terminal, admin, quotaEntities, options));
+  }
+  const { resource, rest } = resourceOf(options, names);
+  checkSelection([resource]);
+  await withAdmin(options, async ({ configs, topics, cluster }) => {
+    if (action === "alter") return alter(terminal, configs, { ...resource, rest }, options);
+    refuseMore(rest);
+    const all = async (): Promise<string[]> => {
+      if (resource.type === "topic") return (await topics.list()).map(({ name }) => name);
+      if (!resource.type.startsWith("broker")) return configs.list(resource.type);
+      return (await cluster.describe()).brokers.map(({ id }) => String(id));
+    };
+    const chosen = resource.name === undefined ? await all() : [resource.name];
+    await describe(
+      terminal,
+      configs,
+      chosen.map((name) => ({ type: resource.type, name })),
+      options,
+    );
+  });
+}
+
+interface NamedEntity {
+  readonly type: string;
+  readonly name: string | undefined;
+}
+
+/** Returns an option that names something else than the `used` entities. */
+function findUnusedEntity(
+  options: ConfigsOptions,
+  entities: ConfigEntities,
+  used: readonly NamedEntity[],
+): string | undefined {
+  const short = [
+    ...types.map((type) => ({ type, name: options[camelCase(type)] })),
+    ...quotaEntityTypes.map((type) => ({ type, name: options[type] })),
+    { type: "broker", name: options.brokerDefaults && "" },
+  ].find(({ type, name }) => name !== undefined && !used.some((each) => each.type === type && each.name === name));
+  if (short !== undefined) return short.name === "" ? `--${short.type}-defaults` : `--${short.type} ${short.name}`;
+  const type = entities.types.find((word) => !used.some((each) => [each.type, `${each.type}s`].includes(word)));
+  if (type !== undefined) return `--entity-type ${type}`;
+  const name = entities.names.find((word) => !used.some((each) => each.name === word));
+  return name === "" ? "--entity-default" : name && `--entity-name ${name}`;
 }
 
 function refuseMore(rest: readonly string[]): void {
@@ -225,15 +303,20 @@ async function alter(
   if (name === undefined) throw new StartError(`Missing name of the ${type}.`);
   // Brokers silently ignore the removal of unknown keys.
   if (remove.length > 0) await refuseUnknownKeys(configs, { type, name }, remove);
-  const outcomes = await configs.alter([{ type, name, set: Object.fromEntries(set), remove }]);
+  const outcomes = await configs.alter([{ type, name, set: Object.fromEntries(set), remove }], {
+    validateOnly: options.dryRun === true,
+  });
   if (outcomes[0]?.error?.code === "INVALID_CONFIG") await refuseUnknownKeys(configs, { type, name }, [...set.keys()]);
   const altered = successfulOutcomes(terminal, outcomes);
   const isDone = altered.length > 0;
+  const title = name === "" ? "all brokers" : `${type} ${name}`;
+  if (options.dryRun)
+    return printDryRun(terminal, options, outcomes, isDone ? plannedConfigChanges(title, set, remove) : []);
   printResult(
     terminal,
     options,
     outcomes,
-    () => (isDone ? `Updated the configuration of ${name === "" ? "all brokers" : `${type} ${name}`}.\n` : ""),
+    () => (isDone ? `Updated the configuration of ${title}.\n` : ""),
     () =>
       isDone
         ? `Completed updating ${name === "" ? `default config for ${type}s in the cluster` : `config for ${type} ${name}`}.\n`

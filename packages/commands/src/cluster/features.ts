@@ -1,7 +1,7 @@
 /** `samsa features`: kafka-features.sh. Shows and changes the feature levels of the cluster. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
+import { argumentOrOption, defineActions, option } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -10,6 +10,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { dryRunOption } from "../cluster-command/dry-run.ts";
 import { formatFeatures } from "../kafka-output/cluster.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -31,30 +32,81 @@ interface FeaturesOptions extends ClusterOptions {
   readonly nodeId?: number;
 }
 
-const changes = ["upgrade", "downgrade", "disable"] as const;
-const actions = ["describe", ...changes, "version-mapping", "feature-dependencies"] as const;
+type Change = "upgrade" | "downgrade" | "disable";
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
-  command
-    .option("--feature <name=level>", "upgrade, downgrade, disable: a feature; may be repeated", collectRepeatedOption)
-    .option(
-      "--release-version <version>",
-      "upgrade, downgrade: all features to the levels of this Kafka release, such as 4.3",
-    )
-    .option("--metadata <version>", "upgrade, downgrade: only metadata.version, such as 4.3-IV0")
-    .option("--dry-run", "validate the change without applying it")
-    .option("--unsafe", "downgrade, disable: allow the loss of metadata")
-    .option("--node-id <id>", "describe: the features that this broker supports", parseWholeNumber);
+  const feature = option("--feature <name=level>", "same as the argument; may be repeated", collectRepeatedOption);
+  const levels = [
+    feature,
+    option("--release-version <version>", "all features to the levels of this Kafka release, such as 4.3"),
+    option("--metadata <version>", "only metadata.version, such as 4.3-IV0"),
+  ];
+  const unsafe = option("--unsafe", "allow the loss of metadata");
+  const levelArguments = { "[features...]": "as name=level" };
+  const listing = {
+    options: [option("--node-id <id>", "the features that this broker supports", parseWholeNumber)],
+    run: (_: unknown, options: FeaturesOptions) => describe(terminal, options),
+  };
+  const changeBy =
+    (action: Change) =>
+    (names: readonly string[], options: FeaturesOptions): Promise<void> =>
+      change(terminal, action, { ...options, feature: [...(options.feature ?? []), ...names] });
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: FeaturesOptions) => {
-    const { action = "describe", names } = parseAction(command, actions, words);
-    const features = [...(options.feature ?? []), ...names];
-    if (action === "version-mapping") return showReleaseFeatureLevels(terminal, options.releaseVersion, options);
-    if (action === "feature-dependencies") return showFeatureDependencies(terminal, features, options);
-    if (action === "describe") return describe(terminal, options);
-    await change(terminal, action, { ...options, feature: features });
+  defineActions<FeaturesOptions>(command, terminal, {
+    withoutAction: { ...listing, example: "samsa features" },
+    actions: {
+      describe: {
+        ...listing,
+        description: "show the current and the supported levels",
+        example: "samsa features describe",
+        toleratesArguments: true,
+      },
+      upgrade: {
+        description: "raise the levels of features",
+        arguments: levelArguments,
+        options: [...levels, dryRunOption()],
+        example: "samsa features upgrade transaction.version=2",
+        changes: true,
+        tolerates: ["--unsafe"],
+        run: changeBy("upgrade"),
+      },
+      downgrade: {
+        description: "lower the levels of features",
+        arguments: levelArguments,
+        options: [...levels, unsafe, dryRunOption()],
+        example: "samsa features downgrade transaction.version=1 --dry-run",
+        changes: true,
+        run: changeBy("downgrade"),
+      },
+      disable: {
+        description: "set features to level 0",
+        arguments: { "[features...]": "the names" },
+        options: [option("--feature <name>", feature.description, collectRepeatedOption), unsafe, dryRunOption()],
+        example: "samsa features disable share.version --dry-run",
+        changes: true,
+        run: changeBy("disable"),
+      },
+      "version-mapping": {
+        description: "show the feature levels of a Kafka release",
+        arguments: { "[release]": "such as 4.3; by default the newest" },
+        options: [option("--release-version <version>", "same as the argument")],
+        example: "samsa features version-mapping 4.3",
+        run: ([release], options) =>
+          showReleaseFeatureLevels(
+            terminal,
+            argumentOrOption(release, "--release-version", options.releaseVersion),
+            options,
+          ),
+      },
+      "feature-dependencies": {
+        description: "show what feature levels require",
+        arguments: levelArguments,
+        options: [feature],
+        example: "samsa features feature-dependencies transaction.version=2",
+        run: (names, options) => showFeatureDependencies(terminal, [...(options.feature ?? []), ...names], options),
+      },
+    },
   });
 }
 
@@ -74,7 +126,7 @@ async function describe(terminal: Terminal, options: FeaturesOptions): Promise<v
 }
 
 /** The messages are those of Kafka's tool. */
-async function change(terminal: Terminal, action: (typeof changes)[number], options: FeaturesOptions): Promise<void> {
+async function change(terminal: Terminal, action: Change, options: FeaturesOptions): Promise<void> {
   const levels = action === "disable" ? levelsToDisable(options) : levelsToReach(action, options);
   if (levels.size === 0)
     throw new StartError(

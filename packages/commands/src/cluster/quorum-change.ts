@@ -1,6 +1,7 @@
 /** `samsa quorum add-controller` and `remove-controller`: change the voters of the controller quorum. */
 import type { Admin } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
+import { argumentOrOption } from "../cluster-command/actions.ts";
 import { type OutputOptions, printResult } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -48,7 +49,7 @@ export async function removeController(
   word: string | undefined,
   options: QuorumChangeOptions,
 ): Promise<void> {
-  const id = options.controllerId ?? Number(word ?? Number.NaN);
+  const id = Number(argumentOrOption(word, "--controller-id", options.controllerId) || Number.NaN);
   if (!Number.isInteger(id)) throw new StartError("Missing controller id. Usage: samsa quorum remove-controller ID");
   const directoryId = options.controllerDirectoryId ?? (await directoryOf(admin, id));
   if (options.force !== true) await checkVoterRemoval(admin, id);

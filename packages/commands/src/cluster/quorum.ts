@@ -6,7 +6,6 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -24,6 +23,9 @@ import { quorumLeaderClockMs } from "./voter-removal.ts";
 
 export type { VoterConfigReader } from "./quorum-change.ts";
 
+import { defineActions, option } from "../cluster-command/actions.ts";
+import { dryRunOption } from "../cluster-command/dry-run.ts";
+
 interface QuorumOptions extends ClusterOptions, QuorumChangeOptions {
   readonly status?: true;
   readonly replication?: true;
@@ -34,44 +36,69 @@ type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 
 /** A running voter fetches twice a second. */
 const silentMsMax = 5000;
-const actions = ["describe", "add-controller", "remove-controller"] as const;
 
 export function defineCommand(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
-  addCommandActions(command, actions, { asFlags: false });
-  command
-    .option("--status", "describe: the leader and the voters (default)")
-    .option("--replication", "describe: the replication progress of each controller and broker")
-    .option("--human-readable", "with --replication: durations instead of timestamps")
-    .option("-i, --controller-id <id>", "remove-controller: the controller id", parseWholeNumber)
-    .option(
-      "-d, --controller-directory-id <id>",
-      "remove-controller: the directory id, if the controller id is ambiguous",
-    )
-    .option("--force", "remove-controller: although no majority of the other voters is running")
-    .option("--dry-run", "add-controller, remove-controller: print the change without applying it");
+  const describing = {
+    options: [
+      option("--status", "the leader and the voters (default)"),
+      option("--replication", "the replication progress of each controller and broker"),
+      option("--human-readable", "with --replication: durations instead of timestamps"),
+    ],
+    unusedWith: { "--replication": ["--status"] },
+    unusedWithout: { "--replication": ["--human-readable"] },
+    run: (_: unknown, options: QuorumOptions) => withAdmin(options, (admin) => show(terminal, admin, options)),
+  };
+  const change = { changes: true, tolerates: ["--status", "--replication", "--human-readable"] };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: QuorumOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    await withAdmin(options, async (admin) => {
-      const [word] = names;
-      if (action === "add-controller") {
-        const file = word === undefined ? undefined : resolveFromCallerDirectory(word);
-        return addController(terminal, admin, { file, voterOf }, options);
-      }
-      if (action === "remove-controller") return removeController(terminal, admin, word, options);
-      const quorum = await describeQuorum(admin);
-      const clusterId = terminal.isForKafkaScripts ? (await admin.cluster.describe()).clusterId : "";
-      const isReplication = options.replication === true;
-      printResult(
-        terminal,
-        options,
-        quorum,
-        () => (isReplication ? replication(quorum, options) : status(quorum)),
-        () => (isReplication ? formatQuorumReplication(quorum) : formatQuorumStatus(clusterId, quorum, Date.now())),
-      );
-    });
+  defineActions<QuorumOptions>(command, terminal, {
+    withoutAction: { ...describing, example: "samsa quorum" },
+    actions: {
+      describe: {
+        ...describing,
+        description: "show the leader, the voters and the observers",
+        example: "samsa quorum describe --replication",
+        toleratesArguments: true,
+      },
+      "add-controller": {
+        ...change,
+        description: "make a running controller a voter; run it on the controller's machine",
+        arguments: { "[file]": "the controller's server.properties; by default the file of --command-config" },
+        options: [dryRunOption()],
+        example: "samsa quorum add-controller server.properties --dry-run",
+        run: ([path], options) =>
+          withAdmin(options, (admin) =>
+            addController(terminal, admin, { file: path && resolveFromCallerDirectory(path), voterOf }, options),
+          ),
+      },
+      "remove-controller": {
+        ...change,
+        description: "remove the vote of a controller",
+        arguments: { "[id]": "the controller id" },
+        options: [
+          option("-i, --controller-id <id>", "same as the argument", parseWholeNumber),
+          option("-d, --controller-directory-id <id>", "the directory id, if the controller id is ambiguous"),
+          option("--force", "although no majority of the other voters is running"),
+          dryRunOption(),
+        ],
+        example: "samsa quorum remove-controller 3 --dry-run",
+        run: ([id], options) => withAdmin(options, (admin) => removeController(terminal, admin, id, options)),
+      },
+    },
   });
+}
+
+async function show(terminal: Terminal, admin: Admin, options: QuorumOptions): Promise<void> {
+  const quorum = await describeQuorum(admin);
+  const clusterId = terminal.isForKafkaScripts ? (await admin.cluster.describe()).clusterId : "";
+  const isReplication = options.replication === true;
+  printResult(
+    terminal,
+    options,
+    quorum,
+    () => (isReplication ? replication(quorum, options) : status(quorum)),
+    () => (isReplication ? formatQuorumReplication(quorum) : formatQuorumStatus(clusterId, quorum, Date.now())),
+  );
 }
 
 /** Brokers respond without a quorum, so their response distinguishes a missing quorum from an unreachable cluster. */

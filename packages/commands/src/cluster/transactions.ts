@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { argumentOrOption, defineActions, option, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -10,6 +10,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { formatTransactionList } from "../kafka-output/cluster.ts";
 import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTimestamp, readableDuration } from "../terminal/readable.ts";
@@ -17,7 +18,7 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { findHangingTransactions } from "./transactions-hanging.ts";
 
-interface TransactionsOptions extends ClusterOptions {
+interface TransactionsOptions extends ClusterOptions, DryRunOptions {
   readonly transactionalId?: string;
   readonly transactionalIdPattern?: string;
   readonly durationFilter?: number;
@@ -31,57 +32,107 @@ interface TransactionsOptions extends ClusterOptions {
   readonly maxTransactionTimeout: number;
 }
 
-const actions = [
-  "list",
-  "describe",
-  "describe-producers",
-  "abort",
-  "find-hanging",
-  "forceTerminateTransaction",
-] as const;
 const maxTransactionTimeoutMinutes = 15;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
-  command
-    .option("--transactionalId, --transactional-id <id>", "describe, forceTerminateTransaction: whose")
-    .option("--transactional-id-pattern <pattern>", "list: a pattern that must match the whole transactional id")
-    .option("--duration-filter <ms>", "list: only transactions that have been open for longer", parseWholeNumber)
-    .option("--topic <name>", "describe-producers, abort, find-hanging: the topic")
-    .option("--partition <number>", "the partition of --topic", parseWholeNumber)
-    .option("--broker-id <id>", "find-hanging: only partitions that this broker leads", parseWholeNumber)
-    .option("--start-offset <offset>", "abort: the start offset of the transaction", parseWholeNumber)
-    .option("--producer-id <id>", "abort: the producer id, if the start offset is unknown", parseWholeNumber)
-    .option("--producer-epoch <number>", "abort: the producer epoch, with --producer-id", parseWholeNumber)
-    .option("--coordinator-epoch <number>", "abort: the coordinator epoch, with --producer-id", parseWholeNumber)
-    .option(
-      "--max-transaction-timeout <minutes>",
-      "find-hanging: the minimum age",
-      parseWholeNumber,
-      maxTransactionTimeoutMinutes,
-    );
+  const onCluster =
+    (work: typeof list) =>
+    (_: unknown, options: TransactionsOptions): Promise<void> =>
+      withAdmin(options, (admin) => work(terminal, admin, options));
+  const listing = {
+    options: [
+      option("--transactional-id-pattern <pattern>", "a pattern that must match the whole transactional id"),
+      option("--duration-filter <ms>", "only transactions that have been open for longer", parseWholeNumber),
+    ],
+    run: onCluster(list),
+  };
+  const id = option("--transactionalId, --transactional-id <id>", "same as the argument");
+  const partition = [
+    option("--topic <name>", "the topic"),
+    option("--partition <number>", "the partition of --topic", parseWholeNumber),
+  ];
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: TransactionsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    await withAdmin(options, async (admin) => {
-      const id = () =>
-        requireArgument(options.transactionalId ?? names[0], `samsa transactions ${action} --transactional-id ID`);
-      if (action === undefined || action === "list") return list(terminal, admin, options);
-      if (action === "describe") return describe(terminal, admin, id(), options);
-      if (action === "describe-producers") return describeProducers(terminal, admin, options);
-      if (action === "abort") return abort(terminal, admin, options);
-      if (action === "find-hanging") return findHangingTransactions(terminal, admin, options);
-      const transactionalId = id();
-      await admin.transactions.fence(transactionalId);
-      printResult(
-        terminal,
-        options,
-        { transactionalId },
-        () => `Aborted the open transaction of ${transactionalId} and fenced its producer.\n`,
-      );
-    });
+  defineActions<TransactionsOptions>(command, terminal, {
+    withoutAction: { ...listing, example: "samsa transactions" },
+    actions: {
+      list: {
+        ...listing,
+        description: "show the transactional ids and their states",
+        example: "samsa transactions list --duration-filter 60000",
+        toleratesArguments: true,
+      },
+      describe: {
+        description: "show the current transactions of transactional ids",
+        arguments: { "[ids...]": "the transactional ids" },
+        options: [id],
+        example: "samsa transactions describe checkout",
+        run: (names, options) => withAdmin(options, (admin) => describe(terminal, admin, names, options)),
+      },
+      "describe-producers": {
+        description: "show the producers of a partition",
+        options: partition,
+        example: "samsa transactions describe-producers --topic orders --partition 0",
+        toleratesArguments: true,
+        run: onCluster(describeProducers),
+      },
+      "find-hanging": {
+        description: "find open transactions that no coordinator knows",
+        options: [
+          ...partition,
+          option("--broker-id <id>", "only partitions that this broker leads", parseWholeNumber),
+          option("--max-transaction-timeout <minutes>", "the minimum age", parseWholeNumber).default(
+            maxTransactionTimeoutMinutes,
+          ),
+        ],
+        example: "samsa transactions find-hanging --topic orders",
+        toleratesArguments: true,
+        run: onCluster(findHangingTransactions),
+      },
+      abort: {
+        description: "abort a hanging transaction in one partition",
+        options: [
+          ...partition,
+          option("--start-offset <offset>", "the start offset of the transaction", parseWholeNumber),
+          option("--producer-id <id>", "the producer id, if the start offset is unknown", parseWholeNumber),
+          option("--producer-epoch <number>", "the producer epoch, with --producer-id", parseWholeNumber),
+          option("--coordinator-epoch <number>", "the coordinator epoch, with --producer-id", parseWholeNumber),
+          dryRunOption(),
+        ],
+        example: "samsa transactions abort --topic refunds --partition 0 --start-offset 0",
+        changes: true,
+        tolerates: ["--broker-id", "--transactional-id", "--producer-epoch", "--coordinator-epoch"],
+        unusedWith: { "--start-offset": ["--producer-epoch", "--coordinator-epoch"] },
+        run: onCluster(abort),
+      },
+      forceTerminateTransaction: {
+        description: "abort the open transaction of a transactional id, and fence its producer",
+        arguments: { "[id]": "the transactional id" },
+        options: [id, dryRunOption()],
+        example: "samsa transactions forceTerminateTransaction checkout",
+        changes: true,
+        tolerates: ["--broker-id"],
+        run: ([name], options) => withAdmin(options, (admin) => terminate(terminal, admin, name, options)),
+      },
+    },
   });
+}
+
+async function terminate(
+  terminal: Terminal,
+  admin: Admin,
+  name: string | undefined,
+  options: TransactionsOptions,
+): Promise<void> {
+  const transactionalId = requireArgument(
+    argumentOrOption(name, "--transactional-id", options.transactionalId),
+    "samsa transactions forceTerminateTransaction --transactional-id ID",
+  );
+  const what = `the open transaction of ${transactionalId}`;
+  if (options.dryRun)
+    return printDryRun(terminal, options, { transactionalId }, [`abort ${what} and fence its producer`]);
+  await admin.transactions.fence(transactionalId);
+  printResult(terminal, options, { transactionalId }, () => `Aborted ${what} and fenced its producer.\n`);
 }
 
 async function list(terminal: Terminal, admin: Admin, options: TransactionsOptions): Promise<void> {
@@ -108,8 +159,17 @@ async function list(terminal: Terminal, admin: Admin, options: TransactionsOptio
   );
 }
 
-async function describe(terminal: Terminal, admin: Admin, id: string, options: TransactionsOptions): Promise<void> {
-  const outcomes = await admin.transactions.describe([id]);
+async function describe(
+  terminal: Terminal,
+  admin: Admin,
+  names: readonly string[],
+  options: TransactionsOptions,
+): Promise<void> {
+  const first = requireArgument(
+    options.transactionalId ?? names[0],
+    "samsa transactions describe --transactional-id ID",
+  );
+  const outcomes = await admin.transactions.describe([...new Set([first, ...names])]);
   const found = successfulOutcomes(terminal, outcomes);
   printResult(terminal, options, outcomes, () =>
     formatTable(found, {
@@ -160,13 +220,18 @@ async function abort(terminal: Terminal, admin: Admin, options: TransactionsOpti
     if (found === undefined) return;
     const hanging = found.producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);
     if (hanging === undefined) throw new StartError(`No open transaction starts at offset ${startOffset} of ${where}.`);
-    await admin.transactions.abort({ ...partition, ...hanging });
+    if (hanging.producerId !== (producerId ?? hanging.producerId))
+      throw new StartError(
+        `The transaction at offset ${startOffset} is of producer ${hanging.producerId}, not ${producerId}.`,
+      );
+    if (!options.dryRun) await admin.transactions.abort({ ...partition, ...hanging });
   } else {
     if (producerId === undefined || producerEpoch === undefined || coordinatorEpoch === undefined)
       throw new StartError(
         "Specify the transaction: --start-offset, or --producer-id with --producer-epoch and --coordinator-epoch.",
       );
-    await admin.transactions.abort({ ...partition, producerId, producerEpoch, coordinatorEpoch });
+    if (!options.dryRun) await admin.transactions.abort({ ...partition, producerId, producerEpoch, coordinatorEpoch });
   }
+  if (options.dryRun) return printDryRun(terminal, options, partition, [`abort the transaction in ${where}`]);
   printResult(terminal, options, partition, () => `Aborted the transaction in ${where}.\n`);
 }

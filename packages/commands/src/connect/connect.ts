@@ -2,6 +2,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
+import { StartError } from "../calling/start-error.ts";
+import { setUsage, type Usage } from "../calling/usage.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -19,7 +22,7 @@ import { formatConnectorTable } from "./connector-table.ts";
 import { defineCopyCommand } from "./copy.ts";
 import { defineVerifyCommand } from "./verify.ts";
 
-interface ConnectOptions extends ServerOptions {
+interface ConnectOptions extends ServerOptions, DryRunOptions {
   readonly url?: string;
   readonly json?: true;
 }
@@ -28,6 +31,11 @@ const startMsMax = 10_000;
 const pollIntervalMs = 200;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
+  const action = (name: string, exampleArguments: string, changes: Usage["changes"] = true): Command =>
+    addServiceOptions(
+      setUsage(command.command(name), { example: `samsa connect ${name} ${exampleArguments}`, changes }),
+    );
+  setUsage(command, { example: "samsa connect" });
   addServiceOptions(command).action(async (_: unknown, called: Command) => {
     await using worker = await opened(called, terminal);
     const { options, service } = worker;
@@ -41,7 +49,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       connectors.length === 0 ? none : formatConnectorTable(connectors, Date.now()),
     );
   });
-  addServiceOptions(command.command("add"))
+  action("add", "lines file-source file=orders.txt topic=lines")
     .description("add a connector, or change its settings")
     .argument("[name]", "its name; by default that in the file")
     .argument("[connector]", "a plug-in listed by connect plugins; by default that in the file")
@@ -66,15 +74,28 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
       },
     );
-  defineCopyCommand(addServiceOptions(command.command("copy")), terminal, opened);
-  defineVerifyCommand(addServiceOptions(command.command("verify")), terminal, opened);
+  defineCopyCommand(action("copy", "shop postgres://localhost/shop --to tables"), terminal, opened);
+  defineVerifyCommand(
+    action("verify", "shop", ({ repair }) => repair === true),
+    terminal,
+    opened,
+  );
   const change = (word: string, description: string, method: string, path: string, message: string) =>
-    addServiceOptions(command.command(word))
+    action(word, "lines")
       .description(description)
       .argument("<name...>", "the connector names")
       .action(async (names: string[], _: unknown, called: Command) => {
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
+        if (options.dryRun) {
+          for (const name of names) await service.request("GET", pathOf(name));
+          return printDryRun(
+            terminal,
+            options,
+            names,
+            names.map((name) => `${word} ${name}`),
+          );
+        }
         const lines: string[] = [];
         for (const name of names) {
           const response = await service.request<Partial<ConnectorStatus> | undefined>(method, pathOf(name) + path);
@@ -89,17 +110,26 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   change("resume", "resume paused and stopped connectors", "PUT", "/resume", "is resumed");
   change("stop", "stop connectors, so that their offsets can be changed", "PUT", "/stop", "is stopped");
   change("restart", "restart connectors", "POST", "/restart?includeTasks=true", "is restarted");
-  change("remove", "delete connectors, but not the data that they have written", "DELETE", "", "is removed");
-  addServiceOptions(command.command("offsets"))
+  change("remove", "delete connectors, but not the data that they have written", "DELETE", "", "is removed").addOption(
+    dryRunOption(),
+  );
+  action("offsets", "lines", ({ reset, set }) => (reset ?? set) !== undefined)
     .description("show, reset or set the offsets of a connector")
     .argument("<name>", "the connector name")
     .option("--reset", "delete the offsets, so that the connector starts from the beginning; it must be stopped")
     .addOption(new Option("--set <json>", 'set offsets, as [{"partition": {…}, "offset": {…}}]').conflicts("reset"))
+    .addOption(dryRunOption())
     .action(async (name: string, _: unknown, called: Command) => {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
       const path = `${pathOf(name)}/offsets`;
+      if (options.dryRun && (reset ?? set) !== undefined) {
+        const { connector } = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
+        if (connector.state !== "STOPPED") throw new StartError(`${name} must be stopped before its offsets change.`);
+        const planned = set === undefined ? [] : parseJsonArgument(set, "--set");
+        return printDryRun(terminal, options, planned, [`${reset ? "delete" : "set"} the offsets of ${name}`]);
+      }
       if (reset === true) await service.request("DELETE", path);
       if (set !== undefined) await service.request("PATCH", path, { offsets: parseJsonArgument(set, "--set") });
       const { offsets } = await service.request<{
@@ -112,14 +142,21 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         }),
       );
     });
-  addServiceOptions(command.command("snapshot"))
+  action("snapshot", "shop public.orders")
     .description("read all rows of a table again, while changes continue")
     .argument("<name>", "the connector name")
     .argument("<table>", "as SCHEMA.TABLE or DATABASE.TABLE")
+    .addOption(dryRunOption())
     .option("--no-truncate", "sinks keep their rows meanwhile, also those that were deleted without a change event")
     .action(async (name: string, table: string, { truncate }: { readonly truncate: boolean }, called: Command) => {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
+      if (options.dryRun) {
+        await service.request("GET", pathOf(name));
+        return printDryRun(terminal, options, { table, truncate }, [
+          `request a snapshot of ${table}${truncate ? ", which first empties its copies" : ""}`,
+        ]);
+      }
       const path = `${pathOf(name)}/snapshots`;
       const response = await service.request<{ readonly state: string; readonly warning?: string }>("POST", path, {
         table,
@@ -129,7 +166,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       const warning = response.warning === undefined ? "" : `${response.warning}\n`;
       printResult(terminal, options, response, () => `The snapshot of ${table} is requested.${idle}\n${warning}`);
     });
-  addServiceOptions(command.command("plugins"))
+  action("plugins", "file-source", false)
     .description("list the connector plug-ins, or the settings of one")
     .argument("[connector]", "the plug-in whose settings are shown")
     .action(async (connector: string | undefined, _: unknown, called: Command) => {

@@ -82,8 +82,8 @@ export function resetAction(terminal: Terminal, noun: GroupNoun): Action<GroupCo
     options: resetOptions(),
     example: `${commandOf(noun)} reset-offsets ${exampleGroups[noun]} --topic orders --to-earliest --execute`,
     changes: true,
-    tolerates: ["--offsets", "--members", "--all-topics", "--export"],
-    unusedWith: { "--from-file": ["--all-topics"], "--json": ["--export"] },
+    tolerates: ["--offsets", "--members", "--topic", "--all-topics", "--export"],
+    unusedWith: { "--from-file": ["--topic", "--all-topics"], "--all-topics": ["--topic"], "--json": ["--export"] },
     // The first commit in a cluster creates the `__consumer_offsets` topic, which may take longer than the timeout of
     // a single broker.
     run: ({ topics, shareGroups }, groups, options, kafka) =>

@@ -44,7 +44,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       list: {
         description: "print the names of all share groups",
         options: [option("--state [states]", "include the state, or filter by states")],
-        example: "samsa share-groups list --state",
+        example: "samsa share-groups list --state Stable",
         toleratesArguments: true,
         run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.shareGroups, options)),
       },

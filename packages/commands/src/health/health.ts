@@ -14,6 +14,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { printResult } from "../terminal/output.ts";
@@ -40,6 +41,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
   defineAcknowledge(command, terminal);
+  setUsage(command, { example: "samsa health --ignore single-replicas" });
   command.action(async (options: HealthOptions) => {
     const { without, wait, ignore, timeout = 0 } = options;
     if (wait !== undefined && without === undefined) throw new StartError("--wait requires --without.");

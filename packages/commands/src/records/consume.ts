@@ -8,6 +8,8 @@ import type { Logger } from "@samsa/env";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
+import { argumentOrOption } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   type ClusterOptions,
@@ -117,9 +119,20 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   ])
     command.addOption(new Option(flags).hideHelp());
   addClusterOptions(command, "--consumer.config");
+  setUsage(command, {
+    example: "samsa consume orders --from-beginning --until-end",
+    changes: ({ group }) => group !== undefined,
+    unused: withoutEffect,
+    tolerates: [...withoutEffect, "--key-deserializer", "--value-deserializer"],
+    unusedWith: { "--key": ["--key-deserializer"], "--value": ["--value-deserializer"] },
+  });
   command.action(async (name: string | undefined, options: ConsumeOptions) => {
     refuseFormatter(options);
-    const { registry, topic } = takeTopicFromRegistryOption(options.registry, name ?? options.topic, options.include);
+    const { registry, topic } = takeTopicFromRegistryOption(
+      options.registry,
+      argumentOrOption(name, "--topic", options.topic),
+      options.include,
+    );
     const { key, keyDeserializer, value, valueDeserializer } = options;
     const [ofRegistry, properties] = splitOffRegistryProperties(
       propertiesFromPairsAndFile(
@@ -201,7 +214,8 @@ async function consumerOptions(
     return { ...common, topics: pattern };
   }
   const topics = await kafka.admin().topics.list();
-  const topic = selectRequestedTopics(topics, [name ?? ""])[0]?.name ?? "";
+  const [topic = "", another] = selectRequestedTopics(topics, [name ?? ""]).map((each) => each.name);
+  if (another !== undefined) logger.warn(`Only ${topic} is read. --include PATTERN reads several topics.`);
   if (partition === undefined) {
     if (offset !== undefined) throw new StartError("--offset requires --partition.");
     return { ...common, topics: topic };

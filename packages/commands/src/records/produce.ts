@@ -4,7 +4,8 @@ import type { ProducerOptions } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { requireArgument } from "../cluster-command/actions.ts";
+import { setUsage } from "../calling/usage.ts";
+import { argumentOrOption, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   type ClusterOptions,
@@ -95,10 +96,15 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .addOption(new Option("--line-reader <class>").hideHelp());
   for (const flags of withoutEffect) command.addOption(new Option(flags).argParser(parseWholeNumber).hideHelp());
   addClusterOptions(command, "--producer.config");
+  const unused = withoutEffect.map((flags) => flags.replace(/ .*/, ""));
+  setUsage(command, { example: "samsa produce orders < orders.txt", changes: true, unused, tolerates: unused });
   command.action(async (name: string | undefined, options: ProduceOptions) => {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
-    const { registry, topic: named } = takeTopicFromRegistryOption(options.registry, name ?? options.topic);
+    const { registry, topic: named } = takeTopicFromRegistryOption(
+      options.registry,
+      argumentOrOption(name, "--topic", options.topic),
+    );
     const topic = requireArgument(named, "samsa produce TOPIC");
     // This command's --timeout is the linger time.
     const { timeout: _, requestTimeoutMs, ...cluster } = options;

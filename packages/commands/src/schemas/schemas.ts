@@ -5,8 +5,9 @@ import { RegistryApi, RegistryError, resolveRegistryOptions } from "@samsa/regis
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { defineActions, option } from "../cluster-command/actions.ts";
 import { collectRepeatedOption, parseWholeNumber } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import {
   addServerOptions,
   findServer,
@@ -21,7 +22,7 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { readSchemaFile, type SchemaTypeName, schemaTypes } from "./schema-file.ts";
 
-interface SchemasOptions extends ServerOptions {
+interface SchemasOptions extends ServerOptions, DryRunOptions {
   readonly registry?: string;
   readonly version?: string;
   readonly type?: SchemaTypeName;
@@ -42,44 +43,103 @@ interface StoredSchema {
   readonly schema: string;
 }
 
-const actions = ["list", "show", "register", "check", "level", "delete"] as const;
 const levels = ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 /** Instead of a level: removes the subject's own, so that the global one applies. */
 const noLevel = "DEFAULT";
 const defaultTimeoutMs = 30_000;
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
+  const onRegistry =
+    (work: (context: ActionContext) => Promise<void>) =>
+    async (names: readonly string[], options: SchemasOptions): Promise<void> => {
+      await using found = await findServer(options.registry, {
+        kind: sidecarServerKinds.registry,
+        options,
+        terminal,
+        urlOption: "--registry",
+      });
+      await work({ terminal, options, names, registry: registryAt(found, options) });
+    };
+  const subject = { "<subject>": "the subject, such as orders-value" };
+  const subjectAndFile = { ...subject, "<file>": "a file with the schema" };
+  const version = option("--version <number>", "this version of the subject, or latest", versionNumber);
+  const deleted = option("--deleted", "include deleted schemas");
+  const ofFile = [
+    new Option("--type <type>", "the type of the schema; by default from the file name")
+      .choices(schemaTypes)
+      .argParser(schemaType),
+    option(
+      "--reference <name=subject:version>",
+      "a schema that this one refers to; may be repeated",
+      collectRepeatedOption,
+    ),
+    option("--normalize", "normalize the schema, so that insignificant order is ignored"),
+  ];
   addServerOptions(command, sidecarServerKinds.registry)
     .option("--registry <url>", "the address of the registry; by default that of the cluster")
-    .option("--version <number>", "show, check, delete: this version of the subject, or latest", versionNumber)
-    .addOption(
-      new Option("--type <type>", "register, check: the type of the schema; by default from the file name")
-        .choices(schemaTypes)
-        .argParser(schemaType),
-    )
-    .option(
-      "--reference <name=subject:version>",
-      "register, check: a schema that this one refers to; may be repeated",
-      collectRepeatedOption,
-    )
-    .option("--normalize", "register, check: normalize the schema, so that insignificant order is ignored")
-    .option("--deleted", "list, show: include deleted schemas")
-    .option("--permanent", "delete: delete permanently; records with the schema can no longer be decoded")
-    .option("--yes", "delete: do not prompt for confirmation")
     .addOption(new Option("-p, --password <password>").hideHelp())
     .option("--json", "print JSON")
     .option("--timeout <ms>", "the request timeout", parseWholeNumber, defaultTimeoutMs);
-  command.action(async (words: readonly string[], options: SchemasOptions) => {
-    const { action = "list", names } = parseAction(command, actions, words);
-    await using found = await findServer(options.registry, {
-      kind: sidecarServerKinds.registry,
-      options,
-      terminal,
-      urlOption: "--registry",
-    });
-    const registry = registryAt(found, options);
-    await run[action]({ terminal, options, names, registry });
+  defineActions<SchemasOptions>(command, terminal, {
+    withoutAction: { options: [deleted], example: "samsa schemas", run: onRegistry(run.list) },
+    actions: {
+      list: {
+        description: "show the latest version of subjects",
+        arguments: { "[subjects...]": "by default all" },
+        options: [deleted],
+        example: "samsa schemas list",
+        run: onRegistry(run.list),
+      },
+      register: {
+        description: "add a schema as the next version of a subject",
+        arguments: subjectAndFile,
+        options: ofFile,
+        example: "samsa schemas register orders-value order.avsc",
+        changes: true,
+        tolerates: ["--deleted", "--permanent"],
+        hints: { "--dry-run": "Use samsa schemas check." },
+        run: onRegistry(run.register),
+      },
+      show: {
+        description: "print a schema",
+        arguments: subject,
+        options: [version, deleted],
+        example: "samsa schemas show orders-value --version 1",
+        run: onRegistry(run.show),
+      },
+      check: {
+        description: "check whether a subject accepts a schema; exit code 1 if not",
+        arguments: subjectAndFile,
+        options: [version, ...ofFile],
+        example: "samsa schemas check orders-value order.avsc",
+        run: onRegistry(run.check),
+      },
+      level: {
+        description: "show or set the compatibility level",
+        arguments: {
+          "[subject]": "without it, the level of the whole registry",
+          "[level]": [...levels, noLevel].join(", "),
+        },
+        example: "samsa schemas level orders-value FULL",
+        changes: (_, names) => names.some(isLevel),
+        tolerates: ["--deleted", "--permanent", "--type", "--reference"],
+        run: onRegistry(run.level),
+      },
+      delete: {
+        description: "delete a subject, or one of its versions",
+        arguments: subject,
+        options: [
+          version,
+          option("--permanent", "delete permanently; records with the schema can no longer be decoded"),
+          option("--yes", "do not prompt for confirmation"),
+          dryRunOption(),
+        ],
+        example: "samsa schemas delete orders-value --version 1",
+        changes: true,
+        tolerates: ["--type", "--reference", "--normalize"],
+        run: onRegistry(run.delete),
+      },
+    },
   });
 }
 
@@ -126,7 +186,7 @@ function registryAt(found: ServerUrlAndLogin, options: SchemasOptions): Registry
   }
 }
 
-const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) => Promise<void>>> = {
+const run = {
   async list({ terminal, options, names, registry }) {
     const deleted = options.deleted === true ? "&deleted=true" : "";
     const all = await registry<readonly StoredSchema[]>("GET", `/schemas?latestOnly=true${deleted}`);
@@ -142,15 +202,14 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     );
   },
 
-  async show({ terminal, options, names: [name], registry }) {
-    const path = versionPath(requireArgument(name, "samsa schemas show SUBJECT"), options.version ?? "latest");
+  async show({ terminal, options, names: [subject = ""], registry }) {
+    const path = versionPath(subject, options.version ?? "latest");
     const stored = await registry<StoredSchema>("GET", `${path}${options.deleted === true ? "?deleted=true" : ""}`);
     printResult(terminal, options, stored, () => `${readable(stored.schema)}\n`);
   },
 
-  async register({ terminal, options, names: [name, file], registry }) {
-    const subject = requireArgument(name, "samsa schemas register SUBJECT FILE");
-    const body = bodyOf(requireArgument(file, "samsa schemas register SUBJECT FILE"), options);
+  async register({ terminal, options, names: [subject = "", file = ""], registry }) {
+    const body = bodyOf(file, options);
     const path = `${subjectPath(subject)}/versions${normalizing(options)}`;
     const { id } = await registry<{ readonly id: number }>("POST", path, body);
     const found = await registry<StoredSchema>("POST", `${subjectPath(subject)}${normalizing(options)}`, body);
@@ -158,9 +217,8 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     printResult(terminal, options, registered, () => `${subject} version ${found.version}, id ${id}\n`);
   },
 
-  async check({ terminal, options, names: [name, file], registry }) {
-    const subject = requireArgument(name, "samsa schemas check SUBJECT FILE");
-    const body = bodyOf(requireArgument(file, "samsa schemas check SUBJECT FILE"), options);
+  async check({ terminal, options, names: [subject = "", file = ""], registry }) {
+    const body = bodyOf(file, options);
     const version = options.version === undefined ? "" : `/${encodeURIComponent(options.version)}`;
     const path = `/compatibility${subjectPath(subject)}/versions${version}?verbose=true${options.normalize ? "&normalize=true" : ""}`;
     const response = await registry<CompatibilityResponse>("POST", path, body);
@@ -173,6 +231,8 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
 
   async level({ terminal, options, names: [first, second], registry }) {
     const isForAll = first === undefined || isLevel(first);
+    if (isForAll && second !== undefined)
+      throw new StartError(`The subject comes first: samsa schemas level ${second} ${first}`);
     const path = isForAll ? "/config" : `/config/${encodeURIComponent(first)}`;
     const requested = (isForAll ? first : second)?.toUpperCase();
     const subject = isForAll || requested !== undefined ? "" : first;
@@ -192,11 +252,19 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     printResult(terminal, options, { compatibilityLevel }, () => `${compatibilityLevel}\n`);
   },
 
-  async delete({ terminal, options, names: [name], registry }) {
-    const subject = requireArgument(name, "samsa schemas delete SUBJECT");
+  async delete({ terminal, options, names: [subject = ""], registry }) {
     const { version } = options;
     const what = version === undefined ? `all versions of ${subject}` : `version ${version} of ${subject}`;
     const isPermanent = options.permanent === true;
+    if (options.dryRun) {
+      const query = isPermanent ? "?deleted=true" : "";
+      const versions =
+        version === undefined
+          ? await registry<readonly number[]>("GET", `${subjectPath(subject)}/versions${query}`)
+          : [(await registry<StoredSchema>("GET", versionPath(subject, version) + query)).version];
+      const changes = versions.map((each) => `delete ${subject} version ${each}${isPermanent ? " permanently" : ""}`);
+      return printDryRun(terminal, options, { subject, versions }, changes);
+    }
     const prompt = `Delete ${what} permanently? Records with these schemas can no longer be decoded.`;
     if (isPermanent && options.yes !== true && !(await promptForConfirmation(terminal, prompt)))
       throw new StartError(`Nothing was deleted. --yes deletes ${what} without confirmation.`);
@@ -208,7 +276,7 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     const text = () => `Deleted ${versions.map((each) => `${subject} version ${each}`).join(", ")}.\n`;
     printResult(terminal, options, { subject, versions }, text);
   },
-};
+} satisfies Record<string, (context: ActionContext) => Promise<void>>;
 
 interface CompatibilityResponse {
   readonly is_compatible: boolean;

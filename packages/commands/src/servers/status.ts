@@ -1,5 +1,6 @@
 /** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
 import type { Command } from "commander";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
@@ -17,6 +18,7 @@ interface Row {
 export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
+  setUsage(command, { example: "samsa status" });
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const [{ clusterId, brokers }, registered] = await Promise.all([

@@ -1,6 +1,7 @@
 /** `samsa sql test`: runs ksqlDB's test files, without a broker. */
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { setUsage } from "../calling/usage.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { SqlTestFileOutcome } from "./sql-test-files.ts";
 
@@ -16,6 +17,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       resolveFromCallerDirectory(path),
     )
     .option("--json", "print one JSON value per test");
+  setUsage(command, { example: "samsa sql test ./tests", refuses: ["--file", "--execute"] });
   command.action(async (paths: readonly string[]) => {
     // `samsa sql` also has the option --json, and commander assigns it there.
     const options = command.optsWithGlobals<SqlTestOptions>();

@@ -4,6 +4,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { type Command, Option } from "commander";
+import { setUsage } from "../calling/usage.ts";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
@@ -40,6 +41,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
+  setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });
   command.action(async (address: string | undefined, options: SqlOptions) => {
     await using found = await findServer(address, {
       kind: sidecarServerKinds.sql,

@@ -11,6 +11,7 @@ export interface StandbyOptions extends ClusterOptions {
   readonly fromConfig?: string;
   readonly topics?: readonly string[];
   readonly force?: true;
+  readonly dryRun?: true;
 }
 
 /** The longest that a broker which is down delays a request for all partitions. */

@@ -15,6 +15,7 @@ import { formatTruncatedList } from "../backup/restore-plan.ts";
 import { retentionPauseOf, untilAllBrokersHave } from "../backup/restore-topics.ts";
 import { runningConnectorNames } from "../backup/saved-records.ts";
 import { StartError } from "../calling/start-error.ts";
+import { printDryRun } from "../cluster-command/dry-run.ts";
 import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp } from "../terminal/readable.ts";
@@ -35,7 +36,12 @@ export async function promote(
   link: Link | undefined,
   options: StandbyOptions,
 ): Promise<void> {
-  const last = link && (await lastRounds(terminal, link).catch(refuse));
+  await link
+    ?.check()
+    .then(() => refuseOtherSource(link))
+    .catch(refuse);
+  // The last rounds write to the standby.
+  const last = link && !options.dryRun ? await lastRounds(terminal, link).catch(refuse) : undefined;
   await client.supportingBrokers();
   const target = await client.exportMetadata("any");
   const copies = target.topics.filter(({ name }) => target.standbyTopics.has(name));
@@ -47,6 +53,11 @@ export async function promote(
     const { source, promotedMs } = stateOf(topic);
     return source === undefined ? promotedMs === undefined : last === undefined || checked.has(topic.name);
   });
+  if (options.dryRun) {
+    const names = topics.map(({ name }) => name);
+    const changes = names.map((name) => `promote ${name}${link ? ", if its clients in the source have stopped" : ""}`);
+    return printDryRun(terminal, options, { topics: names, isForced: link === undefined }, changes);
+  }
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
   const opened = topics.map(({ id: topicId, name, configs }) => {
     const { retentionMs, resumeMs } = retentionPauseOf({ ...target.topicDefaults, ...configs }, nowMs);
@@ -119,8 +130,6 @@ function refuse(error: unknown): never {
 }
 
 async function lastRounds(terminal: Terminal, link: Link): Promise<Round> {
-  await link.check();
-  await refuseOtherSource(link);
   const follower = new Follower(link);
   const first = await completeRound(terminal, link, follower);
   const [problem] = await follower.copySettings();

@@ -3,8 +3,9 @@ import type { Command } from "commander";
 import { BackupClient } from "../backup/backup-client.ts";
 import { schemasTopic } from "../backup/restore-plan.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { defineActions, option, requireArgument } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, openKafka, withKafka } from "../cluster-command/connection.ts";
+import { dryRunOption } from "../cluster-command/dry-run.ts";
 import { compileAnchoredPattern } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { follow } from "./follow.ts";
@@ -12,35 +13,65 @@ import { Link, type StandbyOptions } from "./link.ts";
 import { promote } from "./promote.ts";
 import { showStatus } from "./status.ts";
 
-const actions = ["status", "follow", "promote"] as const;
 const client = { clientId: "samsa-standby" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: false });
-  command
-    .option("--from <list>", "follow, promote: the broker addresses of the source")
-    .option("--from-config <file>", "a configuration file for Kafka's clients, with the source's TLS and login")
-    .option("--topics <names>", "comma-separated names or patterns (default: all topics)", addNames)
-    .option("--force", "promote: without the source; what was not copied is lost");
+  const topics = option("--topics <names>", "comma-separated names or patterns (default: all topics)", addNames);
+  const source = [
+    option("--from <list>", "the broker addresses of the source"),
+    option("--from-config <file>", "a configuration file for Kafka's clients, with the source's TLS and login"),
+  ];
+  const status = {
+    options: [topics],
+    run: (_: unknown, options: StandbyOptions) =>
+      withKafka(options, (kafka) => showStatus(terminal, new BackupClient(kafka, options), options)),
+  };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: StandbyOptions) => {
-    const { action = "status", names } = parseAction(command, actions, words);
-    if (names.length > 0) throw new StartError(`Unexpected argument ${names[0]}. Name topics with --topics.`);
-    if (action === "status")
-      return withKafka(options, (kafka) => showStatus(terminal, new BackupClient(kafka, options), options));
-    if (action === "follow") return followUntilStopped(terminal, options);
-    if (options.force)
-      return withKafka(
-        options,
-        (kafka) => promote(terminal, new BackupClient(kafka, options), undefined, options),
-        client,
-      );
-    requireArgument(options.from, "samsa standby promote --from HOST:PORT, or --force if the source is lost");
-    return withLink(terminal, options, (link) =>
-      promote(terminal, new BackupClient(link.standby.kafka, options), link, options),
-    );
+  defineActions<StandbyOptions>(command, terminal, {
+    withoutAction: { ...status, example: "samsa standby" },
+    actions: {
+      follow: {
+        description: "copy another cluster into this one, until Ctrl-C",
+        options: [...source, topics],
+        example: "samsa standby follow --from primary:9092",
+        changes: true,
+        run: (_, options) => followUntilStopped(terminal, options),
+      },
+      status: {
+        ...status,
+        description: "show how far this cluster is behind its source",
+        example: "samsa standby status",
+      },
+      promote: {
+        description: "copy the last records, and open the topics for writing",
+        options: [
+          ...source,
+          topics,
+          option("--force", "without the source; what was not copied is lost"),
+          dryRunOption(),
+        ],
+        example: "samsa standby promote --from primary:9092",
+        changes: true,
+        tolerates: ["--from", "--from-config"],
+        unusedWith: { "--force": ["--from", "--from-config"] },
+        run: (_, options) => promoteTopics(terminal, options),
+      },
+    },
   });
+}
+
+function promoteTopics(terminal: Terminal, options: StandbyOptions): Promise<void> {
+  if (options.force)
+    return withKafka(
+      options,
+      (kafka) => promote(terminal, new BackupClient(kafka, options), undefined, options),
+      client,
+    );
+  requireArgument(options.from, "samsa standby promote --from HOST:PORT, or --force if the source is lost");
+  return withLink(terminal, options, (link) =>
+    promote(terminal, new BackupClient(link.standby.kafka, options), link, options),
+  );
 }
 
 /** An empty list must not select all topics. */

@@ -3,6 +3,8 @@
 import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import {
   addServerOptions,
   findServer,
@@ -18,13 +20,14 @@ import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { CatalogUnreachableError, type IcebergTableStatus, TablesRestClient } from "./tables-service.ts";
 
-interface TablesOptions extends ServerOptions {
+interface TablesOptions extends ServerOptions, DryRunOptions {
   readonly url?: string;
   readonly json?: true;
   readonly yes?: true;
 }
 
 export function defineCommand(command: Command, terminal: Terminal): void {
+  setUsage(command, { example: "samsa tables" });
   addServiceOptions(command.argument("[names...]", "the tables; all by default")).action(
     async (names: readonly string[], options: TablesOptions) => {
       await using found = await findCatalog(options, terminal).catch((error: unknown) => {
@@ -47,15 +50,22 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       );
     },
   );
-  addServiceOptions(command.command("rebuild"))
+  addServiceOptions(
+    setUsage(command.command("rebuild"), { example: "samsa tables rebuild visits --yes", changes: true }),
+  )
     .description("empty a table and refill it from its topic, with new column types")
     .argument("<name>", "the table")
+    .addOption(dryRunOption())
     .option("--yes", "do not prompt for confirmation")
     .action(async (name: string, _: unknown, called: Command) => {
       const options = called.optsWithGlobals<TablesOptions>();
       await using found = await findCatalog(options, terminal);
       const service = new TablesRestClient(found.url, found.access);
       const { rows, topic, uuid, isRefused, problem } = tableCalled(name, await service.list());
+      if (options.dryRun)
+        return printDryRun(terminal, options, { name, topic, rows }, [
+          `empty the table ${name}, and refill it from topic ${topic}`,
+        ]);
       // The state has no rows of another topic's table.
       const content = uuid === null && isRefused ? problem : `The table ${name} has ${rows} rows.`;
       const prompt = `${content} Only rows that are still in the topic ${topic} are restored. Rebuild it?`;

@@ -6,14 +6,17 @@ import type { Admin, TopicPartition } from "@samsa/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
 import { parseNumberList, resolvePartitionArguments } from "../cluster-command/partition-names.ts";
+import { formatPartitionName } from "../reassignment/sizes.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-interface ElectOptions extends ClusterOptions {
+interface ElectOptions extends ClusterOptions, DryRunOptions {
   readonly electionType: "preferred" | "unclean";
   readonly topic?: string;
   readonly partition?: readonly number[];
@@ -40,12 +43,15 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       'the partitions in a JSON file: {"partitions": [{"topic": …, "partition": …}]}',
       (path) => resolveFromCallerDirectory(path),
     );
+  command.addOption(dryRunOption());
   addClusterOptions(command, "--admin.config");
   addOutputOptions(command);
+  setUsage(command, { example: "samsa elect-leaders orders", changes: true });
   command.action(async (args: readonly string[], options: ElectOptions) => {
     const { electionType: election } = options;
     await withAdmin(options, async (admin) => {
       const partitions = await chosen(admin, args, options);
+      if (options.dryRun) return showElections(terminal, admin, partitions, options);
       const outcomes = await admin.partitions.electLeaders(partitions, { election });
       const settled = successfulOutcomes(terminal, outcomes);
       printResult(terminal, options, outcomes, () =>
@@ -60,10 +66,31 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   });
 }
 
-function numbers(text: string): readonly number[] {
+async function showElections(
+  terminal: Terminal,
+  admin: Admin,
+  chosen: readonly TopicPartition[] | null,
+  options: ElectOptions,
+): Promise<void> {
+  const names = chosen && new Set(chosen.map(formatPartitionName));
+  const needed = (await admin.topics.list()).flatMap(({ name: topic, partitions }) =>
+    partitions
+      .filter(({ leader, replicas }) => (options.electionType === "unclean" ? leader < 0 : leader !== replicas[0]))
+      .map(({ partition }) => ({ topic, partition }))
+      .filter((each) => names?.has(formatPartitionName(each)) ?? true),
+  );
+  printDryRun(
+    terminal,
+    options,
+    needed,
+    needed.map((each) => `request an election for ${formatPartitionName(each)}`),
+  );
+}
+
+function numbers(text: string, previous: readonly number[] = []): readonly number[] {
   const found = parseNumberList(text);
   if (found === undefined) throw new InvalidArgumentError("Expected partition numbers such as 0,2.");
-  return found;
+  return [...previous, ...found];
 }
 
 /** Returns null for all partitions. */

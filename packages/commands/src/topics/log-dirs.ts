@@ -1,7 +1,8 @@
 /** `samsa log-dirs`: kafka-log-dirs.sh. Shows the log directories of brokers, their free space and their replicas. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
+import { joinRepeatedList } from "../calling/unused-options.ts";
+import { defineActions, option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { listFencedBrokers } from "../cluster-command/fenced-brokers.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
@@ -17,50 +18,68 @@ interface LogDirsOptions extends ClusterOptions {
   readonly topicList?: string;
 }
 
-const actions = ["describe"] as const;
-
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option("--broker-list <ids>", "only these brokers, such as 1,2")
-    .option("--topic-list <names>", "describe: only replicas of these topics, such as orders,paid");
+  const filters = [
+    option("--broker-list <ids>", "only these brokers, such as 1,2", joinRepeatedList),
+    option("--topic-list <names>", "only replicas of these topics, such as orders,paid", joinRepeatedList),
+  ];
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: LogDirsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    const topics = [...(options.topicList === undefined ? [] : [options.topicList]), ...names];
-    await withAdmin(options, async (admin) => {
-      const requested =
-        topics.length === 0
-          ? undefined
-          : selectRequestedTopics(await admin.topics.list(), topics).map(({ name }) => name);
-      const brokers = await admin.logDirs.describe(brokersOf(options));
-      const found = successfulOutcomes(terminal, brokers).flatMap(({ broker, directories: all }) =>
-        all.map((directory) => ({ broker, ...directory })),
+  defineActions<LogDirsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      options: filters,
+      example: "samsa log-dirs",
+      run: (names, options) => show(terminal, { names, isOverview: true }, options),
+    },
+    actions: {
+      describe: {
+        description: "show the size of each replica",
+        arguments: { "[topics...]": "names or patterns; by default all" },
+        options: filters,
+        example: "samsa log-dirs describe orders",
+        run: (names, options) => show(terminal, { names, isOverview: false }, options),
+      },
+    },
+  });
+}
+
+async function show(
+  terminal: Terminal,
+  { names, isOverview }: { readonly names: readonly string[]; readonly isOverview: boolean },
+  options: LogDirsOptions,
+): Promise<void> {
+  const topics = [...(options.topicList === undefined ? [] : [options.topicList]), ...names];
+  await withAdmin(options, async (admin) => {
+    const requested =
+      topics.length === 0
+        ? undefined
+        : selectRequestedTopics(await admin.topics.list(), topics).map(({ name }) => name);
+    const brokers = await admin.logDirs.describe(brokersOf(options));
+    const found = successfulOutcomes(terminal, brokers).flatMap(({ broker, directories: all }) =>
+      all.map((directory) => ({ broker, ...directory })),
+    );
+    const failed = [...brokers, ...found].flatMap(({ error, ...location }) =>
+      error === undefined ? [] : [{ ...location, error }],
+    );
+    const directories = successfulOutcomes(terminal, found).map((directory) => ({
+      ...directory,
+      replicas: directory.replicas.filter(({ topic }) => requested?.includes(topic) ?? true),
+    }));
+    if (terminal.isForKafkaScripts && options.json !== true)
+      return terminal.write(
+        formatLogDirectories(
+          brokers.map(({ broker }) => broker),
+          directories,
+        ),
       );
-      const failed = [...brokers, ...found].flatMap(({ error, ...location }) =>
-        error === undefined ? [] : [{ ...location, error }],
-      );
-      const directories = successfulOutcomes(terminal, found).map((directory) => ({
-        ...directory,
-        replicas: directory.replicas.filter(({ topic }) => requested?.includes(topic) ?? true),
-      }));
-      if (terminal.isForKafkaScripts && options.json !== true)
-        return terminal.write(
-          formatLogDirectories(
-            brokers.map(({ broker }) => broker),
-            directories,
-          ),
-        );
-      const fenced = options.brokerList === undefined ? await listFencedBrokers(admin) : [];
-      for (const { id } of fenced) terminal.writeMessage(`Broker ${id} is down, so its log directories are missing.`);
-      if (action === undefined && requested === undefined)
-        return showDirectories(terminal, directories, failed, options);
-      const replicas = directories.flatMap(({ broker, path, replicas: all }) =>
-        all.map((replica) => ({ broker, path, ...replica })),
-      );
-      showReplicas(terminal, replicas, failed, options);
-    });
+    const fenced = options.brokerList === undefined ? await listFencedBrokers(admin) : [];
+    for (const { id } of fenced) terminal.writeMessage(`Broker ${id} is down, so its log directories are missing.`);
+    if (isOverview && requested === undefined) return showDirectories(terminal, directories, failed, options);
+    const replicas = directories.flatMap(({ broker, path, replicas: all }) =>
+      all.map((replica) => ({ broker, path, ...replica })),
+    );
+    showReplicas(terminal, replicas, failed, options);
   });
 }
 

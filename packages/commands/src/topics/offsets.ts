@@ -4,6 +4,7 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { findMatchingPartitions, parsePartitionNumbers } from "../cluster-command/partition-names.ts";
 import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
@@ -51,7 +52,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--exclude-internal-topics", "without internal topics");
   addClusterOptions(command);
   addOutputOptions(command);
+  setUsage(command, {
+    example: "samsa offsets orders --time earliest",
+    unusedWith: { "--topic-partitions": ["--topic", "--partitions"] },
+  });
   command.action(async (names: readonly string[], options: OffsetsOptions) => {
+    if (options.topicPartitions !== undefined && names.length > 0)
+      terminal.writeMessage("Warning: names of topics have no effect with --topic-partitions.");
     const at = options.time === undefined ? undefined : parseTime(options.time);
     await withAdmin(options, async (admin) => {
       const partitions = await chosen(admin, names, options);

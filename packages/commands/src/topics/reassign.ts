@@ -5,10 +5,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { ClusterLoad } from "@samsa/metadata/balancing";
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
+import { joinRepeatedList } from "../calling/unused-options.ts";
+import { defineActions, option } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -16,6 +17,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunNotice, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { checkTargetBrokers } from "../reassignment/check-targets.ts";
 import { setBrokerCordoned } from "../reassignment/cordon.ts";
 import { describeBalancer, findBalancerMove } from "../reassignment/describe-load.ts";
@@ -46,7 +48,7 @@ import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-interface ReassignOptions extends ClusterOptions, TargetAssignmentOptions {
+interface ReassignOptions extends ClusterOptions, TargetAssignmentOptions, DryRunOptions {
   readonly brokerList?: string;
   readonly throttle?: number;
   readonly replicaAlterLogDirsThrottle?: number;
@@ -69,50 +71,120 @@ const throttlesStay = "samsa reassign verify removes the throttles when the reas
 const noneInProgress = "No reassignment is in progress.";
 /** How long a broker may take to learn of a completed reassignment. */
 const metadataDelayMsMax = 5000;
-const actions = ["list", "verify", "cancel", "generate", "execute"] as const;
+
+const path = (value: string): string => resolveFromCallerDirectory(value);
+const collectIds = (value: string, previous: readonly number[] = []): number[] => [
+  ...previous,
+  parseWholeNumber(value),
+];
+const flagsOf = (options: readonly Option[]): string[] => options.map(({ long = "" }) => long);
+
+const fileOption = (): Option =>
+  option("--reassignment-json-file <file>", "a reassignment in the format of Kafka's tool", path);
+const planOptions = (): Option[] => [
+  option("--topics <names>", "the topics, such as orders,paid, or a pattern", joinRepeatedList),
+  option("--topics-to-move-json-file <file>", "a file with the topics", path),
+  option("--brokers <ids>", "the target brokers, such as 1,2,3", joinRepeatedList),
+  option("--broker-list <ids>", "same as --brokers", joinRepeatedList),
+  option("--replication-factor <number>", "the target number of replicas", parseWholeNumber),
+  option("--internal", "with --replication-factor: include internal topics"),
+  option("--balance", "the balancer's plan: replicas by rack and size, leaders by traffic"),
+  option("--remove-broker <id>", "move all replicas away from a broker; may be repeated", collectIds),
+  option("--disable-rack-aware", "ignore racks"),
+];
+const startOptions = (): Option[] => [
+  option("--disallow-replication-factor-change", "fail if the number of replicas would change"),
+  option("--throttle <bytes>", "the maximum rate of copying from and to each broker", parseWholeNumber),
+  option(
+    "--replica-alter-log-dirs-throttle <bytes>",
+    "the maximum rate of moves between the log directories of a broker",
+    parseWholeNumber,
+  ),
+  option("--additional", "start although other reassignments are in progress"),
+  option("--force", "start although a target lacks free space or remote storage"),
+];
+const endOptions = (): Option[] => [fileOption(), option("--preserve-throttles", "keep the throttles"), dryRunOption()];
+
+function withBrokerList(options: ReassignOptions): ReassignOptions {
+  return options.brokerList === undefined ? options : { ...options, brokers: options.brokerList };
+}
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  const path = (value: string) => resolveFromCallerDirectory(value);
-  const ids = (value: string, previous: readonly number[] = []) => [...previous, parseWholeNumber(value)];
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option("--topics <names>", "the topics, such as orders,paid, or a pattern")
-    .option("--brokers <ids>", "the target brokers, such as 1,2,3")
-    .option("--replication-factor <number>", "the target number of replicas", parseWholeNumber)
-    .option("--internal", "with --replication-factor: include internal topics")
-    .option("--balance", "the balancer's plan: replicas by rack and size, leaders by traffic")
-    .option("--remove-broker <id>", "move all replicas away from a broker; may be repeated", ids)
-    .option("--reassignment-json-file <file>", "a reassignment in the format of Kafka's tool", path)
-    .option("--topics-to-move-json-file <file>", "generate: a file with the topics", path)
-    .option("--broker-list <ids>", "generate: same as --brokers")
-    .option("--disable-rack-aware", "ignore racks")
-    .option("--disallow-replication-factor-change", "fail if the number of replicas would change")
-    .option("--throttle <bytes>", "the maximum rate of copying from and to each broker", parseWholeNumber)
-    .option(
-      "--replica-alter-log-dirs-throttle <bytes>",
-      "the maximum rate of moves between the log directories of a broker",
-      parseWholeNumber,
-    )
-    .option("--preserve-throttles", "verify, cancel: keep the throttles")
-    .option("--additional", "start although other reassignments are in progress")
-    .option("--force", "start although a target lacks free space or remote storage")
-    .option("--yes", "start without confirmation");
+  const onCluster =
+    (work: (run: Run) => Promise<void>) =>
+    (_: unknown, options: ReassignOptions): Promise<void> =>
+      withAdmin(options, (admin) => work({ terminal, admin, options: withBrokerList(options) }));
+  const unusedWith = { "--reassignment-json-file": flagsOf(planOptions()), "--broker-list": ["--brokers"] };
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], given: ReassignOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    if (names.length > 0)
-      throw new StartError(`Unexpected arguments: ${names.join(" ")}. Use --topics to select topics.`);
-    const options = given.brokerList === undefined ? given : { ...given, brokers: given.brokerList };
-    await withAdmin(options, async (admin) => {
-      const run = { terminal, admin, options };
-      if (action === "list" || (action === undefined && !hasTargetAssignment(options))) await list(run);
-      else if (action === "verify") await verify(run);
-      else if (action === "cancel") await cancel(run);
-      else if (action === "generate") await generate(run);
-      else if (action === "execute") await execute(run);
-      else await reassign(run);
-    });
+  defineActions<ReassignOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      options: [
+        ...planOptions(),
+        fileOption(),
+        ...startOptions(),
+        option("--yes", "start without confirmation"),
+        dryRunOption(),
+      ],
+      example: "samsa reassign --balance --dry-run",
+      changes: (options) => hasTargetAssignment(withBrokerList(options)),
+      tolerates: ["--disable-rack-aware", "--internal"],
+      unusedWith,
+      run: onCluster((run) => {
+        if (hasTargetAssignment(run.options)) return reassign(run);
+        for (const each of [...planOptions(), ...startOptions()])
+          if (each.attributeName() in run.options && run.options.topics === undefined)
+            terminal.writeMessage(`Warning: ${each.long} has no effect without a change, such as --balance.`);
+        return list(run);
+      }),
+    },
+    actions: {
+      list: {
+        description: "show the reassignments in progress",
+        example: "samsa reassign list",
+        refuses: ["--topics"],
+        run: onCluster(list),
+      },
+      generate: {
+        description: "print the current and a proposed assignment, in the format of Kafka's tool",
+        options: [...planOptions(), fileOption()],
+        example: "samsa reassign generate --topics orders --brokers 1",
+        unusedWith,
+        run: onCluster(generate),
+      },
+      execute: {
+        description: "start the reassignment in a file, without waiting for it",
+        options: [fileOption(), ...startOptions(), dryRunOption()],
+        example: "samsa reassign execute --reassignment-json-file plan.json",
+        changes: true,
+        // Scripts repeat the options with which they have generated the file.
+        tolerates: [
+          "--broker-list",
+          "--topics-to-move-json-file",
+          "--disable-rack-aware",
+          "--internal",
+          "--preserve-throttles",
+        ],
+        run: onCluster(execute),
+      },
+      verify: {
+        description: "show whether a reassignment is complete, and then remove the throttles",
+        options: endOptions(),
+        example: "samsa reassign verify --reassignment-json-file plan.json",
+        changes: true,
+        tolerates: flagsOf([...planOptions(), ...startOptions()]),
+        run: onCluster(verify),
+      },
+      cancel: {
+        description: "cancel all reassignments, or those in a file",
+        options: endOptions(),
+        example: "samsa reassign cancel",
+        changes: true,
+        tolerates: [...flagsOf(startOptions()), "--disable-rack-aware", "--internal"],
+        run: onCluster(cancel),
+      },
+    },
   });
 }
 
@@ -168,6 +240,16 @@ async function execute(run: Run): Promise<void> {
   if (options.force !== true) checkTargetBrokers(load, changes);
   const directories = replicaDirectoriesOf(options);
   if (changes.length + directories.length === 0) return terminal.writeMessage(nothingToDo);
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      [...changes.map(({ after }) => after), ...directories],
+      [
+        ...changes.map(({ after }) => `move ${formatPartitionName(after)} to brokers ${after.replicas.join()}`),
+        ...directories.map((each) => `move ${formatPartitionName(each)} on broker ${each.broker} to ${each.path}`),
+      ],
+    );
   if (options.json !== true)
     terminal.write(
       `Current partition replica assignment\n\n${formatReassignmentJson(before, await loadReplicaDirectoryLookup(admin))}\n\n` +
@@ -203,6 +285,7 @@ async function reassign(run: Run): Promise<void> {
   if (options.json === true) terminal.write(`${formatReassignmentJson(changes.map(({ after }) => after))}\n`);
   else if (changes.length > 0) await showReassignmentChanges(terminal, admin, changes);
   if (changes.length + directories.length === 0) return;
+  if (options.dryRun) return terminal.writeMessage(dryRunNotice);
   if (options.yes !== true && !(await promptForConfirmation(terminal, "Start this reassignment?")))
     return terminal.writeMessage("Nothing was changed; --yes starts without confirmation.");
   await protectFromBalancer(run, load);
@@ -367,6 +450,13 @@ async function cancel({ terminal, admin, options }: Run): Promise<void> {
   const inProgress = await admin.partitions.reassignments();
   const chosen = inProgress.filter((each) => named?.has(formatPartitionName(each)) ?? true);
   if (chosen.length === 0) terminal.writeMessage(noneInProgress);
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      chosen,
+      chosen.map((each) => `cancel the reassignment of ${formatPartitionName(each)}`),
+    );
   const outcomes = await admin.partitions.reassign(
     chosen.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
   );
@@ -382,6 +472,7 @@ async function cancel({ terminal, admin, options }: Run): Promise<void> {
 
 async function clear({ terminal, admin, options }: Run): Promise<void> {
   if (options.preserveThrottles === true) return;
+  if (options.dryRun) return terminal.writeMessage(dryRunNotice);
   if ((await removeThrottles(terminal, admin)) > 0) terminal.writeMessage("Removed the throttles.");
 }
 

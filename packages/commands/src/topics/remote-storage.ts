@@ -1,8 +1,10 @@
 /** `samsa remote-storage`: how much of each tiered partition is in remote storage, and how far that is behind; and the journal of a diskless node. */
 import type { Admin, Kafka, KafkaError, TopicPartition } from "@samsa/client";
 import { readableSize } from "@samsa/env";
-import { Argument, type Command } from "commander";
+import { Argument, type Command, type Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
+import { setUsage } from "../calling/usage.ts";
+import { option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
 import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { describeServers } from "../servers/cluster-servers.ts";
@@ -12,14 +14,6 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { buildDisklessJournalReport, formatDisklessJournalReport } from "./remote-storage-journal.ts";
 import { type RecoverTopicsOptions, recoverTopics } from "./remote-storage-recover.ts";
 
-const recoverWord = "recover";
-const restoreWord = "restore";
-const recoverHelp = `
-samsa remote-storage recover [topics...] brings topics back from remote storage when their cluster is lost.
-Without topics and --all it lists what can be recovered.
-
-samsa remote-storage restore <store> <directory> makes an ordinary log directory from the journal of a diskless node.
-It needs no running node, and does not disturb one.`;
 const tieredKey = "remote.storage.enable";
 
 export interface RestoreResult {
@@ -37,54 +31,79 @@ interface RemoteStorageOptions extends RecoverTopicsOptions {
 
 /** `restore` comes from the package that can open stores. */
 export function defineCommand(command: Command, terminal: Terminal, restore?: Restore): void {
+  const recoverOptions = (): Option[] => [
+    option("--all", "all topics"),
+    option("--without-schemas", "do not restore the saved schemas"),
+  ];
+  const recoverFlags = recoverOptions().map(({ long = "" }) => long);
   const words = new Argument("[topics...]", "the topics; by default all that use remote storage");
-  words.argChoices = [recoverWord, restoreWord];
-  command
+  words.argChoices = ["recover", "restore"];
+  setUsage(command, { example: "samsa remote-storage", unused: recoverFlags, refuses: recoverFlags })
     .addArgument(words)
     .option("--journal", "show only the journal of a diskless node")
-    .option("--all", "recover: all topics")
-    .option("--without-schemas", "recover: do not restore the saved schemas")
-    .addHelpText("after", recoverHelp);
-  addClusterOptions(command);
-  addOutputOptions(command);
-  command.action(async (names: readonly string[], options: RemoteStorageOptions) => {
-    if (names[0] === recoverWord) return recoverTopics(terminal, names.slice(1), options);
-    if (options.all === true) throw new StartError("--all is only for samsa remote-storage recover.");
-    if (options.withoutSchemas === true)
-      throw new StartError("--without-schemas is only for samsa remote-storage recover.");
-    // Alone, the word is the name of a topic.
-    if (names[0] === restoreWord && names.length > 1 && restore !== undefined)
-      return runRestore(terminal, restore, names.slice(1), options);
-    await withAdmin(options, async (admin, kafka) => {
-      const status = (await describeServers(kafka, "any")).ofBroker?.journal;
-      const journal = status && buildDisklessJournalReport(status);
-      if (options.journal === true) {
-        if (journal === undefined)
-          throw new StartError(
-            "No journal can be shown: the node is not diskless, or this user may not describe the cluster.",
-          );
-        return printResult(terminal, options, journal, () => formatDisklessJournalReport(journal));
-      }
-      if (journal !== undefined && options.json !== true) terminal.write(`${formatDisklessJournalReport(journal)}\n`);
-      const partitions = await tieredPartitions(terminal, admin, names);
-      const rows = await stateOf(kafka, admin, partitions);
-      printErrors(terminal, rows);
-      printResult(terminal, options, rows, () =>
-        rows.length === 0
-          ? "No topic uses remote storage. `samsa topics create NAME --keep-forever` creates one.\n"
-          : shown(rows),
+    .action((names: readonly string[], options: RemoteStorageOptions) => show(terminal, names, options));
+  const recover = setUsage(command.command("recover"), {
+    example: "samsa remote-storage recover",
+    changes: ({ all }, names) => all === true || names.length > 0,
+  })
+    .description("bring topics back from remote storage when their cluster is lost")
+    .argument("[topics...]", "without topics and --all, it lists what can be recovered")
+    .action((names: readonly string[]) => recoverTopics(terminal, names, command.opts()));
+  for (const each of recoverOptions()) recover.addOption(each);
+  // They may also stand before the action.
+  for (const each of recoverOptions()) command.addOption(each.hideHelp());
+  if (restore !== undefined)
+    setUsage(command.command("restore"), {
+      example: "samsa remote-storage restore ./store ./restored",
+      refuses: recoverFlags,
+    })
+      .description("make an ordinary log directory from the journal of a diskless node, which may be running")
+      .argument("[store]", "a folder, or s3://BUCKET/PREFIX")
+      .argument("[directory]", "the new log directory")
+      .action((store: string | undefined, directory: string | undefined) =>
+        // Alone, the word is the name of a topic.
+        store === undefined
+          ? show(terminal, ["restore"], command.opts())
+          : runRestore(terminal, restore, [store, directory], command.opts()),
       );
-    });
+  for (const each of [command, ...command.commands]) {
+    addClusterOptions(each);
+    addOutputOptions(each);
+  }
+}
+
+async function show(terminal: Terminal, names: readonly string[], options: RemoteStorageOptions): Promise<void> {
+  if (options.journal && names.length > 0)
+    terminal.writeMessage("Warning: names of topics have no effect with --journal.");
+  await withAdmin(options, async (admin, kafka) => {
+    const status = (await describeServers(kafka, "any")).ofBroker?.journal;
+    const journal = status && buildDisklessJournalReport(status);
+    if (options.journal === true) {
+      if (journal === undefined)
+        throw new StartError(
+          "No journal can be shown: the node is not diskless, or this user may not describe the cluster.",
+        );
+      return printResult(terminal, options, journal, () => formatDisklessJournalReport(journal));
+    }
+    if (journal !== undefined && options.json !== true) terminal.write(`${formatDisklessJournalReport(journal)}\n`);
+    const partitions = await tieredPartitions(terminal, admin, names);
+    const rows = await stateOf(kafka, admin, partitions);
+    printErrors(terminal, rows);
+    printResult(terminal, options, rows, () =>
+      rows.length === 0
+        ? "No topic uses remote storage. `samsa topics create NAME --keep-forever` creates one.\n"
+        : shown(rows),
+    );
   });
 }
 
 async function runRestore(
   terminal: Terminal,
   restore: Restore,
-  [store, directory, ...rest]: readonly string[],
+  [store, directory]: readonly [string, string | undefined],
   options: RecoverTopicsOptions,
 ): Promise<void> {
-  if (store === undefined || directory === undefined || rest.length > 0)
+  if (directory === undefined)
     throw new StartError(
       "Expected a store and a directory. Usage: samsa remote-storage restore <folder or s3://BUCKET/PREFIX> <directory>",
     );

@@ -1,9 +1,9 @@
 /** `samsa topics`: kafka-topics.sh with its options. */
 
 import type { Admin } from "@samsa/client";
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
+import { defineActions, option, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,6 +12,7 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
+import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { keepPlacement } from "../reassignment/keep-placement.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
@@ -19,16 +20,20 @@ import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeTopicsFilters, describeTopics, hasDescribeFilter } from "./topics-describe.ts";
 import {
-  addIcebergTableOptions,
   addUnsupportedTableHint,
   describeTableConfigs,
   type IcebergTableOptions,
+  icebergTableOptions,
   tableConfigChanges,
   topicConfigsForTable,
   waitForIcebergTable,
 } from "./with-table.ts";
 
-interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeTopicsFilters, IcebergTableOptions {
+interface TopicsOptions
+  extends Omit<ClusterOptions, "commandConfig">,
+    DescribeTopicsFilters,
+    IcebergTableOptions,
+    DryRunOptions {
   readonly topic?: readonly string[];
   readonly topicId?: string;
   readonly partitions?: number;
@@ -51,86 +56,155 @@ const keepForeverConfigs = {
   "segment.ms": "3600000",
 };
 
-const actions = ["list", "describe", "create", "alter", "delete"] as const;
+const catalogFlags = ["--tables-url", "--user", "--password-file"];
+const pageSizeFlag = "--partition-size-limit-per-response";
+const topicArguments = { "[topics...]": "names or patterns" };
+
+const topicOption = (): Option =>
+  option("--topic <name>", "same as the argument; may be repeated", collectRepeatedOption);
+const selectionOptions = (): Option[] => [
+  topicOption(),
+  option("--topic-id <id>", "the topic id"),
+  option("--if-exists", "ignore missing topics"),
+  option("--exclude-internal", "without internal topics"),
+];
+const layoutOptions = (): Option[] => [
+  option("--partitions <number>", "the number of partitions", parseWholeNumber),
+  option("--replica-assignment <list>", "the brokers of each partition, such as 1:2,2:3"),
+  option("--keep-forever", "keep all records, those of the last day on the brokers and older ones in remote storage"),
+];
+const filterOptions = (): Option[] => [
+  option("--topics-with-overrides", "only topics with configuration overrides"),
+  option("--unavailable, --unavailable-partitions", "only partitions without a leader"),
+  option("--under-replicated, --under-replicated-partitions", "only partitions with out-of-sync replicas"),
+  option(
+    "--under-min-isr, --under-min-isr-partitions",
+    "only partitions with fewer in-sync replicas than min.insync.replicas",
+  ),
+  option("--at-min-isr, --at-min-isr-partitions", "only partitions with exactly min.insync.replicas in-sync replicas"),
+  option("--exit-code", "with --under-replicated and similar filters: exit with code 1 if a partition matches"),
+];
 
 export function defineCommand(command: Command, terminal: Terminal): void {
-  addCommandActions(command, actions, { asFlags: true });
-  command
-    .option("--topic <name>", "the topic, or a pattern except for create", collectRepeatedOption)
-    .option("--topic-id <id>", "describe: the topic id")
-    .option("--partitions <number>", "create, alter: the number of partitions", parseWholeNumber)
-    .option("--replication-factor <number>", "create: the number of replicas", parseWholeNumber)
-    .option("--replica-assignment <list>", "create, alter: the brokers of each partition, such as 1:2,2:3")
-    .option("--config <key=value>", "create: a topic setting; may be repeated", collectRepeatedOption)
-    .option(
-      "--keep-forever",
-      "create, alter: keep all records, those of the last day on the brokers and older ones in remote storage",
-    )
-    .option("--delete-config <key>", "not supported: use `samsa configs`", collectRepeatedOption)
-    .option("--if-exists", "alter, delete, describe: ignore missing topics")
-    .option("--if-not-exists", "create: ignore existing topics")
-    .option("--exclude-internal", "without internal topics")
-    .option("--topics-with-overrides", "describe: only topics with configuration overrides")
-    .option("--unavailable, --unavailable-partitions", "only partitions without a leader")
-    .option("--under-replicated, --under-replicated-partitions", "only partitions with out-of-sync replicas")
-    .option(
-      "--under-min-isr, --under-min-isr-partitions",
-      "only partitions with fewer in-sync replicas than min.insync.replicas",
-    )
-    .option(
-      "--at-min-isr, --at-min-isr-partitions",
-      "only partitions with exactly min.insync.replicas in-sync replicas",
-    )
-    .option("--exit-code", "with --under-replicated and similar filters: exit with code 1 if a partition matches")
-    .option("--partition-size-limit-per-response <number>", "ignored", parseWholeNumber);
-  addIcebergTableOptions(command);
+  const onTopics =
+    (work: typeof create) =>
+    (names: readonly string[], options: TopicsOptions): Promise<void> => {
+      if (options.deleteConfig !== undefined)
+        throw new StartError(
+          "--delete-config is not supported; use samsa configs alter topic NAME --delete-config KEY",
+        );
+      if (options.exitCode === true && !hasDescribeFilter(options))
+        throw new StartError("--exit-code requires a filter, such as --under-replicated.");
+      return withAdmin(options, (admin) => work(terminal, admin, [...(options.topic ?? []), ...names], options));
+    };
+  command.addOption(
+    option("--delete-config <key>", "not supported: use `samsa configs`", collectRepeatedOption).hideHelp(),
+  );
   addClusterOptions(command);
   addOutputOptions(command);
-  command.action(async (words: readonly string[], options: TopicsOptions) => {
-    const { action, names } = parseAction(command, actions, words);
-    const requested = [...(options.topic ?? []), ...names];
-    if (options.deleteConfig !== undefined)
-      throw new StartError("--delete-config is not supported; use samsa configs alter topic NAME --delete-config KEY");
-    if (options.exitCode === true && !hasDescribeFilter(options))
-      throw new StartError("--exit-code requires a filter, such as --under-replicated.");
-    await withAdmin(options, async (admin) => {
-      if (action === "create") await create(terminal, admin, requested, options);
-      else if (action === "alter") await alter(terminal, admin, requested, options);
-      else if (action === "delete") await remove(terminal, admin, requested, options);
-      else
-        await show(
-          terminal,
-          admin,
-          { action: action ?? (hasDescribeFilter(options) ? "describe" : undefined), requested },
-          options,
-        );
-    });
+  defineActions<TopicsOptions>(command, terminal, {
+    hasKafkaFlags: true,
+    withoutAction: {
+      options: [...selectionOptions(), ...filterOptions()],
+      example: "samsa topics --under-replicated",
+      run: onTopics(show("overview")),
+    },
+    actions: {
+      list: {
+        description: "print the names of topics",
+        arguments: topicArguments,
+        options: selectionOptions(),
+        example: "samsa topics list --exclude-internal",
+        refuses: filterOptions().map(({ long = "" }) => long),
+        run: onTopics(show("list")),
+      },
+      describe: {
+        description: "show the partitions, replicas and settings of topics",
+        arguments: topicArguments,
+        options: [
+          ...selectionOptions(),
+          ...filterOptions(),
+          option(`${pageSizeFlag} <number>`, "", parseWholeNumber).hideHelp(),
+        ],
+        example: "samsa topics describe orders",
+        unused: [pageSizeFlag],
+        run: onTopics(show("describe")),
+      },
+      create: {
+        description: "create topics",
+        arguments: { "[topics...]": "the names" },
+        options: [
+          topicOption(),
+          ...layoutOptions(),
+          option("--replication-factor <number>", "the number of replicas", parseWholeNumber),
+          option("--config <key=value>", "a topic setting; may be repeated", collectRepeatedOption),
+          option("--if-not-exists", "ignore existing topics"),
+          ...icebergTableOptions(),
+          dryRunOption(),
+        ],
+        example: "samsa topics create payments --partitions 3 --config retention.ms=86400000",
+        changes: true,
+        tolerates: [...catalogFlags, pageSizeFlag, "--exclude-internal", "--no-table"],
+        unusedWithout: { "--table": catalogFlags },
+        run: onTopics(create),
+      },
+      alter: {
+        description: "add partitions to topics, keep them for ever, or make them tables",
+        arguments: topicArguments,
+        options: [
+          ...selectionOptions(),
+          ...layoutOptions(),
+          ...icebergTableOptions(),
+          option("--no-table", "stop writing to the table; its files remain"),
+          dryRunOption(),
+        ],
+        example: "samsa topics alter payments --partitions 6",
+        changes: true,
+        tolerates: [...catalogFlags, pageSizeFlag],
+        hints: {
+          "--config": "Use samsa configs alter topic NAME KEY=VALUE.",
+          "--replication-factor": "Use samsa reassign --topics NAME --replication-factor NUMBER.",
+        },
+        unusedWith: {
+          "--keep-forever": ["--table", "--no-table", "--latest", "--columns", "--table-name", "--replace-table"],
+        },
+        unusedWithout: { "--table": catalogFlags, "--partitions": ["--replica-assignment"] },
+        run: onTopics(alter),
+      },
+      delete: {
+        description: "delete topics with all their records",
+        arguments: topicArguments,
+        options: [...selectionOptions(), dryRunOption()],
+        example: "samsa topics delete payments",
+        changes: true,
+        tolerates: [...catalogFlags, pageSizeFlag, "--replication-factor"],
+        run: onTopics(remove),
+      },
+    },
   });
 }
 
-async function show(
-  terminal: Terminal,
-  admin: Admin,
-  { action, requested }: { readonly action: "list" | "describe" | undefined; readonly requested: readonly string[] },
-  options: TopicsOptions,
-): Promise<void> {
-  const topics = await existing(admin, requested, options);
-  if (action === "describe") return describeTopics(terminal, admin, topics, options);
-  const rows = topics.map(({ name, isInternal, partitions }) => ({
-    name,
-    isInternal,
-    partitions: partitions.length,
-    replicationFactor: partitions[0]?.replicas.length ?? 0,
-  }));
-  // Scripts for Kafka's tool expect one name per line.
-  const names = () => rows.map(({ name }) => `${name}\n`).join("");
-  const overview = () =>
-    formatTable(rows, {
-      TOPIC: ({ name }) => name,
-      PARTITIONS: ({ partitions }) => partitions,
-      REPLICAS: ({ replicationFactor }) => replicationFactor,
-    });
-  printResult(terminal, options, rows, action === "list" ? names : overview);
+function show(action: "overview" | "list" | "describe"): typeof create {
+  return async (terminal, admin, requested, options) => {
+    const topics = await existing(admin, requested, options);
+    if (action === "describe" || hasDescribeFilter(options) || options.topicsWithOverrides)
+      return describeTopics(terminal, admin, topics, options);
+    const rows = topics.map(({ name, isInternal, partitions }) => ({
+      name,
+      isInternal,
+      partitions: partitions.length,
+      replicationFactor: partitions[0]?.replicas.length ?? 0,
+    }));
+    // Scripts for Kafka's tool expect one name per line.
+    const names = () => rows.map(({ name }) => `${name}\n`).join("");
+    const overview = () =>
+      formatTable(rows, {
+        TOPIC: ({ name }) => name,
+        PARTITIONS: ({ partitions }) => partitions,
+        REPLICAS: ({ replicationFactor }) => replicationFactor,
+      });
+    printResult(terminal, options, rows, action === "list" ? names : overview);
+  };
 }
 
 async function existing(
@@ -142,6 +216,10 @@ async function existing(
   if (topicId !== undefined) {
     const found = all.filter(({ id }) => id === topicId);
     if (found.length === 0 && ifExists !== true) throw new StartError(`No topic has the id ${topicId}.`);
+    if (found.length > 0 && !requested.every((name) => exists(found, name)))
+      throw new StartError(
+        `--topic-id is that of ${found[0]?.name}, but other topics are named. Give only one of them.`,
+      );
     return found;
   }
   const existing = ifExists === true ? requested.filter((name) => exists(all, name)) : requested;
@@ -179,9 +257,17 @@ async function create(
       ...(replicationFactor === undefined ? {} : { replicationFactor }),
       ...(assignments === undefined ? {} : { assignments }),
     })),
+    { validateOnly: options.dryRun === true },
   );
   const counted = outcomes.filter(({ error }) => !(ifNotExists === true && error?.code === "TOPIC_ALREADY_EXISTS"));
   const created = successfulOutcomes(terminal, counted.map(addUnsupportedTableHint));
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      counted,
+      created.map(({ name }) => `create topic ${name}`),
+    );
   printResult(terminal, options, counted, () => created.map(({ name }) => `Created topic ${name}.\n`).join(""));
   if (assignments !== undefined) await keepPlacement(terminal, admin, created);
   if (options.table === true) for (const { name } of created) await addTable(terminal, admin, name, options);
@@ -214,8 +300,16 @@ async function alter(
       // The assignments of existing partitions are only repeated, so they are skipped.
       ...(assignments === undefined ? {} : { assignments: assignments.slice(topic.partitions.length) }),
     })),
+    { validateOnly: options.dryRun === true },
   );
   const altered = successfulOutcomes(terminal, outcomes);
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      outcomes,
+      altered.map(({ name }) => `give topic ${name} ${partitions} partitions`),
+    );
   printResult(terminal, options, outcomes, () =>
     altered.map(({ name }) => `Topic ${name} has ${partitions} partitions.\n`).join(""),
   );
@@ -236,8 +330,19 @@ async function alterTables(
   const names = topics.map(({ name }) => name);
   const change = tableConfigChanges(options, names);
   const earlier = options.table === true && names[0] !== undefined ? await describeTableConfigs(admin, names[0]) : {};
-  const outcomes = await admin.configs.alter(names.map((name) => ({ type: "topic" as const, name, ...change })));
+  const outcomes = await admin.configs.alter(
+    names.map((name) => ({ type: "topic" as const, name, ...change })),
+    { validateOnly: options.dryRun === true },
+  );
   const altered = successfulOutcomes(terminal, outcomes.map(addUnsupportedTableHint));
+  const verb = options.replaceTable ? "replace" : options.table ? "write" : "stop writing";
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      outcomes,
+      altered.map(({ name }) => `${verb} the table of topic ${name}`),
+    );
   if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options, earlier);
   else
     printResult(terminal, options, outcomes, () =>
@@ -269,8 +374,15 @@ async function keepForever(
 ): Promise<void> {
   const topics = await existing(admin, requested, options);
   const changes = topics.map(({ name }) => ({ type: "topic" as const, name, set: keepForeverConfigs }));
-  const outcomes = await admin.configs.alter(changes);
+  const outcomes = await admin.configs.alter(changes, { validateOnly: options.dryRun === true });
   const altered = successfulOutcomes(terminal, outcomes);
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      outcomes,
+      altered.map(({ name }) => `keep topic ${name} for ever`),
+    );
   printResult(terminal, options, outcomes, () =>
     altered.map(({ name }) => `Topic ${name} is kept for ever.\n`).join(""),
   );
@@ -284,6 +396,13 @@ async function remove(
 ): Promise<void> {
   requireArgument(requested[0], "samsa topics delete NAME");
   const topics = await existing(admin, requested, options);
+  if (options.dryRun)
+    return printDryRun(
+      terminal,
+      options,
+      topics.map(({ name }) => ({ name })),
+      topics.map(({ name }) => `delete topic ${name}`),
+    );
   if (topics.length === 0) return printResult(terminal, options, [], () => "");
   const outcomes = await admin.topics.delete(topics.map(({ name }) => name));
   const deleted = successfulOutcomes(terminal, outcomes);

@@ -4,9 +4,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { parseColumnList } from "@samsa/values";
-import { type Command, Option } from "commander";
+import type { Option } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { option } from "../cluster-command/actions.ts";
 import {
   findServer,
   findServerAtAddress,
@@ -38,23 +39,23 @@ const tableKeys = [tableNameKey, tableLatestKey, tableColumnsKey];
 const waitMsMax = 20_000;
 const pollIntervalMs = 100;
 
-export function addIcebergTableOptions(command: Command): void {
-  command
-    .option("--table", "create, alter: the topic is also a table for DuckDB, pandas and Spark")
-    .addOption(new Option("--no-table", "alter: stop writing to the table; its files remain"))
-    .option("--latest", "with --table: only the latest row of each key; a null value deletes it")
-    .option("--columns <types>", "with --table: types of fields, such as 'placed timestamptz, price decimal(10,2)'")
-    .option("--table-name <name>", "with --table: the table name; by default the topic's")
-    .option(
+export function icebergTableOptions(): Option[] {
+  return [
+    option("--table", "the topic is also a table for DuckDB, pandas and Spark"),
+    option("--latest", "with --table: only the latest row of each key; a null value deletes it"),
+    option("--columns <types>", "with --table: types of fields, such as 'placed timestamptz, price decimal(10,2)'"),
+    option("--table-name <name>", "with --table: the table name; by default the topic's"),
+    option(
       "--replace-table",
       "with --table: replace a table that belongs to a deleted topic, or that has other rows or types",
-    )
-    .option("--tables-url <address>", "the address of the tables' catalog; by default that of the cluster")
-    .option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for")
-    .option(
+    ),
+    option("--tables-url <address>", "the address of the tables' catalog; by default that of the cluster"),
+    option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for"),
+    option(
       "--password-file <file>",
       `read the password from the first line of a file; or set ${sidecarServerKinds.tables.passwordVariable}`,
-    );
+    ),
+  ];
 }
 
 /** Returns the topic's configuration. Throws `StartError` if the options contradict each other. */
