@@ -63,7 +63,7 @@ test("each action refuses a surplus argument, or warns of it if it changes nothi
   for (const { command, name, args } of examples) {
     const { registeredArguments: declared } = command;
     if (declared.some(({ variadic, description }) => variadic && description !== "")) continue;
-    const { called, stderr } = await parse([...args, "surplus", ...declared.map(() => "surplus")]);
+    const { called, stderr } = await parse([...args, "--", "surplus", ...declared.map(() => "surplus")]);
     assert.match(stderr, /surplus/, name);
     if (usageOf(command)?.changes) assert.equal(called, undefined, name);
   }
