@@ -71,7 +71,8 @@ export class ContainerVolumes {
   /** Returns the subdirectory to use if the image's own files are in the configured log directory. */
   subdirectoryFor(configured: string): string | undefined {
     const path = resolve(imageWorkingDirectory, configured.trim());
-    if (this.#isFormatted(path) || !this.#exists(`${path}/data`)) return undefined;
+    if (this.#isFormatted(path) || !["data", "kafka/data"].some((name) => this.#exists(`${path}/${name}`)))
+      return undefined;
     const isDefaultKept = path === imageWorkingDirectory && this.#volumeOf(defaultDirectory) !== undefined;
     return isDefaultKept ? defaultDirectory : directoryByMountPoint.get(path);
   }
