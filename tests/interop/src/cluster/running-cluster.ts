@@ -82,6 +82,7 @@ export class RunningCluster {
         "transaction.state.log.num.partitions": "3",
         "transaction.state.log.replication.factor": replicas,
         "transaction.state.log.min.isr": String(Math.min(2, count)),
+        "share.coordinator.state.topic.replication.factor": replicas,
         "min.insync.replicas": String(Math.min(2, count)),
         ...options.properties,
         ...options.propertiesOf?.(id),

@@ -4,11 +4,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { ConnectWorker } from "./workers.ts";
 
-const timeoutMs = 60_000;
 const pollMs = 50;
 
 /** Fails with the difference if the value does not become the expected one. */
-export async function eventuallyEquals(read: () => unknown, expected: unknown): Promise<void> {
+export async function eventuallyEquals(read: () => unknown, expected: unknown, timeoutMs = 60_000): Promise<void> {
   const endMs = Date.now() + timeoutMs;
   for (let value = await read(); !isDeepStrictEqual(value, expected); value = await read()) {
     if (Date.now() > endMs) assert.deepEqual(value, expected);

@@ -10,6 +10,7 @@ import { Kafka, PermanentError, silentLogger } from "@samsa/client";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { type Daemon, startDaemon } from "../processes.ts";
+import { brokerUnderTest } from "../targets.ts";
 
 interface Work {
   readonly number: number;
@@ -17,6 +18,8 @@ interface Work {
 }
 
 const jobCount = 300;
+/** Apache Kafka takes almost a minute on a busy machine. */
+const recoveryMsMax = brokerUnderTest === "samsa" ? 60_000 : 120_000;
 const isHopeless = (number: number): boolean => number % 50 === 0;
 
 const [, , workerBrokers] = process.argv;
@@ -64,7 +67,7 @@ test("with kills of workers and of the leader, each job succeeds or is dead, and
     const printed = lines();
     return ids.filter((id, number) => !isHopeless(number) && !printed.has(`done ${id}`));
   };
-  await eventuallyEquals(unfinished, []);
+  await eventuallyEquals(unfinished, [], recoveryMsMax);
   const waiting = () => queue.counts().then(({ pending, delayed }) => pending + delayed);
   await eventuallyEquals(waiting, 0);
   const dead = new Set<string>();
