@@ -192,6 +192,7 @@ export class Kafka {
       deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record, settings.group),
       closed: (part: Part) => {
         this.#consumers.delete(part);
+        this.#parts.delete(part);
         this.#connections.endOf(`consumer ${settings.number}`);
       },
     };
@@ -340,6 +341,14 @@ export class Kafka {
   #deadLetter(topic: string, record: BadRecord, group: string | undefined): Promise<void> {
     this.#deadLetters ??= new DeadLetterWriter(this.#cluster, this.#logger, this.producer(deadLetterProducerOptions));
     return this.#deadLetters.write(topic, record, group);
+  }
+
+  /**
+   * Keeps the consumer open while `close` waits for handlers, because they may wait for its records.
+   * @internal
+   */
+  closeAfterHandlers(consumer: Part): void {
+    if (this.#consumers.delete(consumer)) this.#parts.add(consumer);
   }
 
   /** A job that closes the client does not wait for its own worker. */

@@ -154,6 +154,7 @@ function settingsOf(
     ["controller.quorum.voters", `${nodeId}@127.0.0.1:0`],
     ["log.dirs", directory],
     ["group.initial.rebalance.delay.ms", "0"],
+    ["group.streams.initial.rebalance.delay.ms", "0"],
     // Tests rely on the replicas that they have assigned.
     ["samsa.balancer.enable", "false"],
     ...serverDefinitions.map((server) => [serverAddressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),

@@ -9,14 +9,16 @@ import {
 import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
+import { findFailedCommand } from "../event-sourcing/failed-commands.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
+import { transactionalIdOf } from "../group/dead-instances.ts";
 import { fetchTargetTasks } from "../group/describe-group.ts";
 import { GroupStatusHandler } from "../group/group-statuses.ts";
+import type { InstanceLock } from "../group/instance-locks.ts";
 import { KeyLocator } from "../group/key-locator.ts";
 import { createStreamsMembership } from "../group/streams-membership.ts";
-import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import type { StepError } from "../runtime/step-error.ts";
@@ -24,7 +26,7 @@ import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
-import { handleBadRecord } from "./bad-records.ts";
+import { handleBadRecord, isStorageError } from "./bad-records.ts";
 import { AddedPartitionsCheck, followGlobalTables } from "./follow-global-tables.ts";
 import { ApplicationInstance } from "./instance.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
@@ -43,6 +45,7 @@ export interface ApplicationDependencies {
   readonly settings: RunSettings;
   readonly storage: StateStorage;
   readonly processId: string;
+  readonly lock: InstanceLock | undefined;
 }
 
 export interface TaskStatus {
@@ -50,6 +53,12 @@ export interface TaskStatus {
   readonly name: string;
   /** The number of records that are not processed yet. */
   readonly lag: number;
+}
+
+interface WaitOptions {
+  /** By default there is no time limit. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
 }
 
 const closeTimeoutMs = 30_000;
@@ -77,6 +86,7 @@ export class Application implements AsyncDisposable {
   readonly #statuses: GroupStatusHandler;
   readonly #assignmentCheck: AssignmentCompletenessCheck;
   #mustStopAll = false;
+  #failure: unknown;
   #closing: Promise<void> | undefined;
   /** Rejects the call of `start`; undefined when the application has started. */
   #failStart: ((error: unknown) => void) | undefined;
@@ -88,9 +98,8 @@ export class Application implements AsyncDisposable {
     this.#parts = parts;
     const failed = (error: unknown): void => this.#fail(error);
     const wake = (): void => this.#instance.wake();
-    const send = (record: OutgoingRecord): unknown => this.#output.send(record);
     const isExactlyOnce = settings.guarantee === "exactly-once";
-    const transactionalId = `${applicationId}-${processId}`;
+    const transactionalId = transactionalIdOf(applicationId, processId);
     this.#output = isExactlyOnce
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
       : createAtLeastOnceProducer(kafka);
@@ -122,7 +131,7 @@ export class Application implements AsyncDisposable {
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
     this.#addedPartitions = new AddedPartitionsCheck(kafka, logger);
     const refused = new RejectedOutputRecords();
-    const handleFailure = (error: StepError): void => handleBadRecord(error, settings.onBadRecord, { logger, send });
+    const handleFailure = (error: StepError): void => this.#handleFailure(error);
     const opener = new TaskOpener({
       kafka,
       logger,
@@ -283,25 +292,33 @@ export class Application implements AsyncDisposable {
   }
 
   /** Resolves when all tasks of this instance are running. Rejects if the application ends first. */
-  async running(): Promise<void> {
-    for await (const state of this.states()) if (state === "running" || state === "paused") return;
-    await this.ended;
-    throw new KafkaError("CLOSED", "the application is closed");
+  running(options: WaitOptions = {}): Promise<void> {
+    return this.#within(options, "the tasks did not start", async () => {
+      for await (const state of this.states()) if (state === "running" || state === "paused") return;
+      await this.ended;
+      throw new KafkaError("CLOSED", "the application is closed");
+    });
   }
 
   /**
    * Sends a command to a decider of this or another application, and returns the resulting events. Rejects with
    * CommandRefused if the decider refuses it, and with KafkaError if there is no response.
    */
-  send<Id, Command, Event>(
+  async send<Id, Command, Event>(
     to: CommandTarget<Id, Command, Event>,
     id: Id,
     command: Command,
     options?: SendOptions,
   ): Promise<readonly Event[]> {
-    const sender = this.#senders.get(to.name) ?? new CommandSender<unknown, unknown, unknown>(this.#parts.kafka, to);
-    this.#senders.set(to.name, sender);
-    return sender.send(id, command, options) as Promise<readonly Event[]>;
+    try {
+      const sender = this.#senders.get(to.name) ?? new CommandSender<unknown, unknown, unknown>(this.#parts.kafka, to);
+      this.#senders.set(to.name, sender);
+      return (await sender.send(id, command, options)) as readonly Event[];
+    } catch (error) {
+      const cause = this.#failure;
+      if (cause === undefined || !KafkaError.is(error) || error.code !== "CLOSED") throw error;
+      throw new KafkaError("CLOSED", `the application has failed: ${messageOf(cause)}`, { cause });
+    }
   }
 
   /**
@@ -318,10 +335,12 @@ export class Application implements AsyncDisposable {
   }
 
   /** Stops all instances of the application, on all machines. Resolves when this one is closed. */
-  async stopAll(): Promise<void> {
-    this.#mustStopAll = true;
-    this.#group.expedite();
-    await this.ended;
+  stopAll(options: WaitOptions = {}): Promise<void> {
+    return this.#within(options, "the application did not stop", () => {
+      this.#mustStopAll = true;
+      this.#group.expedite();
+      return this.ended;
+    });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -339,6 +358,26 @@ export class Application implements AsyncDisposable {
     await Promise.race([failing.promise, following]);
     this.#failStart = undefined;
     this.#instance.start(this.#group);
+  }
+
+  /** Throws if the application must end. */
+  #handleFailure(error: StepError): void {
+    const { topology, settings, logger } = this.#parts;
+    const command = isStorageError(error) ? undefined : findFailedCommand(topology, error);
+    if (command !== undefined && settings.refusesBadCommands)
+      logger.error(`A command is refused: ${error.message}`, { error: error.cause });
+    else handleBadRecord(error, settings.onBadRecord, { logger, send: (record) => this.#output.send(record) });
+    if (command?.response === undefined) return;
+    void this.#output.send(command.response);
+    this.#instance.requestCommit();
+  }
+
+  /** Without options it sets no timer, which would keep the process alive. */
+  async #within({ timeoutMs, signal }: WaitOptions, missing: string, work: () => Promise<void>): Promise<void> {
+    if (timeoutMs === undefined && signal === undefined) return work();
+    const deadline = new Deadline(this.#parts.kafka.cluster.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
+    deadline.check();
+    await deadline.within(work(), missing);
   }
 
   #update(): void {
@@ -366,6 +405,7 @@ export class Application implements AsyncDisposable {
       this.#failStart(error);
       return;
     }
+    this.#failure = error;
     logger.error(`The application failed: ${message}`);
     this.#closing = this.#close(closeTimeoutMs).catch((closing: unknown) =>
       logger.warn("Some resources of the application could not be closed", { error: closing }),
@@ -378,12 +418,13 @@ export class Application implements AsyncDisposable {
 
   /** Closes everything, even if a part fails or takes too long. */
   async #close(timeoutMs: number): Promise<void> {
-    const { kafka, storage } = this.#parts;
+    const { kafka, storage, lock } = this.#parts;
     const { clock } = kafka.cluster.world;
     const deadline = new Deadline(clock, timeoutMs);
     this.#purge.stop();
     this.#queries.close();
     await this.#group.leave(deadline);
+    const hasLeft = !deadline.isOver;
     const stopping = this.#instance.stop();
     await deadline.wait(stopping);
     this.#reader.close();
@@ -394,6 +435,7 @@ export class Application implements AsyncDisposable {
       async () => (deadline.isOver ? kafka.close({ timeoutMs: 0 }) : undefined),
       () => new Deadline(clock, taskCloseMsMax).within(stopping, "the tasks did not end"),
       () => deadline.wait(this.#output.close()),
+      async () => lock?.release(hasLeft),
       () => storage.close(),
       () => kafka.close({ timeoutMs: deadline.leftMs }),
     ];

@@ -23,7 +23,7 @@ export interface BadRecordContext {
 
 /** Throws the error if the application must end: on `stop`, and whenever the disk has failed and not the record. */
 export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
-  if (KafkaError.is(error.cause) && error.cause.code === "KAFKA_STORAGE_ERROR") throw error;
+  if (isStorageError(error)) throw error;
   const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
   if (choice === "stop") throw error;
   if (error.record === undefined) {
@@ -36,6 +36,10 @@ export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { lo
   }
   logger.warn(`A record is sent to the dead letter topic ${choice.deadLetterTopic}: ${error.message}`);
   send(deadLetter(error, error.record, choice.deadLetterTopic));
+}
+
+export function isStorageError({ cause }: StepError): boolean {
+  return KafkaError.is(cause) && cause.code === "KAFKA_STORAGE_ERROR";
 }
 
 /** The headers are those that Kafka Streams adds. */

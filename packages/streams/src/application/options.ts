@@ -20,7 +20,10 @@ export interface RunOptions extends KafkaOptions {
    * `locate`.
    */
   readonly endpoint?: string;
-  /** What to do with a record that cannot be read or processed; `stop` by default. */
+  /**
+   * What to do with a record that cannot be read or processed. By default the application stops, but a decider only
+   * refuses such a command.
+   */
   readonly onBadRecord?: OnBadRecord;
   /** How often progress is committed, in milliseconds; 100 by default. */
   readonly commitIntervalMs?: number;
@@ -70,7 +73,11 @@ const defaults = {
 } as const;
 
 export type RunSettings = InternalRunOptions &
-  Required<Pick<RunOptions, keyof typeof defaults>> & { readonly movedStores: "refuse" | "reset" };
+  Required<Pick<RunOptions, keyof typeof defaults>> & {
+    readonly movedStores: "refuse" | "reset";
+    /** True unless the application has set `onBadRecord`. */
+    readonly refusesBadCommands: boolean;
+  };
 
 /** Kafka allows these characters in topic names, and the id becomes part of some. */
 const applicationIdPattern = /^[a-zA-Z0-9._-]+$/;
@@ -86,7 +93,11 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   // An option that is set to undefined, such as one from a missing environment variable, counts as not set.
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   const { movedStores, ...others } = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
-  const settings: RunSettings = { ...others, movedStores: movedStores === "begin-anew" ? "reset" : movedStores };
+  const settings: RunSettings = {
+    ...others,
+    movedStores: movedStores === "begin-anew" ? "reset" : movedStores,
+    refusesBadCommands: options.onBadRecord === undefined,
+  };
   const { applicationId, commitIntervalMs, transactionTimeoutMs, guarantee } = settings;
   if (!applicationIdPattern.test(applicationId))
     throw new KafkaError(

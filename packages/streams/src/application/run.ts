@@ -1,8 +1,9 @@
 /** Starts an instance of an application. */
 
 import { Kafka, KafkaError } from "@samsa/client";
-import { checkCall, Deadline, loggerFromOptions, pickKafkaOptions } from "@samsa/client/internals";
+import { checkCall, Deadline, loggerFromOptions, pickKafkaOptions, type TopicInfo } from "@samsa/client/internals";
 import type { Builder } from "../dsl/builder.ts";
+import { checkDeciders } from "../event-sourcing/start-checks.ts";
 import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
 import { findMissingTopics } from "../graph/missing-topics.ts";
@@ -10,7 +11,9 @@ import { checkStoresNotRenumbered } from "../graph/renumbered-stores.ts";
 import { splitIntoSubTopologies } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
+import { removeDeadInstances } from "../group/dead-instances.ts";
 import { topologyForHeartbeat } from "../group/heartbeat-topology.ts";
+import { lockInstance } from "../group/instance-locks.ts";
 import { openDiskStorage } from "../state/disk-storage.ts";
 import { createMemoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
@@ -37,11 +40,13 @@ export async function runWithStateStorage(
 ): Promise<Application> {
   const settings = resolveRunSettings(options);
   const { topology } = builder;
-  const [decider] = topology.exactlyOnceSteps;
-  if (decider !== undefined && settings.guarantee !== "exactly-once")
+  const [decider] = topology.deciders;
+  // Without exactly-once, a crash could lose the events of a command that the store already has as decided.
+  const isExactlyOnce = settings.guarantee === "exactly-once";
+  if (decider !== undefined && !isExactlyOnce)
     throw new KafkaError(
       "BAD_OPTION",
-      `the step ${decider} processes commands, which requires { guarantee: "exactly-once" }`,
+      `the step ${decider.name} processes commands, which requires { guarantee: "exactly-once" }`,
     );
   const { applicationId, stateDirectory, startTimeoutMs } = settings;
   const logger = loggerFromOptions(settings);
@@ -50,8 +55,11 @@ export async function runWithStateStorage(
   try {
     const { world } = kafka.cluster;
     const deadline = new Deadline(world.clock, startTimeoutMs);
-    await createTopics(kafka, topology);
-    await checkTopics(kafka, topology, settings, deadline);
+    await createTopics(kafka, topology, startTimeoutMs);
+    const topics = await checkTopics(kafka, topology, settings, deadline);
+    if (kept === undefined)
+      await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
+    await checkDeciders({ kafka, topology, applicationId, topics, logger, deadline });
     const graph = topologyForHeartbeat(topology, applicationId);
     await updateGroupTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
@@ -60,7 +68,8 @@ export async function runWithStateStorage(
     const storage = hasDirectory
       ? await openDiskStorage({ ...world, logger, directory, storesWithoutChangelog })
       : (kept ?? createMemoryStorage());
-    const application = new Application({ kafka, logger, topology, graph, settings, storage, processId });
+    const lock = kept === undefined ? await lockInstance(world.files, settings, processId) : undefined;
+    const application = new Application({ kafka, logger, topology, graph, settings, storage, processId, lock });
     try {
       await application.start();
     } catch (error) {
@@ -75,9 +84,9 @@ export async function runWithStateStorage(
   }
 }
 
-async function createTopics(kafka: Kafka, { topicsToCreate }: Topology): Promise<void> {
+async function createTopics(kafka: Kafka, { topicsToCreate }: Topology, timeoutMs: number): Promise<void> {
   if (topicsToCreate.length === 0) return;
-  for (const { error } of await kafka.admin().topics.create(topicsToCreate))
+  for (const { error } of await kafka.admin().topics.create(topicsToCreate, { timeoutMs }))
     if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
 }
 
@@ -91,14 +100,14 @@ async function checkTopics(
   topology: Topology,
   { applicationId, movedStores }: RunSettings,
   deadline: Deadline,
-): Promise<void> {
+): Promise<ReadonlyMap<string, TopicInfo>> {
   for (;;) {
     const { topics } = await kafka.cluster.allTopics(deadline);
     const missing = findMissingTopics(topology, (topic) => topics.has(topic));
     if (missing.length === 0) {
       if (movedStores === "refuse") checkStoresNotRenumbered(topology, applicationId, new Set(topics.keys()));
       checkCoPartitioning(topology, (topic) => topics.get(topic)?.partitions.length ?? 0);
-      return;
+      return topics;
     }
     const are = missing.length === 1 ? "a topic that is" : "topics that are";
     if (deadline.leftMs <= lookAgainMs)

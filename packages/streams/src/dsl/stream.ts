@@ -108,22 +108,22 @@ export class Stream<Key, Value> {
 
   /**
    * Maps each value with an asynchronous function. Up to `concurrency` calls run at once; calls for the same key run
-   * one after the other, and their results stay in order. A call fails after `timeoutMs`, five minutes by default; with
-   * exactly-once, `transactionTimeoutMs` is the upper limit.
+   * one after the other, and their results stay in order. A call fails after `handlerTimeoutMs` or its alias
+   * `timeoutMs`, five minutes by default; with exactly-once, `transactionTimeoutMs` is the upper limit.
    */
   mapAsync<Result>(
     map: MapAsyncOperatorOptions<Key, Value, Result>["map"],
     options: Typed<Key, Result> &
       Pick<MapAsyncOperatorOptions<Key, Value, Result>, "concurrency"> &
-      Partial<Pick<MapAsyncOperatorOptions<Key, Value, Result>, "timeoutMs">>,
+      Partial<Pick<MapAsyncOperatorOptions<Key, Value, Result>, "timeoutMs">> & { readonly handlerTimeoutMs?: number },
   ): Stream<Key, Result> {
-    const { concurrency, timeoutMs = asyncCallTimeoutMs } = options;
-    checkWholeNumbers({ concurrency, timeoutMs }, 1);
+    const { concurrency, timeoutMs = asyncCallTimeoutMs, handlerTimeoutMs = timeoutMs } = options;
+    checkWholeNumbers({ concurrency, timeoutMs, handlerTimeoutMs }, 1);
     const keyType = withDefaultType(options.key ?? this.#step.key, "key", "mapAsync", this.#topology);
     const name = this.#addProcessor(
       "KSTREAM-PROCESSOR-",
       options,
-      mapAsyncOperator({ map, concurrency, timeoutMs, keyType }),
+      mapAsyncOperator({ map, concurrency, timeoutMs: handlerTimeoutMs, keyType }),
     );
     return this.#next({ ...this.#step, name, key: keyType, value: options.value });
   }

@@ -34,3 +34,32 @@ export function decodeCommandResponse(bytes: Buffer): CommandResponse {
   checkNoTrailingBytes(reader);
   return { events };
 }
+
+/** The header with the details of a refusal. They are not in the value, which earlier releases must be able to read. */
+export const refusalHeader = "refusal";
+
+export interface RefusalDetails {
+  readonly code?: string | number;
+  readonly isUnexpected?: boolean;
+}
+
+/** Returns undefined if there are no details. */
+export function encodeRefusalDetails(error: unknown, isUnexpected: boolean): Buffer | undefined {
+  const code = codeOf(error);
+  return code === undefined && !isUnexpected ? undefined : Buffer.from(JSON.stringify({ code, isUnexpected }));
+}
+
+export function decodeRefusalDetails(header = "{}"): RefusalDetails {
+  try {
+    const details: RefusalDetails = JSON.parse(header);
+    const code = codeOf(details);
+    return { ...(code !== undefined && { code }), ...(details.isUnexpected === true && { isUnexpected: true }) };
+  } catch {
+    return {};
+  }
+}
+
+function codeOf(error: unknown): string | number | undefined {
+  const { code }: { readonly code?: unknown } = Object(error);
+  return typeof code === "string" || typeof code === "number" ? code : undefined;
+}

@@ -80,6 +80,44 @@ test("an event sourcing command that is sent twice with the same id is executed 
   assert.deepEqual(counts, [5, 6]);
 });
 
+test("concurrent calls with one commandId share the result of their aggregate, and each has its own signal", async () => {
+  const cancel = new AbortController();
+  const options = { commandId: "concurrent" };
+  const aborted = application.send(target, "one", 5, { ...options, signal: cancel.signal });
+  const calls = [application.send(target, "one", 5, options), application.send(target, "one", 6, options)];
+  calls.push(application.send(target, "other", 7, options));
+  cancel.abort();
+  await assert.rejects(aborted, { code: "ABORTED" });
+  assert.deepEqual(await Promise.all(calls), [[5], [5], [7]]);
+  assert.equal(await application.read({ store: "counters-states" }).get("one"), 5);
+});
+
+test("a command that is aborted while its sender connects is not sent", async () => {
+  const sender = new CommandSender(kafka, target);
+  const cancel = new AbortController();
+  const aborted = sender.send("aborted", 5, { signal: cancel.signal });
+  cancel.abort();
+  await assert.rejects(aborted, { code: "ABORTED" });
+  await sender.send("aborted", 1);
+  assert.equal(await application.read({ store: "counters-states" }).get("aborted"), 1);
+});
+
+test("a consumer's handler gets the response to its command while the client closes", async () => {
+  await kafka.producer().send("requests", { value: "one" });
+  const closing = new Kafka({ brokers: node.bootstrapServers });
+  const sender = new CommandSender(closing, target);
+  await sender.send("closing", 1);
+  const started = Promise.withResolvers<void>();
+  let events: readonly number[] = [];
+  const running = closing.consumer({ group: "requests", topics: "requests", from: "earliest" }).run(async () => {
+    started.resolve();
+    events = await sender.send("closing", 2);
+  });
+  await started.promise;
+  await Promise.all([closing.close(), running]);
+  assert.deepEqual(events, [2]);
+});
+
 test("sending an event sourcing command fails if no application responds", async () => {
   const nobody = new CommandSender(kafka, { name: "nobody", types });
   await assert.rejects(nobody.send("a", 1), {

@@ -1,11 +1,11 @@
 /**
  * Sends commands and receives their responses. It needs a client, but not the application: any service can send.
  *
- * Responses arrive through a topic. Each sender reads one of its partitions, and sends a key with each command that leads
- * the response there.
+ * Responses arrive through a topic. Each sender reads one of its partitions, and sends a new key with each command that
+ * leads the response there.
  */
 
-import { type Consumer, type Kafka, KafkaError, type Producer, type ValueType } from "@samsa/client";
+import { type Consumer, type Kafka, KafkaError, type Producer, text, type ValueType } from "@samsa/client";
 import {
   checkCall,
   Deadline,
@@ -14,7 +14,12 @@ import {
   murmur2PartitionForKey,
 } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
-import { type CommandResponse, decodeCommandResponse } from "./command-response.ts";
+import {
+  type CommandResponse,
+  decodeCommandResponse,
+  decodeRefusalDetails,
+  refusalHeader,
+} from "./command-response.ts";
 import { commandIdHeader, type DeciderTypes, replyToHeader } from "./decide-commands.ts";
 import { deciderTopicNames } from "./topics.ts";
 
@@ -27,6 +32,10 @@ export interface CommandTarget<Id, Command, Event> {
 /** The decider has refused the command. Nothing has changed. */
 export class CommandRefused extends Error {
   override readonly name = "CommandRefused";
+  /** The `code` of the decider's error. */
+  declare readonly code?: string | number;
+  /** True for a failure instead of a decision, such as a TypeError or an invalid state. The application has logged it. */
+  declare readonly isUnexpected?: boolean;
 }
 
 export interface SendOptions {
@@ -50,14 +59,18 @@ const responseType: ValueType<CommandResponse> = {
   decode: decodeCommandResponse,
 };
 
+interface ResponsePartition {
+  readonly partition: number;
+  readonly partitionCount: number;
+}
+
 export class CommandSender<Id, Command, Event> {
   readonly #kafka: Kafka;
   readonly #target: CommandTarget<Id, Command, Event>;
   readonly #producer: Producer<Id, Command>;
-  /** The callers that wait for a response, by the id of their command. */
-  readonly #waiting = new Map<string, PromiseWithResolvers<CommandResponse>>();
-  /** Resolves with the key that leads responses to this sender. */
-  #listening: Promise<string> | undefined;
+  /** The callers that wait for their events, by the key of their response. */
+  readonly #waiting = new Map<string, PromiseWithResolvers<readonly Buffer[]>>();
+  #listening: Promise<ResponsePartition> | undefined;
 
   constructor(kafka: Kafka, target: CommandTarget<Id, Command, Event>) {
     checkCall(functions["new CommandSender"], [kafka, target]);
@@ -72,35 +85,53 @@ export class CommandSender<Id, Command, Event> {
    */
   async send(id: Id, command: Command, options: SendOptions = {}): Promise<readonly Event[]> {
     const { timeoutMs = timeoutMsByDefault, signal, commandId = this.#newId() } = options;
-    if (this.#waiting.has(commandId))
-      throw new KafkaError(
-        "BAD_OPTION",
-        `the command ${commandId} is already in progress: await it, or use another commandId`,
-      );
+    const { name, types } = this.#target;
     const deadline = new Deadline(this.#kafka.cluster.world.clock, timeoutMs, signal);
+    const missing = `${name} did not respond to the command ${commandId}`;
+    const key = this.#newKey(await this.#responsePartition(deadline, missing));
     deadline.check();
-    const response = Promise.withResolvers<CommandResponse>();
-    this.#waiting.set(commandId, response);
+    const response = Promise.withResolvers<readonly Buffer[]>();
+    this.#waiting.set(key, response);
     try {
-      const responding = Promise.all([response.promise, this.#sent(id, command, commandId)]);
-      const [reply] = await deadline.within(
-        responding,
-        `${this.#target.name} did not respond to the command ${commandId}`,
-      );
-      if ("refusal" in reply) throw new CommandRefused(reply.refusal);
-      return reply.events.map((event) => this.#target.types.event.decode(event));
+      const record = { key: id, value: command, headers: { [commandIdHeader]: commandId, [replyToHeader]: key } };
+      const sent = this.#producer.send(deciderTopicNames(name).commands, record, signal && { signal });
+      const decoded = response.promise.then((events) => Promise.all(events.map(decode)));
+      const [events] = await deadline.within(Promise.all([decoded, sent]), missing);
+      return events;
     } finally {
-      this.#waiting.delete(commandId);
+      this.#waiting.delete(key);
+    }
+
+    async function decode(event: Buffer): Promise<Event> {
+      await types.event.prepare?.(event);
+      return types.event.decode(event);
     }
   }
 
-  async #sent(id: Id, command: Command, commandId: string): Promise<void> {
-    this.#listening ??= this.#listen();
-    const headers = { [commandIdHeader]: commandId, [replyToHeader]: await this.#listening };
-    await this.#producer.send(deciderTopicNames(this.#target.name).commands, { key: id, value: command, headers });
+  /** All calls share one attempt, whose timeout may be shorter than theirs. */
+  async #responsePartition(deadline: Deadline, missing: string): Promise<ResponsePartition> {
+    for (;;) {
+      deadline.check();
+      this.#listening ??= this.#listen();
+      const attempt = this.#listening;
+      try {
+        return await deadline.within(attempt, missing);
+      } catch (error) {
+        if (this.#listening === attempt || !KafkaError.is(error) || error.code !== "TIMED_OUT") throw error;
+      }
+    }
   }
 
-  async #listen(): Promise<string> {
+  /** Each call has its own key, because concurrent calls may have the same command id. */
+  #newKey({ partition, partitionCount }: ResponsePartition): string {
+    const prefix = this.#newId();
+    for (let suffix = 0; ; suffix++) {
+      const key = `${prefix}${suffix}`;
+      if (murmur2PartitionForKey(Buffer.from(key), partitionCount) === partition) return key;
+    }
+  }
+
+  async #listen(): Promise<ResponsePartition> {
     try {
       const { cluster } = this.#kafka;
       const deadline = new Deadline(cluster.world.clock, timeoutMsByDefault);
@@ -111,8 +142,8 @@ export class CommandSender<Id, Command, Event> {
           "UNKNOWN_TOPIC_OR_PARTITION",
           `no application processes the commands, because the topic ${topic} does not exist`,
         );
-      const key = this.#newId();
-      const partition = murmur2PartitionForKey(Buffer.from(key), found.partitions.length);
+      const partitionCount = found.partitions.length;
+      const partition = murmur2PartitionForKey(Buffer.from(this.#newId()), partitionCount);
       const how = { isReadCommitted: true, deadline };
       const partitions = await listOffsetsForTimestamp(
         cluster,
@@ -120,8 +151,10 @@ export class CommandSender<Id, Command, Event> {
         listOffsetsTimestamps.latest,
         how,
       );
-      void this.#receiveResponses(this.#kafka.consumer({ partitions, value: responseType, onBadRecord: "skip" }));
-      return key;
+      const responses = this.#kafka.consumer({ partitions, key: text, value: responseType, onBadRecord: "skip" });
+      this.#kafka.closeAfterHandlers(responses);
+      void this.#receiveResponses(responses);
+      return { partition, partitionCount };
     } catch (error) {
       this.#listening = undefined;
       throw error;
@@ -129,11 +162,17 @@ export class CommandSender<Id, Command, Event> {
   }
 
   /** Receives responses until the client is closed. */
-  async #receiveResponses(responses: Consumer<Buffer | null, CommandResponse>): Promise<void> {
+  async #receiveResponses(responses: Consumer<string, CommandResponse>): Promise<void> {
     let failure: unknown = new KafkaError("CLOSED", "the client is closed");
     try {
-      for await (const { headers, value } of responses)
-        this.#waiting.get(String(headers[commandIdHeader]))?.resolve(value);
+      for await (const { key, headers, value } of responses) {
+        const caller = this.#waiting.get(key);
+        if ("events" in value) caller?.resolve(value.events);
+        else
+          caller?.reject(
+            Object.assign(new CommandRefused(value.refusal), decodeRefusalDetails(headers[refusalHeader]?.toString())),
+          );
+      }
     } catch (error) {
       failure = error;
     }

@@ -4,7 +4,6 @@
  */
 
 import { checkCall } from "@samsa/client/internals";
-import { messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { functions } from "../generated/calls.ts";
 
@@ -13,7 +12,7 @@ export interface Decider<Command, Event, State> {
   readonly initial: () => State;
   /**
    * Returns the events that result from a command. If it throws, the command is refused: nothing changes, and the
-   * sender receives the error's message.
+   * sender receives the error's `message` and `code`.
    */
   readonly decide: (command: Command, state: State) => readonly Event[];
   readonly evolve: (state: State, event: Event) => State;
@@ -40,9 +39,15 @@ export function given<Command, Event, State>(
   return { state, when: (command) => requireSynchronous(decider.decide(command, state)) };
 }
 
-export type CommandOutcome<Event, State> =
-  | { readonly events: readonly Event[]; readonly state: State }
-  | { readonly refusal: string };
+export interface Refusal {
+  readonly error: unknown;
+  readonly isUnexpected: boolean;
+}
+
+export type CommandOutcome<Event, State> = { readonly events: readonly Event[]; readonly state: State } | Refusal;
+
+/** The errors that JavaScript itself throws. */
+const bugNames: ReadonlySet<string> = new Set(["TypeError", "ReferenceError", "RangeError", "SyntaxError"]);
 
 /** Only an error from the decider itself refuses the command. Throws if the decider is asynchronous. */
 export function decideCommand<Command, Event, State>(
@@ -51,16 +56,18 @@ export function decideCommand<Command, Event, State>(
   before: State,
 ): CommandOutcome<Event, State> {
   const decided = attempt(() => decider.decide(command, before));
-  if ("refusal" in decided) return decided;
+  if ("error" in decided) return decided;
   const events = requireSynchronous(decided.result);
   const evolved = attempt(() => events.reduce((state, event) => decider.evolve(state, event), before));
-  return "refusal" in evolved ? evolved : { events, state: requireSynchronous(evolved.result) };
+  return "error" in evolved
+    ? { ...evolved, isUnexpected: true }
+    : { events, state: requireSynchronous(evolved.result) };
 }
 
-function attempt<Result>(work: () => Result): { readonly result: Result } | { readonly refusal: string } {
+function attempt<Result>(work: () => Result): { readonly result: Result } | Refusal {
   try {
     return { result: work() };
   } catch (error) {
-    return { refusal: messageOf(error) };
+    return { error, isUnexpected: Error.isError(error) && bugNames.has(error.name) };
   }
 }

@@ -8,6 +8,7 @@ import type { StoreDefinition } from "../stores/store-definition.ts";
 import { StepNameGenerator } from "./names.ts";
 import type {
   CoPartitionedJoin,
+  DeciderDescription,
   GlobalSourceStep,
   RecordPartitioner,
   TimestampExtractor,
@@ -58,7 +59,7 @@ export class TopologyBuilder implements Topology {
   readonly awaitedTables: Map<string, string> = new Map();
   readonly lateListeners: ((reason: string) => void)[] = [];
   readonly topicsToCreate: TopicToCreate[] = [];
-  readonly exactlyOnceSteps: string[] = [];
+  readonly deciders: DeciderDescription[] = [];
   readonly coPartitionedJoins: CoPartitionedJoin[] = [];
   readonly sharedSources: Map<string, string> = new Map();
   /** The repartitions that the application has not requested explicitly. */

@@ -1,7 +1,9 @@
 /** The steps of an application as plain data, with separate tables for their functions. */
 
+import type { EventReplay } from "../event-sourcing/event-replay.ts";
 import type { OperatorFactory } from "../operators/operator.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 
 export interface SourceStep {
@@ -73,6 +75,14 @@ export interface TopicToCreate {
   readonly configs: Readonly<Record<string, string>>;
 }
 
+export interface DeciderDescription {
+  readonly name: string;
+  readonly version: number | undefined;
+  readonly partialStores: readonly string[];
+  /** Starts to compute the states of one partition from its events. */
+  readonly replay: (rows: StoreRows, partition: number) => EventReplay;
+}
+
 export interface Topology {
   /** Each step comes after its parents. */
   readonly steps: readonly TopologyStep[];
@@ -100,8 +110,7 @@ export interface Topology {
   readonly lateListeners: ((reason: string) => void)[];
   /** External topics that the application creates if they are missing. */
   readonly topicsToCreate: readonly TopicToCreate[];
-  /** Steps that can lose data without exactly-once. */
-  readonly exactlyOnceSteps: readonly string[];
+  readonly deciders: readonly DeciderDescription[];
   /** In building order. */
   readonly coPartitionedJoins: readonly CoPartitionedJoin[];
   /**

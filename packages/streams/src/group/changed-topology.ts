@@ -46,7 +46,7 @@ export async function updateGroupTopology(
   if (group.members.length > 0)
     throw new KafkaError(
       "BAD_OPTION",
-      `${change}, but ${group.members.length} of its instances are running with the old topology: stop them first, or use another applicationId`,
+      `${change}, but ${group.members.length} of its instances are running with the old topology: stop them first. A killed instance counts until its session expires, by default for 45 seconds`,
     );
   const taken = findRenumberedTopics(kept, graph);
   if (taken.length > 0 && movedStores === "refuse") throw refusalOf(taken, groupId);

@@ -30,7 +30,7 @@ const fastMs = 200;
  */
 const fastResponsesMax = 50;
 
-const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
+export const streamsHeartbeatApi = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
 
 export interface StreamsMembershipOptions {
   readonly cluster: Cluster;
@@ -79,7 +79,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     },
     async send(member, deadline) {
       const messageOf = member.tracked(() => message(options, member, endpointsEpoch));
-      const response = await cluster.send({ group: groupId }, api, messageOf, { deadline });
+      const response = await cluster.send({ group: groupId }, streamsHeartbeatApi, messageOf, { deadline });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
         wasGraphRefused = true;
         await options.graphRefused(deadline);

@@ -78,7 +78,7 @@ async function runSeed(seed: number): Promise<void> {
     .stream("in", texts)
     .mapAsync(services[0].lookUp, { concurrency, timeoutMs, value: text })
     .flatMapValues((value) => [value, value], texts)
-    .mapAsync(services[1].lookUp, { concurrency, timeoutMs, value: text })
+    .mapAsync(services[1].lookUp, { concurrency, handlerTimeoutMs: timeoutMs, value: text })
     .to("out");
   const sent: string[] = [];
   const clock = new TestClock();

@@ -1,6 +1,6 @@
 /** The interface of a step: an operator handles each record, and its context provides what it may use. */
 
-import type { Clock, Timer } from "@samsa/env";
+import type { Clock, Logger, Timer } from "@samsa/env";
 import type { StreamRecord } from "../records/stream-record.ts";
 
 export interface Operator<Key = unknown, Value = unknown> {
@@ -42,6 +42,7 @@ export interface OperatorContext {
   /** The current wall-clock time. */
   readonly nowMs: number;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** The upper limit for the timeout of an asynchronous call, whatever the step's own timeout is. */
   readonly callMsMax: number;
   /** How often a step checks, by the clock, for results that are due. 0: with each record. */

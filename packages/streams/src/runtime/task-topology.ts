@@ -200,6 +200,7 @@ export class TaskTopology {
     return {
       partition,
       clock,
+      logger,
       callMsMax,
       emitIntervalMs,
       get origin() {

@@ -122,6 +122,10 @@ export class DiskTaskState implements TaskState {
     return isReplaced;
   }
 
+  changelogIdOf(store: string): string | undefined {
+    return this.#changelogIds.get(store);
+  }
+
   /** Drops the rows of all other stores from the disk at once. Must be called before a store is opened. */
   async clearExcept(kept: readonly string[]): Promise<void> {
     const { environment } = this.#options;

@@ -35,6 +35,8 @@ export interface TaskState {
    * with another id, it clears the store and returns true.
    */
   bindToChangelog?(store: string, topicId: string): boolean;
+  /** Returns the id that `bindToChangelog` has noted. */
+  changelogIdOf?(store: string): string | undefined;
   /** Writes the committed rows to disk, and drops the others. */
   close(): Promise<void>;
 }

@@ -1,8 +1,15 @@
 /** Opens the tasks that the group assigns to an instance. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, type PartitionReader } from "@samsa/client/internals";
-import type { Logger } from "@samsa/env";
+import {
+  Deadline,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
+  type PartitionReader,
+} from "@samsa/client/internals";
+import type { Logger, Timer } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
+import { deletedEventsError } from "../../event-sourcing/event-replay.ts";
+import { deciderStepNames, deciderTopicNames } from "../../event-sourcing/topics.ts";
 import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
 import { splitIntoSubTopologies } from "../../graph/sub-topologies.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
@@ -22,6 +29,7 @@ import { StoreRestorer, type StoreToRestore } from "./store-restorer.ts";
 
 /** A smaller difference may come from the senders' clocks. */
 const aheadMsMax = 60 * 60 * 1000;
+const progressIntervalMs = 10_000;
 
 export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly kafka: Kafka;
@@ -51,7 +59,7 @@ export class TaskOpener {
 
   /** Resolves when the task can continue where its last owner stopped. `kept` has its stores if they are still open. */
   async openActive(assigned: AssignedTask, signal: AbortSignal, kept?: TaskState): Promise<ActiveTask> {
-    const { kafka, logger, storage, reader, startOffsets, wake } = this.#options;
+    const { logger, storage, reader, startOffsets, wake } = this.#options;
     const { partition } = assigned;
     const name = formatTaskId(assigned);
     const steps = this.#stepsOf(assigned);
@@ -64,7 +72,7 @@ export class TaskOpener {
       // changelogs final.
       const from = await startOffsets.of(task.topics, partition, signal);
       const copy = await this.#beginRestore(state, stores, partition, signal);
-      await copy.finish(kafka, partition, signal);
+      await this.#finishRestore(copy, assigned, signal);
       if (stores.some((store) => (state.positionOf(store.name) ?? 0) > 0)) this.#warnOfMissingOffsets(name, from);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
@@ -125,15 +133,52 @@ export class TaskOpener {
   ): Promise<StoreRestorer> {
     const { kafka, followers, logger } = this.#options;
     const deadline = new Deadline(kafka.cluster.world.clock, taskOpenTimeoutMs, signal);
-    for (const { name, definition, changelog } of stores) {
+    for (const store of stores) {
+      const { name, definition, changelog, decider } = store;
       const { id } = await kafka.cluster.topic(changelog, deadline);
       state.openRows(name, definition);
-      if (id !== zeroUuid && state.bindToChangelog?.(name, id))
+      if (decider !== undefined)
+        await this.#bindSnapshot(state, store, `${id} version ${decider.version}`, partition, deadline);
+      else if (id !== zeroUuid && state.bindToChangelog?.(name, id))
         logger.warn(`The state of the store ${name} belongs to an earlier topic: restoring it from ${changelog}`, {
           partition,
         });
     }
     return StoreRestorer.begin(followers, state, stores, partition, signal);
+  }
+
+  /** The snapshot of another version is dropped only if the events can replace it. */
+  async #bindSnapshot(
+    state: TaskState,
+    { name, changelog: topic }: StoreToRestore,
+    snapshotId: string,
+    partition: number,
+    deadline: Deadline,
+  ): Promise<void> {
+    if (state.changelogIdOf?.(name) === snapshotId) return;
+    const { kafka, logger } = this.#options;
+    const how = { isReadCommitted: false, deadline };
+    const starts = await listOffsetsForTimestamp(
+      kafka.cluster,
+      [{ topic, partition }],
+      listOffsetsTimestamps.earliest,
+      how,
+    );
+    for (const { offset } of starts) if (offset > 0) throw deletedEventsError(topic, partition, offset);
+    logger.info(`The store ${name} is computed from all events of ${topic}-${partition}`);
+    state.clear(name);
+    state.bindToChangelog?.(name, snapshotId);
+  }
+
+  async #finishRestore(copy: StoreRestorer, assigned: AssignedTask, signal: AbortSignal): Promise<void> {
+    const { kafka, logger } = this.#options;
+    const { clock } = kafka.cluster.world;
+    const logProgress = (): void => {
+      logger.info(`Task ${formatTaskId(assigned)} is restoring its stores`, { restored: copy.applied, left: copy.lag });
+      timer = clock.setTimer(progressIntervalMs, logProgress);
+    };
+    let timer: Timer = clock.setTimer(progressIntervalMs, logProgress);
+    await copy.finish(kafka, assigned.partition, signal).finally(() => timer.cancel());
   }
 
   #barrierOf(topics: readonly string[], partition: number): RepartitionedTableBarrierOptions | undefined {
@@ -156,9 +201,13 @@ export class TaskOpener {
   #storesOf(steps: readonly TopologyStep[]): StoreToRestore[] {
     const { topology, applicationId } = this.#options;
     const names = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
-    return [...names].flatMap((name) => {
+    return [...names].flatMap((name): StoreToRestore[] => {
       const definition = topology.stores.get(name);
-      if (definition === undefined || definition.changelog === false) return [];
+      if (definition === undefined) return [];
+      const decider = topology.deciders.find((each) => deciderStepNames(each.name).stateStore === name);
+      if (decider?.version !== undefined)
+        return [{ name, definition, changelog: deciderTopicNames(decider.name).events, decider }];
+      if (definition.changelog === false) return [];
       return [{ name, definition, changelog: changelogTopicName(applicationId, name) }];
     });
   }

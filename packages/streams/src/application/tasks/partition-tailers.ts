@@ -29,7 +29,7 @@ export interface TailedPartition {
    * Called when the records at the current position no longer exist. Everything applied so far is then invalid, and the
    * copy starts again.
    */
-  readonly truncated: () => void;
+  readonly truncated: (startOffset: number) => void;
   /** Replaces the warning about a changelog that precedes `truncated`. */
   readonly restartWarning?: string;
 }
@@ -85,8 +85,7 @@ export class PartitionTailers {
       resume: () => this.#schedule(),
       failed: this.#failed,
       remove: () => {
-        this.#followers.delete(state);
-        this.#reader.remove(state);
+        if (this.#followers.delete(state)) this.#reader.remove(state);
       },
     });
     this.#followers.set(state, follower);
@@ -199,6 +198,7 @@ class OneFollower implements PartitionTailer {
   }
 
   close(): void {
+    this.#preparing = undefined;
     this.#hooks.remove();
     for (const { resolve } of this.#waiting.splice(0)) resolve();
   }
@@ -213,8 +213,8 @@ class OneFollower implements PartitionTailer {
   /** Clears everything and continues at the offset. `end` replaces the awaited ends, which the log may never reach. */
   beginAt(offset: number, end: number): void {
     this.#waiting = this.#waiting.map(({ resolve }) => ({ offset: end, resolve }));
+    this.followed.truncated(offset);
     this.#isRestarting = false;
-    this.followed.truncated();
     this.#preparing = undefined;
     this.#state.seek(offset);
     this.#position = offset;
@@ -230,12 +230,22 @@ class OneFollower implements PartitionTailer {
         this.#applyWhenPrepared(record, preparing);
         break;
       }
-      if (record !== undefined) this.followed.apply(record);
+      if (record !== undefined) this.#apply(record);
       // At the end of a response the position is after hidden records, such as transaction markers.
       this.#position = record === undefined ? this.#state.progress.doneOffset : record.offset + 1;
     }
     if (this.#waiting.length > 0) this.#resolveReached();
     return this.#state.hasReady && this.#preparing === undefined;
+  }
+
+  /** After an error nothing more is applied, because the copy would lack this record. */
+  #apply(record: RawRecord): void {
+    try {
+      this.followed.apply(record);
+    } catch (error) {
+      this.#hooks.remove();
+      throw error;
+    }
   }
 
   #applyWhenPrepared(record: RawRecord, preparing: Promise<unknown>): void {
@@ -245,7 +255,7 @@ class OneFollower implements PartitionTailer {
         // The copy may have been restarted from the beginning in the meantime.
         if (this.#preparing !== record) return;
         this.#preparing = undefined;
-        this.followed.apply(record);
+        this.#apply(record);
         this.#position = record.offset + 1;
         this.#resolveReached();
         this.#hooks.resume();

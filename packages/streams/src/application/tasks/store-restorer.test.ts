@@ -1,7 +1,8 @@
 /** Copies of stores end with their tasks, and take little memory. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { text } from "@samsa/client";
+import { int64, text } from "@samsa/client";
+import { Builder } from "../../dsl/builder.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { InMemoryTaskState } from "../../stores/memory/memory-storage.ts";
 import type { TaskState } from "../../stores/task-state.ts";
@@ -44,6 +45,37 @@ test("restoring large rows from a changelog commits the state store before the r
   state.abort();
   assert(state.openRows("one", definition).approximateCount > 0);
   copy.close();
+});
+
+test("a snapshot that is committed during a replay has exactly the events before its position", async () => {
+  // Commands have three events each, so some commits fall between them.
+  const complete = { ...int64, encode: (count: number) => (count % 3 === 0 ? int64.encode(count) : assert.fail()) };
+  for (const type of [int64, complete]) {
+    const builder = new Builder();
+    const counter = { initial: () => 0, decide: () => [], evolve: (count: number) => count + 1 };
+    builder.decider("counts", counter, { id: text, command: text, event: text, state: type }, { version: 1 });
+    const stores = builder.topology.deciders.map((decider) => ({
+      name: "one",
+      definition,
+      changelog: "events",
+      decider,
+    }));
+    const state = new InMemoryTaskState();
+    const tailer = { ...follower };
+    const followed: TailedPartition[] = [];
+    const follow = async (each: TailedPartition): Promise<PartitionTailer> => {
+      followed.push(each);
+      return tailer;
+    };
+    await StoreRestorer.begin({ follow } as PartitionTailers, state, stores, 0, new AbortController().signal);
+    const key = Buffer.from("a");
+    const event = { key, value: Buffer.alloc(1024 * 1024), timestamp: 0, leaderEpoch: 0, headers: undefined };
+    for (; tailer.position < 10; tailer.position++)
+      followed[0]?.apply({ ...event, timestampType: "create", offset: tailer.position });
+    state.abort();
+    const row = state.openRows("one", definition).get(key) ?? assert.fail();
+    assert.equal(int64.decode(row.value), state.positionOf("one"));
+  }
 });
 
 test("a streams task that is revoked while its restore starts leaves no changelog reader running", async () => {

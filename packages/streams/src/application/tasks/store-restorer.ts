@@ -3,6 +3,8 @@
  */
 import type { Kafka } from "@samsa/client";
 import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps } from "@samsa/client/internals";
+import { deletedEventsError, type EventReplay } from "../../event-sourcing/event-replay.ts";
+import type { DeciderDescription } from "../../graph/topology.ts";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
 import { restoreRowFromChangelog } from "../../stores/store-definition.ts";
 import type { TaskState } from "../../stores/task-state.ts";
@@ -17,6 +19,8 @@ export interface StoreToRestore {
   readonly name: string;
   readonly definition: StoreDefinition;
   readonly changelog: string;
+  /** Set for the states of a decider with a version, whose events are the changelog. */
+  readonly decider?: DeciderDescription;
 }
 
 /**
@@ -29,6 +33,7 @@ const bytesPerCommit = 8 * 1024 * 1024;
 export class StoreRestorer {
   readonly #state: TaskState;
   readonly #followers = new Map<StoreToRestore, PartitionTailer>();
+  readonly #replays = new Map<string, EventReplay>();
   #isClosed = false;
   #recordsToCommit = 0;
   #bytesToCommit = 0;
@@ -74,6 +79,7 @@ export class StoreRestorer {
     try {
       await this.#reachEnds(kafka, partition, signal);
       signal.throwIfAborted();
+      for (const replay of this.#replays.values()) replay.checkComplete();
     } finally {
       signal.removeEventListener("abort", giveUp);
       this.close();
@@ -108,27 +114,38 @@ export class StoreRestorer {
 
   #follow(
     followers: PartitionTailers,
-    { name, definition, changelog }: StoreToRestore,
+    { name, definition, changelog, decider }: StoreToRestore,
     partition: number,
     signal: AbortSignal,
   ): Promise<PartitionTailer> {
     const rows = this.#state.openRows(name, definition);
     const restore = definition.restore ?? restoreRowFromChangelog;
+    if (decider !== undefined) this.#replays.set(name, decider.replay(rows, partition));
     const followed: TailedPartition = {
       topic: changelog,
       partition,
-      offset: this.#state.positionOf(name),
-      apply: ({ key, value, timestamp, headers }) => {
+      offset: this.#state.positionOf(name) ?? (decider === undefined ? undefined : 0),
+      ...(decider !== undefined && { prepare: (record) => this.#replays.get(name)?.prepare(record) }),
+      apply: (record) => {
+        const { key, value, timestamp, headers } = record;
         // Only other programs write records without a key to a changelog.
         if (key === null) return;
-        restore(rows, { key, value, timestamp, headers: headers?.headers ?? [] });
+        // The position is still before this record, and an event must not be applied twice after a crash.
+        if (this.#recordsToCommit >= recordsPerCommit || this.#bytesToCommit >= bytesPerCommit) this.#commit();
+        if (decider === undefined) restore(rows, { key, value, timestamp, headers: headers?.headers ?? [] });
+        else this.#replays.get(name)?.apply(record);
         this.applied++;
         this.#recordsToCommit++;
         this.#bytesToCommit += key.length + (value?.length ?? 0);
-        if (this.#recordsToCommit >= recordsPerCommit || this.#bytesToCommit >= bytesPerCommit) this.#commit();
       },
       room: () => this.#state.room(),
-      truncated: () => this.#state.clear(name),
+      truncated: (startOffset) => {
+        if (decider !== undefined) {
+          if (startOffset > 0) throw deletedEventsError(changelog, partition, startOffset);
+          this.#replays.set(name, decider.replay(rows, partition));
+        }
+        this.#state.clear(name);
+      },
     };
     return followers.follow(followed, signal);
   }
@@ -136,6 +153,9 @@ export class StoreRestorer {
   #commit(): void {
     this.#recordsToCommit = 0;
     this.#bytesToCommit = 0;
-    this.#state.commit(new Map(Array.from(this.#followers, ([{ name }, { position }]) => [name, position])), true);
+    const positions = new Map<string, number>();
+    for (const [{ name }, { position }] of this.#followers)
+      positions.set(name, this.#replays.get(name)?.unstoredOffset ?? position);
+    this.#state.commit(positions, true);
   }
 }
