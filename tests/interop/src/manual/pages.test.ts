@@ -35,7 +35,15 @@ test("the README links to every page", () => {
 });
 
 test("each guide has tested steps, unless it is listed here", () => {
-  const examplesInOtherTests = ["client", "moving", "streams", "streams-examples", "streams-processors", "testing"];
+  const examplesInOtherTests = [
+    "client",
+    "event-sourcing",
+    "moving",
+    "streams",
+    "streams-examples",
+    "streams-processors",
+    "testing",
+  ];
   const needOtherSystems = ["docker", "platforms", "production", "apache-kafka", "copies"];
   const withoutSteps = ["concepts", "health", "server-access", "streams-running"];
   const runAsDrills = ["standby"];

@@ -24,7 +24,7 @@ export async function compileExamples(options: ExamplesOptions): Promise<string[
   const text = [page].flat().map((each) => readFileSync(join(root, each), "utf8"));
   const blocks = Array.from(text.join("\n").matchAll(/```ts\n(.*?)```/gs), ([, code = ""]) => code);
   const name = `"samsa/${entry}"`;
-  const source = JSON.stringify(join(root, `packages/${entry}/src/index.ts`));
+  const sourceOf = (_: string, part: string): string => JSON.stringify(join(root, `packages/${part}/src/index.ts`));
   const tracing = JSON.stringify(join(root, "packages/client/src/diagnostics/opentelemetry.ts"));
   mkdirSync(join(directory, "node_modules", "@types"), { recursive: true });
   symlinkSync(join(root, "node_modules/@types/node"), join(directory, "node_modules/@types/node"));
@@ -33,7 +33,9 @@ export async function compileExamples(options: ExamplesOptions): Promise<string[
     .filter((code) => code.includes(name))
     .map((code, index) => {
       const file = join(directory, `example-${index}.ts`);
-      const local = code.replaceAll(name, source).replaceAll('"samsa/opentelemetry"', tracing);
+      const local = code
+        .replaceAll(/"samsa\/(client|streams)"/g, sourceOf)
+        .replaceAll('"samsa/opentelemetry"', tracing);
       writeFileSync(file, local.replaceAll("127.0.0.1:9092", bootstrapServers));
       return file;
     });

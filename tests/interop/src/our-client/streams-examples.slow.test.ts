@@ -88,3 +88,16 @@ test("the account example of the streams manual works", async () => {
   const { stdout } = await run(process.execPath, [files[2] ?? ""], { cwd: directory, timeoutMs: 30_000 });
   assert.match(stdout.toString(), /only 500 cents are left\n\{ cents: 500 \}/);
 });
+
+test("the program of the event sourcing guide reads its own write, hands a job over and ends at Ctrl-C", async () => {
+  await using own = await startNode();
+  const place = { bootstrapServers: own.bootstrapServers, directory: join(directory, "guide") };
+  const page = "docs/develop/event-sourcing.md";
+  const [file] = await compileExamples({ ...place, page, entry: "streams", isOneProgram: true });
+  const application = start(file);
+  await application.printed(/NOT_COVERED\n600\n/, 120_000);
+  await using client = new Kafka({ brokers: own.bootstrapServers });
+  await client.admin().groups.caughtUp("notify");
+  assert.equal((await client.queue("notices").counts()).pending, 1);
+  assert.equal(await application.end("SIGINT"), 0, application.output());
+});

@@ -19,7 +19,7 @@ export const clientSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/client/src/queue", "packages/client/src/share-consumer"],
-    [{ name: "queue-kills", needs: ["kafka"], core: true }],
+    [{ name: "queue-kills", needs: ["kafka"], brokers: both, core: true }],
   ),
   ...covering(
     ["packages/client/src/share-consumer"],
@@ -66,6 +66,10 @@ export const clientSuites: readonly Suite[] = [
       { name: "streams-handover", needs: ["java-clients"], brokers: both },
       { name: "streams-mutants", needs: ["java-clients"] },
     ],
+  ),
+  ...covering(
+    ["examples/orders", "packages/streams", "packages/client/src/table"],
+    [{ name: "orders", needs: ["kafka"], brokers: both, core: true }],
   ),
   ...covering(
     ["packages/sql", "packages/servers/src/sql-server"],
