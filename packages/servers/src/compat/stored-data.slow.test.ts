@@ -1,4 +1,4 @@
-/** What earlier releases have stored opens whole. testdata/record.sh writes the files of a release. */
+/** What earlier releases have stored opens whole. Each record.sh in testdata writes the files of a release. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -36,6 +36,10 @@ async function assertRecordsAndOffsets(kafka: Kafka): Promise<void> {
   for await (const { key, value } of kafka.consumer({ topics: "orders", from: "earliest" }))
     if (records.push(`${key} ${JSON.parse(`${value}`).price}`) === 3) break;
   assert.deepEqual(records, ["a 1.5", "b 20", "a 2.25"]);
+}
+
+function readValues(kafka: Kafka, topic: string): Promise<string[]> {
+  return Array.fromAsync(kafka.consumer({ topics: topic, from: "earliest", until: "end" }), ({ value }) => `${value}`);
 }
 
 /** Writes a further record to the table, and returns all rows. */
@@ -107,5 +111,67 @@ for (const archive of globSync("testdata/*.json.gz", { cwd: import.meta.dirname 
     await assertRecordsAndOffsets(kafka);
     assert.deepEqual(await continueTable(kafka, folder, "orders"), rows);
     assert.deepEqual(await continueTable(kafka, folder, "newest"), rows.slice(2));
+  });
+}
+
+for (const archive of globSync("testdata/directories/*.json.gz", { cwd: import.meta.dirname })) {
+  const [release, folder] = [basename(archive, ".json.gz"), unpack(join(import.meta.dirname, archive))];
+  const settings = { ...properties, "log.retention.ms": "-1", "samsa.connect.files": join(folder, "files") };
+  const open = (name: string, servers = {}) =>
+    startNode({ logger: silentLogger, directory: join(folder, name), properties: settings, ...servers });
+  const json = async ({ bootstrapServers }: { bootstrapServers: string }, ...args: string[]) => {
+    const called = samsa(...args, "--json", "--bootstrap-server", bootstrapServers);
+    const { stdout, stderr } = await called.catch((failure) => failure);
+    return JSON.parse(stdout || assert.fail(stderr));
+  };
+
+  test(`an interrupted backup of ${release} continues after its objects, and restores them`, async () => {
+    await using node = await open("source");
+    const { copiedBytes, sizeInBytes } = await json(node, "backup", join(folder, "backup"));
+    assert(sizeInBytes - copiedBytes > 300_000, `${copiedBytes} of ${sizeInBytes} bytes were copied`);
+    await json(node, "restore", join(folder, "backup"), "--topics", "large", "--as", "restored");
+    await using kafka = new Kafka(node.clientOptions);
+    assert.deepEqual(await readValues(kafka, "restored"), ["x".repeat(300_000)]);
+  });
+
+  test(`a queue of ${release} runs its pending, delayed and dead job, but not the finished one`, async (context) => {
+    await using node = await open("source");
+    await using kafka = new Kafka(node.clientOptions);
+    const mails = kafka.queue<string>("mails");
+    assert.deepEqual(await mails.counts(), { pending: 1, delayed: 1, dead: 1 });
+    assert.match(JSON.stringify(await json(node, "queues", "dead", "mails")), /no address/);
+    await mails.redrive();
+    const jobs: string[] = [];
+    void mails.work(({ value }) => jobs.push(value));
+    await context.waitFor(() => assert.deepEqual(jobs.sort(), ["dead", "delayed", "pending"]), { timeout: 60_000 });
+  });
+
+  test(`a standby of ${release} continues its copy, and is promoted with the group's offset`, async () => {
+    await using source = await open("source");
+    await using standby = await open("standby");
+    await using from = new Kafka(source.clientOptions);
+    await using to = new Kafka(standby.clientOptions);
+    assert.equal((await readValues(to, "clicks")).length, 2);
+    assert.partialDeepStrictEqual(await json(standby, "standby"), { topics: [{ name: "clicks" }] });
+    await from.producer().send("clicks", { value: "{}" });
+    await json(standby, "standby", "promote", "--from", source.bootstrapServers, "--topics", "clicks");
+    await to.producer().send("clicks", { value: "own" });
+    assert.deepEqual(await readValues(to, "clicks"), ["oops", '{"page":"home"}', "{}", "own"]);
+    assert.partialDeepStrictEqual(await to.admin().groups.offsets("billing"), [{ offset: 1 }]);
+  });
+
+  test(`the problems of a connector and a query of ${release} stay until they are acknowledged`, async (context) => {
+    await using node = await open("source", { sql: true, connect: true });
+    const expectProblems = (...expected: string[]) =>
+      context.waitFor(
+        async () => {
+          const codes: string[] = (await json(node, "health")).findings.map(({ code }: { code: string }) => code);
+          assert.deepEqual(codes.filter((code) => code.startsWith("records-")).sort(), expected);
+        },
+        { timeout: 60_000 },
+      );
+    await expectProblems("records-missed", "records-skipped");
+    await json(node, "health", "acknowledge", "connector", "saved");
+    await expectProblems("records-skipped");
   });
 }

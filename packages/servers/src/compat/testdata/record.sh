@@ -4,7 +4,7 @@
 # SAMSA is the command of that release. Iceberg's files contain their own paths, so the folder is always the same.
 set -euo pipefail
 exec 3>&1 1>&2
-command=$1 port=$2 folder=/tmp/samsa-release
+command=$1 port=$2 folder=/tmp/samsa-release archive=$(realpath "$(dirname "$0")/archive.sh")
 catalog=http://127.0.0.1:$((port + 2))
 mkdir $folder
 cd $folder
@@ -27,8 +27,4 @@ done
 samsa consume orders --group billing --from-beginning --max-messages 2
 samsa backup backup
 # A copy of the running node's store has journal objects after its checkpoint, as after a kill.
-find store backup -type f | sort | node -e '
-  const { readFileSync } = require("node:fs");
-  const paths = readFileSync(0, "utf8").trim().split("\n");
-  console.log(JSON.stringify(Object.fromEntries(paths.map((path) => [path, readFileSync(path, "base64")]))));
-' | gzip -9n >&3
+"$archive" store backup >&3
