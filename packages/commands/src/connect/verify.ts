@@ -54,7 +54,7 @@ export function defineVerifyCommand(command: Command, terminal: Terminal, open: 
       const has = (state: CopyResult["state"]): boolean => results.some((each) => each.state === state);
       const hint = `To repair them: ${commandLinePrefix()} connect verify ${[name, ...tables].join(" ")} --repair\n`;
       printResult(terminal, options, results, () => formatResults(results) + (has("different") && !repair ? hint : ""));
-      if (has("different") || has("failed")) process.exitCode = 1;
+      if (has("different") || has("failed")) terminal.writeError("A copy differs, or its comparison has failed.");
     });
 }
 

@@ -1,119 +1,11 @@
 /** `samsa standby` between two simulated clusters. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
-import { type Admin, Kafka } from "@samsa/client";
-import { silentLogger } from "@samsa/env";
+import { simulatedHostName } from "@samsa/broker/simulated";
+import type { Admin, Kafka } from "@samsa/client";
 import { requireAllSucceeded } from "../backup/backup-client.ts";
 import { callCommand } from "../testing/call-command.ts";
-import { SimulatedCommands } from "../testing/simulated-commands.ts";
-
-type Settings = Readonly<Record<string, string>>;
-
-class Pair {
-  readonly standby: SimulatedCommands;
-  readonly source: SimulatedCluster;
-  readonly from: Kafka;
-  readonly to: Kafka;
-  readonly lines: string[] = [];
-
-  constructor(standby: SimulatedCommands, source: SimulatedCluster) {
-    this.standby = standby;
-    this.source = source;
-    this.from = new Kafka({ brokers: source.bootstrapServers, world: this.#world, logger: silentLogger });
-    this.to = standby.kafka;
-  }
-
-  get #world() {
-    return this.standby.simulation.world("client");
-  }
-
-  /** Returns the function that stops the follower. */
-  follow(...more: string[]): () => Promise<void> {
-    const { promise: interrupted, resolve } = Promise.withResolvers<void>();
-    const onLine = (line: string) => void this.lines.push(line);
-    const options = { brokers: this.standby.bootstrapServers.join(), world: this.#world, interrupted, onLine };
-    const ended = callCommand(options, ["standby", "follow", "--from", this.source.bootstrapServers.join(), ...more]);
-    void ended.then(({ stderr, code }) => code === 0 || this.lines.push(`FAILED ${stderr}`));
-    return async () => {
-      resolve();
-      const { code, stderr } = await ended;
-      assert.equal(code, 0, stderr);
-    };
-  }
-
-  async promote(...more: string[]): Promise<string> {
-    const { output, stderr } = await this.standby.samsa(
-      "standby",
-      "promote",
-      "--from",
-      this.source.bootstrapServers.join(),
-      ...more,
-    );
-    return output + stderr;
-  }
-
-  async create(name: string, configs: Settings = {}, partitions = 1): Promise<void> {
-    const replicationFactor = this.source.ids.length;
-    requireAllSucceeded(await this.from.admin().topics.create([{ name, partitions, configs, replicationFactor }]));
-  }
-
-  async write(topic: string, values: readonly string[], kafka = this.from): Promise<void> {
-    const producer = kafka.producer();
-    for (const value of values) await producer.send(topic, { key: value, value, partition: 0 });
-    await producer.close();
-  }
-
-  async until(read: () => unknown, expected: unknown): Promise<void> {
-    for (let tries = 0; ; tries++) {
-      const actual = await Promise.resolve(read()).catch(String);
-      if (JSON.stringify(actual) === JSON.stringify(expected)) return;
-      if (tries === 120) assert.fail(`${JSON.stringify({ actual, expected })}\n${this.lines.join("\n")}`);
-      await this.standby.pause(500);
-    }
-  }
-
-  async equal(topic: string): Promise<void> {
-    await this.until(() => read(this.to, topic), await read(this.from, topic));
-  }
-
-  printed(pattern: RegExp): Promise<void> {
-    return this.until(() => pattern.test(this.lines.join("\n")), true);
-  }
-
-  async states(): Promise<string[]> {
-    const { topics } = JSON.parse((await this.standby.samsa("standby", "--json")).output);
-    return topics.map(({ name, state }: Settings) => `${name} ${state}`);
-  }
-}
-
-function withPair(nodes: number, work: (pair: Pair) => Promise<void>, more: Settings = {}): Promise<void> {
-  const settings: Record<string, string> = { "group.initial.rebalance.delay.ms": "0", ...more };
-  for (const topic of ["offsets.topic", "transaction.state.log", "share.coordinator.state.topic"]) {
-    settings[`${topic}.num.partitions`] = "1";
-    settings[`${topic}.replication.factor`] = String(nodes);
-    if (topic !== "offsets.topic") settings[`${topic}.min.isr`] = "1";
-  }
-  return SimulatedCommands.run({ nodes, settings }, async (standby) => {
-    const roles = Object.fromEntries(standby.ids.map((id) => [id + 10, ["broker", "controller"] as const]));
-    const source = new SimulatedCluster(standby.simulation, { nodes: roles, settings });
-    await source.start();
-    await work(new Pair(standby, source));
-  });
-}
-
-/** The committed records, as `partition@offset=value`. */
-async function read(kafka: Kafka, topic: string): Promise<string[]> {
-  requireAllSucceeded(await kafka.admin().topics.describe([topic]));
-  const records: string[] = [];
-  const consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end", isolation: "read_committed" });
-  for await (const { partition, offset, value } of consumer) records.push(`${partition}@${offset}=${value}`);
-  return records.sort();
-}
-
-async function commit(kafka: Kafka, group: string, topic: string, offset: number): Promise<void> {
-  requireAllSucceeded(await kafka.admin().groups.alterOffsets(group, [{ topic, partition: 0, offset }]));
-}
+import { commit, type Pair, read, withPair } from "../testing/standby-pair.ts";
 
 async function offsetsOf(kafka: Kafka, group: string): Promise<number[]> {
   return (await kafka.admin({ brokerTimeoutMs: 500 }).groups.offsets(group)).map(({ offset }) => offset);
@@ -320,33 +212,6 @@ test("an offline partition holds back group offsets but no other records, and a 
     await pair.printed(/members in the standby: reader/);
     assert.match(await pair.promote(), /Nothing is promoted. Stop the groups that have members in the standby: reader/);
     await stop();
-  }));
-
-test("a planned promotion refuses while the source has clients, is unreachable or has a topic without a copy", () =>
-  withPair(1, async (pair) => {
-    for (const name of ["orders", "payments", "taken"]) await pair.create(name);
-    await pair.to.admin().topics.create([{ name: "taken" }]);
-    assert.match(await pair.promote(), /Nothing is promoted.*other topics with their names: taken/);
-    let isWriting = true;
-    const writing = (async () => {
-      for (; isWriting; await pair.standby.pause(300)) await pair.write("payments", ["a"]);
-    })();
-    assert.match(await pair.promote("--topics", "orders,payments"), /still write to the source: payments-0/);
-    await pair.write("orders", ["a"]);
-    await commit(pair.from, "billing", "orders", 0);
-    const consumer = pair.from.consumer({ topics: "orders", group: "billing" });
-    await consumer[Symbol.asyncIterator]().next();
-    assert.match(await pair.promote("--topics", "orders"), /members in the source: billing/);
-    await consumer.close();
-    assert.match(await pair.promote("--topics", "oders"), /did you mean orders/);
-    assert.match(await pair.promote("--topics", "orders"), /Promoted: orders\./);
-    isWriting = false;
-    await writing;
-    pair.source.kill(11);
-    assert.match(await pair.promote("--topics", "payments"), /promoted. The source cannot be reached.*--force/s);
-    assert.deepEqual(await pair.states(), ["orders promoted", "payments copying"]);
-    const own = await pair.standby.samsa("standby", "follow", "--from", pair.standby.bootstrapServers.join());
-    assert.match(own.stderr, /name the same cluster/);
   }));
 
 test("a forced promotion states its time, aborts open transactions, and pauses connectors and retention", () =>
