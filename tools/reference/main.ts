@@ -10,6 +10,7 @@ import { join } from "node:path";
 enableCompileCache();
 const { settingsPage } = await import("./settings-page.ts");
 const { connectorsPage, convertersPage, transformsPage } = await import("./connect-pages.ts");
+const { commandsPage } = await import("./commands-page.ts");
 const { problemsPage } = await import("./problems-page.ts");
 const { withPackageDiagram } = await import("./package-diagram.ts");
 
@@ -25,6 +26,7 @@ const pages = {
   ...withVersion("docs/operate/production.md", inCommands),
   ...withVersion("packages/env/src/version.ts", /(?<= = ").*(?=")/),
   ...withVersion("deploy/helm/Chart.yaml", /(?<=^(?:version|appVersion): ).*/gm),
+  "docs/reference/commands.md": await commandsPage(),
   "docs/reference/settings.md": settingsPage(),
   "docs/reference/connectors.md": await connectorsPage(),
   "docs/reference/converters.md": convertersPage(),

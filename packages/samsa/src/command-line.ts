@@ -9,6 +9,7 @@ import {
   isUserFacingError,
   joinRepeatedList,
   resolveFromCallerDirectory,
+  setUsage,
   unwrapSuppressedError,
 } from "@samsa/commands/calling";
 import { escapeControlsKeepingLines, processTerminal, type Terminal } from "@samsa/commands/terminal";
@@ -73,7 +74,7 @@ function inOneSentence(text: string): string {
 }
 
 function addCompletion(program: Command): void {
-  const shell = new Argument("[shell]");
+  const shell = new Argument("[shell]", "the name of the shell");
   // The command checks the value itself, because it can suggest a similar one.
   shell.argChoices = ["bash", "zsh", "fish"];
   program
@@ -173,6 +174,8 @@ function addDumpLog(program: Command): void {
       5 * 1024 * 1024,
     )
     .option("--max-bytes <bytes>", "read at most this number of bytes of each log", wholeNumber, 0x7fffffff);
+  const printFlags = command.options.map(({ long = "" }) => long).filter((flag) => flag !== "--verify");
+  setUsage(command, { example: "samsa dump-log --verify ./data", unusedWith: { "--verify": printFlags } });
   // These options exist only to be refused with a reason.
   for (const flags of unbuiltDecoders) command.addOption(new Option(flags).hideHelp());
   command.action(async (options) => {

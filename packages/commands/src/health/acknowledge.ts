@@ -29,7 +29,7 @@ export function defineAcknowledge(health: Command, terminal: Terminal): void {
     .enablePositionalOptions(false)
     .command("acknowledge")
     .description("end the problems of a connector, query or table that you have dealt with")
-    .addArgument(new Argument("<kind>", "what has the problems").choices(problemOwnerKinds))
+    .addArgument(new Argument("<kind>", "connector, query or table").choices(problemOwnerKinds))
     .argument("<name>", "its name")
     .option("--code <code>", "only the problems with this code", parseProblemCode)
     .option("--subject <subject>", "only the problems of this table, topic or file");

@@ -30,7 +30,6 @@ const examples = [
   "samsa storage info --config server.properties",
   "samsa storage version-mapping --release-version 4.3",
   "samsa storage feature-dependencies --feature transaction.version=2",
-  "samsa dump-log --verify ./data",
   "samsa completion bash",
 ];
 
