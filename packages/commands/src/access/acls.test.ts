@@ -118,7 +118,7 @@ test("samsa acls rejects invalid arguments with a one-line error", async () => {
     ["add --consumer --allow User:a --topic t", "--consumer requires --group."],
     ["remove --topic t --operation Read", "Specify a principal:"],
     ["remove --topic t", "No ACL matches"],
-    ["explain User:shop READ", "Specify a principal, an operation and a resource"],
+    ["explain User:shop READ", "Usage: samsa acls explain PRINCIPAL OPERATION RESOURCE"],
     ["explain User:shop READ topc:t", "did you mean TOPIC?"],
     ["explain User:shop WRITE group:t", "GROUP does not support the operation WRITE"],
   ] as const) {
