@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { StartError } from "@samsa/commands/calling";
 import type { Command } from "commander";
 import { buildCommandLine } from "./command-line.ts";
 
@@ -21,7 +22,9 @@ function pathOf(command: Command): string[] {
 /** Returns the error message for the arguments. */
 async function stderrOf(program: Command, args: readonly string[]): Promise<string> {
   messages.length = 0;
-  await program.parseAsync(args, { from: "user" }).catch(() => {});
+  await program.parseAsync(args, { from: "user" }).catch((error: unknown) => {
+    if (error instanceof StartError) messages.push(`error: ${error.message.toLowerCase()}`);
+  });
   return messages.join("");
 }
 
