@@ -5,6 +5,7 @@
  *   npm run bench -- side-by-side quick   a smaller one, a few minutes; nothing is written
  *   npm run bench -- side-by-side load rounds=1   one group of work, one round
  *   npm run bench -- production       compressed JSON to 100 partitions, beside Apache Kafka; [quick]
+ *   npm run bench -- steady           latency at a fixed rate while the disk is busy, beside Apache Kafka; see README.md
  *   npm run bench -- compaction       the same keyed records cleaned by both; [quick]
  *   npm run bench -- groups           offset commits, heartbeats and transactions beside Apache Kafka's; [quick]
  *   npm run bench -- share            records that a share group takes and accepts; [quick]
@@ -34,6 +35,12 @@ switch (name) {
     const { runProductionBench } = await import("./production/production.ts");
     useTemporaryDirectory();
     await runProductionBench(words);
+    break;
+  }
+  case "steady": {
+    const { runSteadyBench } = await import("./steady/steady.ts");
+    useTemporaryDirectory();
+    await runSteadyBench(words);
     break;
   }
   case "codec": {
@@ -154,7 +161,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are steady, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

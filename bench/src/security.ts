@@ -32,7 +32,7 @@ interface CertificateFiles {
   readonly authority: string;
 }
 
-async function writeCertificate(): Promise<CertificateFiles> {
+export async function writeCertificate(): Promise<CertificateFiles> {
   const { cert, key } = await makeCertificate({ name: "node", days: 1, hosts: ["127.0.0.1"], isAuthority: true });
   const files = { store: join(tmpdir(), "node.pem"), authority: join(tmpdir(), "ca.pem") };
   writeFileSync(files.store, key + cert);
@@ -40,15 +40,12 @@ async function writeCertificate(): Promise<CertificateFiles> {
   return files;
 }
 
-/** Topics are created on a listener without TLS. */
-async function measure(
-  kind: BrokerKind,
+export function tlsNodeProperties(
+  [open, encrypted, controller]: readonly string[],
   certificate: CertificateFiles,
-  { warmBytes, bytes }: { readonly warmBytes: number; readonly bytes: number },
-): Promise<Measurements> {
-  const [open, encrypted, controller] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+): Record<string, string> {
   const clients = `PLAINTEXT://${open},SSL://${encrypted}`;
-  const properties = {
+  return {
     listeners: `${clients},CONTROLLER://${controller}`,
     "advertised.listeners": clients,
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT",
@@ -57,6 +54,17 @@ async function measure(
     "ssl.keystore.type": "PEM",
     "ssl.keystore.location": certificate.store,
   };
+}
+
+/** Topics are created on a listener without TLS. */
+async function measure(
+  kind: BrokerKind,
+  certificate: CertificateFiles,
+  { warmBytes, bytes }: { readonly warmBytes: number; readonly bytes: number },
+): Promise<Measurements> {
+  const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const [open, encrypted] = addresses;
+  const properties = tlsNodeProperties(addresses, certificate);
   const setup = { ...(await setUpNode({ formatBy: kind, properties })), bootstrap: String(open) };
   const broker = new Broker(kind, setup);
   const settings = ["security.protocol=ssl", `ssl.ca.location=${certificate.authority}`];

@@ -1,0 +1,123 @@
+/** One broker with a plaintext and a TLS listener, and the clients of `clients/steady.go` for it. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
+import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
+import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
+import { Broker } from "../brokers.ts";
+import { tlsNodeProperties, writeCertificate } from "../security.ts";
+import type { MeasuredSecond } from "./latency.ts";
+
+const root = join(import.meta.dirname, "..", "..", "..");
+/** A client or a deletion that is this late fails the benchmark. */
+const lateMsMax = 180_000;
+
+export type ClientFlags = { readonly seconds: number } & Readonly<Record<string, string | number>>;
+
+const clientProgram = (): string => join(tmpdir(), "steady");
+
+export function buildClients(): void {
+  const args = ["build", "-o", clientProgram(), join(root, "bench/clients/steady.go")];
+  execFileSync("go", args, { cwd: join(root, "tests/interop/clients/go"), stdio: "inherit" });
+}
+
+export class LoadedBroker implements AsyncDisposable {
+  readonly broker: Broker;
+  readonly tlsFlags: Readonly<Record<string, string>>;
+  readonly metricsUrl: string;
+  readonly #topics: string[] = [];
+  #createdTopics = 0;
+
+  private constructor(broker: Broker, tlsFlags: Record<string, string>, metricsUrl: string) {
+    this.broker = broker;
+    this.tlsFlags = tlsFlags;
+    this.metricsUrl = metricsUrl;
+  }
+
+  static async start(kind: BrokerKind, settings: Readonly<Record<string, string>>): Promise<LoadedBroker> {
+    const certificate = await writeCertificate();
+    const [consolePort, ...ports] = await freePorts(4);
+    const addresses = ports.map((port) => `127.0.0.1:${port}`);
+    const properties = {
+      ...tlsNodeProperties(addresses, certificate),
+      "samsa.console.port": String(consolePort),
+      "group.initial.rebalance.delay.ms": "500",
+      // With the defaults, retention would not act within a phase.
+      "log.retention.check.interval.ms": "5000",
+      "log.segment.delete.delay.ms": "1000",
+      "log.initial.task.delay.ms": "0",
+      "log.cleaner.backoff.ms": "2000",
+      ...settings,
+    };
+    const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
+    const broker = new Broker(kind, setup);
+    await broker.ready();
+    const tlsFlags = { bootstrap: String(addresses[1]), authority: certificate.authority };
+    return new LoadedBroker(broker, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
+  }
+
+  /** Resolves with the name when all partitions are on the disk. */
+  async createTopic(partitions: number, configs: Record<string, string> = {}): Promise<string> {
+    const { bootstrap, logDirectory } = this.broker.setup;
+    const name = `load${this.#createdTopics++}`;
+    this.#topics.push(name);
+    await createTopics(bootstrap, [{ name, partitions, configs }]);
+    await until(() => readdirSync(logDirectory).filter((entry) => entry.startsWith(`${name}-`)).length === partitions);
+    return name;
+  }
+
+  /** Resolves when the disk is idle, so that no phase pays for the one before it. */
+  async removeTopics(): Promise<void> {
+    const { bootstrap, logDirectory } = this.broker.setup;
+    await deleteTopics(bootstrap, this.#topics.splice(0));
+    await until(() => !readdirSync(logDirectory).some((entry) => entry.startsWith("load")));
+    await run("sync", ["--file-system", logDirectory]);
+  }
+
+  /** Resolves with the client's own figures. */
+  async runClient(mode: string, flags: ClientFlags): Promise<Record<string, number>> {
+    const client = this.#startClient(mode, flags);
+    await succeeded(client, flags);
+    return JSON.parse(client.output());
+  }
+
+  /** Runs the load whose latency is measured. `started` is called when its first measured second begins. */
+  async measureLatency(flags: ClientFlags, started: () => void): Promise<MeasuredSecond[]> {
+    const { broker } = this;
+    const client = this.#startClient("measure", flags);
+    const seconds: MeasuredSecond[] = [];
+    createInterface(client.process.stdout!).on("line", (line) => {
+      const { second, counts } = JSON.parse(line);
+      if (second === -1) started();
+      if (second < 0) return;
+      const descriptors = readdirSync(`/proc/${broker.pid}/fd`).length;
+      seconds.push({ counts, descriptors, residentMb: broker.memoryMb("VmRSS") });
+    });
+    await succeeded(client, flags);
+    return seconds;
+  }
+
+  #startClient(mode: string, flags: ClientFlags): Daemon {
+    const all = Object.entries({ bootstrap: this.broker.setup.bootstrap, ...flags });
+    return startDaemon(clientProgram(), [mode, ...all.map(([name, value]) => `-${name}=${value}`)]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.broker.stop();
+    removeSetup(this.broker.setup);
+  }
+}
+
+async function succeeded(client: Daemon, { seconds }: ClientFlags): Promise<void> {
+  assert.equal(await client.ended(seconds * 1000 + lateMsMax), 0, client.output().slice(-1000));
+}
+
+async function until(isDone: () => boolean): Promise<void> {
+  for (const startMs = performance.now(); !isDone(); await sleep(200))
+    assert(performance.now() - startMs < lateMsMax, "the broker did not create or remove its partitions in time");
+}

@@ -1,0 +1,97 @@
+/** The phases of the benchmark: the work that runs on other topics while the latency of a fixed load is measured. */
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { evictDirectory } from "../cold-files.ts";
+import type { LoadedBroker } from "./loaded-broker.ts";
+
+export interface PhaseContext {
+  readonly node: LoadedBroker;
+  readonly seconds: number;
+  readonly bulkMegabytesPerSecond: number;
+}
+
+/** Resolves with its own figures. */
+type Work = () => Promise<Record<string, number>>;
+
+export interface Phase {
+  readonly seconds: number;
+  /** The load whose latency is measured, if not the usual one. */
+  readonly load?: "tls" | "none";
+  readonly isSamsaOnly?: true;
+  readonly prepare: (context: PhaseContext) => Promise<Work>;
+}
+
+const valueBytes = 10_000;
+const manyPartitions = 3000;
+const bulkRetention = { "retention.bytes": String(2 ** 30) };
+
+const recordsPerSecond = (megabytes: number): number => Math.round((megabytes * 1e6) / valueBytes);
+const idle = async (): Promise<Work> => async () => ({});
+
+async function bulk({ node, seconds, bulkMegabytesPerSecond }: PhaseContext, partitions: number): Promise<Work> {
+  const topic = await node.createTopic(partitions, bulkRetention);
+  return () =>
+    node.runClient("produce", { topic, seconds, valueBytes, rate: recordsPerSecond(bulkMegabytesPerSecond) });
+}
+
+async function replay({ node, seconds, bulkMegabytesPerSecond }: PhaseContext): Promise<Work> {
+  const rate = recordsPerSecond(1.6 * bulkMegabytesPerSecond);
+  const flags = { topic: await node.createTopic(3), seconds, valueBytes, rate };
+  await node.runClient("produce", flags);
+  await evictDirectory(node.broker.setup.logDirectory);
+  return () => node.runClient("replay", flags);
+}
+
+async function compaction({ node, seconds }: PhaseContext, rate = 150_000): Promise<Work> {
+  const topic = await node.createTopic(3, { "cleanup.policy": "compact", "segment.bytes": String(2 ** 24) });
+  return () => node.runClient("produce", { topic, seconds, valueBytes: 100, rate });
+}
+
+async function connect({ node, seconds }: PhaseContext, clients = 300): Promise<Work> {
+  const topic = await node.createTopic(1);
+  return () => node.runClient("connect", { topic, seconds, clients });
+}
+
+async function create({ node }: PhaseContext): Promise<Work> {
+  return () => node.createTopic(manyPartitions).then(() => ({}));
+}
+
+async function metadata({ node, seconds }: PhaseContext): Promise<Work> {
+  await node.createTopic(manyPartitions);
+  return () => node.runClient("metadata", { seconds });
+}
+
+async function metrics({ node, seconds }: PhaseContext): Promise<Work> {
+  await node.createTopic(manyPartitions);
+  return async () => {
+    for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs; await sleep(1000)) {
+      const response = await fetch(node.metricsUrl);
+      assert.equal(response.status, 200);
+      await response.arrayBuffer();
+    }
+    return {};
+  };
+}
+
+async function mixed(context: PhaseContext): Promise<Work> {
+  const [main, ...others] = [await bulk(context, 3), await compaction(context, 15_000), await connect(context, 30)];
+  return async () => (await Promise.all([main(), ...others.map((work) => work())]))[0];
+}
+
+export const warmUpPhase: Phase = { seconds: 25, prepare: mixed };
+
+/** Those with many files come last, because ext4 is slower for minutes after they were removed. */
+export const phases: Readonly<Record<string, Phase>> = {
+  quiet: { seconds: 15, prepare: idle },
+  "bulk-3": { seconds: 48, prepare: (context) => bulk(context, 3) },
+  "bulk-100": { seconds: 48, prepare: (context) => bulk(context, 100) },
+  replay: { seconds: 12, prepare: replay },
+  compaction: { seconds: 20, prepare: compaction },
+  connect: { seconds: 10, prepare: connect },
+  tls: { seconds: 15, load: "tls", prepare: idle },
+  sustained: { seconds: 60, load: "none", prepare: (context) => bulk({ ...context, bulkMegabytesPerSecond: 0 }, 3) },
+  create: { seconds: 10, prepare: create },
+  metadata: { seconds: 10, prepare: metadata },
+  metrics: { seconds: 10, isSamsaOnly: true, prepare: metrics },
+  soak: { seconds: 3600, isSamsaOnly: true, prepare: mixed },
+};
