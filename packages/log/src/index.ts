@@ -18,6 +18,7 @@ export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";
 export { EventLoopTimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
+export { defaultUnsyncedBytesMax } from "./pacing/writeback.ts";
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";

@@ -1,13 +1,12 @@
 /** Opens a partition directory outside of a `LogStore`: the metadata log, which raft keeps next to the partitions. */
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import { AppendCoalescer } from "./appending/append-coalescer.ts";
-import { SlowDiskDetector } from "./files/disk-latency-guard.ts";
-import { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import { OpenFileCache } from "./files/file-cache.ts";
 import { parentDirectoryOf } from "./files/file-names.ts";
 import type { LogConfig } from "./log-config.ts";
 import { CoalescedTask } from "./long-work/coalesced-task.ts";
 import { DecompressionBudget } from "./long-work/decompression-budget.ts";
+import { createDirectoryPacing } from "./pacing/directory-pacing.ts";
 import { PartitionLog } from "./partition-log.ts";
 import { PartitionLogState } from "./partition-state.ts";
 import { TailCache } from "./reading/tail-cache.ts";
@@ -32,6 +31,8 @@ export interface PartitionLogOptions {
   /** The offset up to which the log was compacted; undefined if never. */
   readonly cleanedUpTo?: number | undefined;
   readonly tailCacheBytesMax?: number;
+  /** That of the log directory which contains this log, if there is one. */
+  readonly pace?: StorageContext["pace"] | undefined;
   /** Called when an operation fails permanently. */
   readonly failed?: (error: FileSystemError) => void;
 }
@@ -49,8 +50,8 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     fileCache: new OpenFileCache(world.files, { openFilesMax }),
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
-    pace: new SlowDiskDetector(world.clock),
-    reserve: new DiskSpaceReserve(),
+    ...createDirectoryPacing(world),
+    ...(options.pace !== undefined && { pace: options.pace }),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
     batchThreads: new BatchThreads(world),

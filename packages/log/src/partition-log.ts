@@ -517,6 +517,7 @@ export class PartitionLog {
     const exchange = async (): Promise<void> => {
       await swapDirectories(state, future.#state, handOver.directories);
       left = state.segments.all;
+      state.context.writeback.forget(this.#flusher);
       state.moveTo(future.#state, handOver.context);
       future.#changes.isClosed = true;
       future.#state.isClosed = true;
@@ -613,6 +614,7 @@ export class PartitionLog {
     this.#changes.isClosed = true;
     await this.#appends.settled();
     await this.#removal.stop();
+    this.#state.context.writeback.forget(this.#flusher);
     await this.#flusher.drain();
     await this.#state.epochsSettled();
     this.#state.tail.clear();

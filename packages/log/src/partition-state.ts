@@ -7,6 +7,7 @@
  * only; `truncations` changes whenever written bytes may have been truncated or compacted, so that concurrent reads
  * know to restart; `moveTo` changes the files' location, but not the offsets, producers and epochs.
  */
+
 import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
 import { relativeOffsetMax } from "./batches/batch-check.ts";
@@ -18,6 +19,7 @@ import {
   snapshotSuffix,
 } from "./files/file-names.ts";
 import { replaceWithLatencyGuard } from "./files/latency-guarded-files.ts";
+import { overwriteFile } from "./files/overwrite-file.ts";
 import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
@@ -224,14 +226,39 @@ export class PartitionLogState {
    */
   roll(batch: { readonly baseOffset: number; readonly lastOffset: number }): LogSegment {
     const old = this.segments.active;
-    const isFar = batch.lastOffset - this.logEndOffset > relativeOffsetMax || this.logEndOffset === old.baseOffset;
-    const baseOffset = isFar ? batch.baseOffset : this.logEndOffset;
+    const baseOffset = this.canRollAtEnd(batch) ? this.logEndOffset : batch.baseOffset;
     assert(baseOffset > old.baseOffset, "a new segment must start above the last segment's base offset");
     old.finishNow();
     const segment = this.createSegment(baseOffset);
     this.segments.add(segment);
     this.takeSnapshotNow(baseOffset);
     return segment;
+  }
+
+  canRollAtEnd({ lastOffset }: { readonly lastOffset: number }): boolean {
+    return lastOffset - this.logEndOffset <= relativeOffsetMax && this.logEndOffset !== this.segments.active.baseOffset;
+  }
+
+  /** Like `roll` at the end of the log, in the thread pool. Nothing may be appended or truncated meanwhile. */
+  async rollInPool(): Promise<void> {
+    const { context, directory, config, logEndOffset: baseOffset } = this;
+    const old = this.segments.active;
+    assert(baseOffset > old.baseOffset, "a new segment must start above the last segment's base offset");
+    await old.finish();
+    const segment = newSegment(context, { directory, baseOffset, config });
+    await segment.create(context.world.files);
+    try {
+      if (this.snapshots.has(baseOffset)) return;
+      this.producers.endOffset = baseOffset;
+      const path = `${directory}/${offsetFileName(baseOffset, snapshotSuffix)}`;
+      await overwriteFile(context.world.files, path, encodeProducerSnapshot(this.producers.entries));
+      this.snapshots.add(baseOffset);
+      this.unsyncedSnapshots.add(baseOffset);
+    } finally {
+      // Also without a snapshot: the new file would hide later batches of the old segment.
+      this.segments.add(segment);
+      this.directoryChanged = true;
+    }
   }
 
   /** Replaces segments by a compacted one, and resets what readers have cached about them. */
@@ -264,6 +291,7 @@ export class PartitionLogState {
   /** Throws `FileSystemError`. */
   createSegment(baseOffset: number): LogSegment {
     const segment = newSegment(this.context, { directory: this.directory, baseOffset, config: this.config });
+    segment.createNow();
     this.directoryChanged = true;
     return segment;
   }
@@ -358,11 +386,12 @@ export class PartitionLogState {
   }
 }
 
+/** The caller must create its files. */
 export function newSegment(
   context: StorageContext,
   options: { readonly directory: string; readonly baseOffset: number; readonly config: LogConfig },
 ): LogSegment {
-  const segment = new LogSegment(context.fileCache, {
+  return new LogSegment(context.fileCache, {
     directory: options.directory,
     baseOffset: options.baseOffset,
     sizeInBytes: 0,
@@ -372,8 +401,6 @@ export function newSegment(
     modifiedMs: context.world.clock.nowMs(),
     rollJitterMs: rollJitterMs(context, options.config),
   });
-  segment.createNow();
-  return segment;
 }
 
 export function rollJitterMs(context: StorageContext, config: LogConfig): number {

@@ -2,14 +2,18 @@
  * What all partitions of one log directory share: the world, the node's caches, and the callbacks for errors of the
  * directory.
  */
+
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { QueuedAppend } from "./appending/append-queue.ts";
-import type { SlowDiskDetector } from "./files/disk-latency-guard.ts";
 import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
+import type { ConcurrencyLimit } from "./long-work/concurrency-limit.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
+import type { SlowDiskDetector } from "./pacing/disk-latency-guard.ts";
+import type { PacedFileRemover } from "./pacing/paced-removal.ts";
+import type { SteadyWriteback } from "./pacing/writeback.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
 import type { BatchThreads } from "./threads/batch-threads.ts";
@@ -22,6 +26,9 @@ export interface StorageContext {
   readonly tailCache: TailCache;
   readonly pace: SlowDiskDetector;
   readonly reserve: DiskSpaceReserve;
+  readonly pooledWrites: ConcurrencyLimit;
+  readonly writeback: SteadyWriteback;
+  readonly remover: PacedFileRemover;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
   readonly inflationBudget: DecompressionBudget;

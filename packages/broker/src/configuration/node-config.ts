@@ -93,6 +93,8 @@ export interface NodeConfig {
   readonly comparesDefaults?: boolean;
   /** `samsa.disk.reserve.bytes`: -1 for the automatic reserve, 0 for none. If undefined, disks are not measured. */
   readonly diskReserveBytes?: number | undefined;
+  /** `samsa.log.unsynced.max.bytes`; undefined disables the steady writeback. */
+  readonly unsyncedBytesMax?: number | undefined;
   /** `request.timeout.ms`: the timeout of controller requests, forwarded or in-process. */
   readonly requestTimeoutMs: number;
   /**

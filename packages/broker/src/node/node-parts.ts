@@ -106,6 +106,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     ...startup.options,
     advertised,
     directoryId,
+    logDirectory: await logs.directoryWithMetadata(),
     logOpened: closeLater,
     connected: closeLater,
     traffic: quorumTraffic,

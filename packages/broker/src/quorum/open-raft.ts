@@ -1,6 +1,6 @@
 /** Opens this node's replica of the metadata log: its partition log, and raft on top of it. */
 import type { BufferPool, World } from "@samsa/env";
-import { openPartitionLog, type PartitionLog } from "@samsa/log";
+import { type LogDirectory, openPartitionLog, type PartitionLog } from "@samsa/log";
 import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { createRaftClient, type RaftClient } from "@samsa/raft";
 import { controllerEndpoints, staticQuorumVoters } from "../configuration/controller-options.ts";
@@ -21,6 +21,8 @@ export interface OpenRaftOptions {
   readonly advertised: readonly AdvertisedListener[];
   /** `directory.id` of the metadata directory. */
   readonly directoryId: string;
+  /** The log directory that contains the metadata log, if one does. */
+  readonly logDirectory: LogDirectory | undefined;
   /** The log must be closed after raft, also if a later step fails. */
   readonly logOpened: (log: PartitionLog) => void;
   /** Must be closed when raft has stopped. */
@@ -41,6 +43,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     topicId: metadataTopicId,
     config: metadataLogConfig(config.metadataLog),
     pool,
+    pace: options.logDirectory?.context.pace,
     failed: onFault,
   });
   options.logOpened(log);

@@ -129,14 +129,13 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /**
-   * Starts a new active segment at the end of the log, for retention. Must be called while held. Throws
+   * Starts a new active segment at the end of the log, for retention. Must be called while held. Rejects with
    * `FileSystemError`.
    */
-  rollNow(): void {
+  async roll(): Promise<void> {
     assert(this.#holds > 0 && !this.#writing, "the segment can only be rolled while appends are paused");
-    const { logEndOffset, segments } = this.#state;
-    this.#truncateLeftovers(segments.active);
-    this.#state.roll({ baseOffset: logEndOffset, lastOffset: logEndOffset });
+    this.#truncateLeftovers(this.#state.segments.active);
+    await this.#state.rollInPool();
   }
 
   /** Fails all queued appends; the next one starts at the end of the log. */
@@ -166,6 +165,15 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         this.#writeFailed([], asFileSystemError(error));
         return;
       }
+      if (count === 0) {
+        this.#inPool(
+          () => this.#state.rollInPool(),
+          (error) => {
+            if (error !== undefined) this.#writeFailed([], error);
+          },
+        );
+        break;
+      }
       const isAll: boolean = count === left.length;
       this.#waitLonger(isAll ? undefined : left.slice(count));
       this.#write(isAll ? left : left.slice(0, count), config);
@@ -193,7 +201,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
 
   /**
    * Returns how many of the appends, from the first, go into the active segment. Rolls the segment first if the first
-   * append needs a new one. Throws `FileSystemError`.
+   * append needs a new one, or returns 0 if the thread pool must do that. Throws `FileSystemError`.
    */
   #groupLength(appends: readonly QueuedAppend[], config: LogConfig): number {
     const ahead = { batches: 0, bytes: 0 };
@@ -205,6 +213,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         if (mustRoll && count > 0) break;
         if (mustRoll) {
           this.#truncateLeftovers(segment);
+          if (!this.#state.context.pace.isQuick(0) && this.#state.canRollAtEnd(batch)) return 0;
           this.#state.roll(batch);
         }
         ahead.batches++;
@@ -241,12 +250,12 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         this.#writeAsync(group, { segment, config }, parts);
         return;
       }
-      pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes));
+      pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), pace.writes);
     } catch (error) {
       this.#writeFailed(group, asFileSystemError(error));
       return;
     }
-    this.#commit(group, segment, config);
+    this.#commit(group, segment, config, false);
   }
 
   #writeAsync(
@@ -254,22 +263,41 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     { segment, config }: { readonly segment: LogSegment; readonly config: LogConfig },
     parts: Buffer[],
   ): void {
-    const file = segment.log.pin();
-    this.#writing = true;
-    file.write(parts, segment.sizeInBytes, (error) => {
-      segment.log.unpin();
-      this.#writing = false;
-      if (error === undefined) this.#commit(group, segment, config);
+    const write = async (): Promise<void> => {
+      if (segment.hasFullIndexTail) await segment.persistIndexes();
+      await segment.log.write(parts, segment.sizeInBytes);
+    };
+    this.#inPool(write, (error) => {
+      if (error === undefined) this.#commit(group, segment, config, true);
       else this.#writeFailed(group, error);
-      this.#writeNext();
-      this.#wakeIdle();
     });
   }
 
-  #commit(group: readonly QueuedAppend[], segment: LogSegment, config: LogConfig): void {
+  /** Appends and holds wait until `done` has returned. */
+  #inPool(write: () => Promise<void>, done: (error: FileSystemError | undefined) => void): void {
+    const ended = (error?: FileSystemError): void => {
+      this.#writing = false;
+      done(error);
+      this.#writeNext();
+      this.#wakeIdle();
+    };
+    this.#writing = true;
+    const { pace, pooledWrites } = this.#state.context;
+    pooledWrites
+      .run(() => pace.writes.measure(write))
+      .then(
+        () => ended(),
+        (error: unknown) => ended(asFileSystemError(error)),
+      );
+  }
+
+  /** `isPooled`: new index entries wait for a later write. */
+  #commit(group: readonly QueuedAppend[], segment: LogSegment, config: LogConfig, isPooled: boolean): void {
     this.#isOutOfRoom = false;
-    for (const { batch } of group) if (batch !== undefined) this.#commitBatch(batch, segment, config);
+    const sizeBefore = segment.sizeInBytes;
+    for (const { batch } of group) if (batch !== undefined) this.#commitBatch(batch, segment, config, isPooled);
     const state = this.#state;
+    state.context.writeback.wrote(this.#flusher, segment.sizeInBytes - sizeBefore);
     const { active } = state.segments;
     const isRolled = active.baseOffset !== this.#activeBaseOffset;
     this.#activeBaseOffset = active.baseOffset;
@@ -294,15 +322,15 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     });
   }
 
-  #commitBatch(batch: QueuedBatch, segment: LogSegment, config: LogConfig): void {
+  #commitBatch(batch: QueuedBatch, segment: LogSegment, config: LogConfig, isPooled: boolean): void {
     const state = this.#state;
     this.#queuedBytes -= batch.sizeInBytes;
     // `modifiedMs` only matters for records without timestamps, so the clock is not read for others.
     segment.modifiedMs = batch.maxTimestamp < 0 ? state.context.world.clock.nowMs() : batch.appendedMs;
     try {
-      segment.appended(config, batch);
+      segment.appended(config, batch, isPooled);
       const aborted = batch.change === undefined ? undefined : state.producers.commitQueued(batch.change);
-      if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
+      if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted, isPooled);
     } catch (error) {
       // The batch is in the log, but its index entry is missing: the partition takes no further appends.
       state.fail(asFileSystemError(error));

@@ -8,8 +8,8 @@
 import type { BufferPool, File, SharedBuffer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatchHeaderBytes, recordBatchOverheadBytes } from "@samsa/protocol/records";
-import type { SlowDiskDetector } from "../files/disk-latency-guard.ts";
 import type { CachedFileHandle } from "../files/file-cache.ts";
+import type { SlowDiskDetector } from "../pacing/disk-latency-guard.ts";
 import { legacyMessageBytesMin } from "./batch-header.ts";
 
 const pieceBytes = 1024 * 1024;

@@ -26,6 +26,7 @@ export class CleanedSegmentWriter {
   readonly #segment: LogSegment;
   readonly #buffer: Buffer;
   #usedBytes = 0;
+  #unsyncedBytes = 0;
   /** A copy of the batch that did not fit into the buffer. It is written after the buffer's content. */
   #overflow: Buffer | undefined;
   #isSwapped = false;
@@ -52,7 +53,11 @@ export class CleanedSegmentWriter {
       rollJitterMs: 0,
       nameSuffix: cleanedSuffix,
     });
-    this.#segment.createNow();
+  }
+
+  /** Must be called first. Rejects with `FileSystemError`. */
+  create(): Promise<void> {
+    return this.#segment.create(this.#state.context.world.files);
   }
 
   /** If true, `write` must be called before the next `append`. */
@@ -69,15 +74,16 @@ export class CleanedSegmentWriter {
     } else {
       this.#overflow = Buffer.from(batch);
     }
-    this.#segment.appended(this.#state.config, {
+    const appended = {
       sizeInBytes: batch.length,
       lastOffset: recordBatch.lastOffset(batch, 0),
       maxTimestamp: recordBatch.maxTimestamp(batch, 0),
-    });
+    };
+    this.#segment.appended(this.#state.config, appended, true);
   }
 
   noteAborted(entry: AbortedTransactionEntry): void {
-    this.#segment.transactionIndex.appendEntry(entry);
+    this.#segment.transactionIndex.appendEntry(entry, true);
   }
 
   /** Rejects with `FileSystemError`. */
@@ -91,23 +97,22 @@ export class CleanedSegmentWriter {
     const position = this.#segment.sizeInBytes - sizeInBytes;
     await throttle.take(sizeInBytes);
     this.#state.context.reserve.take(sizeInBytes, this.#state);
-    const { log } = this.#segment;
-    await new Promise<void>((resolve, reject) => {
-      log.pin().write(parts, position, (error) => {
-        log.unpin();
-        if (error === undefined) resolve();
-        else reject(error);
-      });
-    });
+    await this.#segment.log.write(parts, position);
     this.#usedBytes = 0;
     this.#overflow = undefined;
+    if (this.#segment.hasFullIndexTail) await this.#segment.persistIndexes();
+    this.#unsyncedBytes += sizeInBytes;
+    const { pace, writeback } = this.#state.context;
+    if (this.#unsyncedBytes < writeback.logBytesMax) return;
+    this.#unsyncedBytes = 0;
+    await pace.busyWith(syncCachedFile(this.#segment.log));
   }
 
   /** Writes and syncs all files. Rejects with `FileSystemError`. */
   async finish(throttle: ByteRateThrottle): Promise<void> {
     await this.write(throttle);
-    this.#segment.finishNow();
-    for (const file of this.#files) await syncCachedFile(file);
+    await this.#segment.finish();
+    for (const file of this.#files) await this.#state.context.pace.busyWith(syncCachedFile(file));
   }
 
   get #files(): CachedFileHandle[] {

@@ -108,6 +108,7 @@ export class CompactionRun {
       this.#checkAborted();
       cleaned = new CleanedSegmentWriter(state, group, buffer);
       try {
+        await cleaned.create();
         const cleaner = new BatchCleaner({
           map,
           transactions,

@@ -7,7 +7,7 @@
  * because its path may belong to another file by then.
  */
 import assert from "node:assert";
-import { type File, type FileSystem, FileSystemError } from "@samsa/env";
+import { completed, type File, type FileSystem, FileSystemError } from "@samsa/env";
 import { asFileSystemError, closedFileError } from "./storage-error.ts";
 
 export class OpenFileCache {
@@ -156,6 +156,16 @@ export class CachedFileHandle {
     const unpinned = this.#unpinned;
     this.#unpinned = undefined;
     for (const resolve of unpinned) resolve();
+  }
+
+  /** Writes in the thread pool. Rejects with `FileSystemError`. */
+  async write(parts: readonly Buffer[], position: number): Promise<void> {
+    const file = this.pin();
+    try {
+      await completed((done) => file.write(parts, position, done));
+    } finally {
+      this.unpin();
+    }
   }
 
   takeSecondChance(): boolean {

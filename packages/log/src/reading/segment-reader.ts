@@ -274,6 +274,8 @@ export class SegmentReader {
 
   /** Returns undefined if the file gives no range. The read that follows then reports any error. */
   #rangeResult(segment: LogSegment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
+    // A range is recorded in an attribute of the file, on the event loop.
+    if (!this.#state.context.pace.isQuickIfCached(0)) return undefined;
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
     let range: FileRange | undefined;
@@ -342,7 +344,8 @@ export class SegmentReader {
       // Where ranges can be sent, the page cache can also be queried.
       const read = (): number | undefined =>
         rangeBytesMin === undefined ? file.now().readNow(target, position) : file.now().readCached(target, position);
-      if (!this.#isBackground && pace.isQuick(target.length)) bytesRead = pace.timed(target.length, read);
+      const isQuick = rangeBytesMin === undefined ? pace.isQuick(target.length) : pace.isQuickIfCached(target.length);
+      if (!this.#isBackground && isQuick) bytesRead = pace.timed(target.length, read);
       if (bytesRead === undefined) {
         file.pin().read(target, position, (error, length) => {
           file.unpin();

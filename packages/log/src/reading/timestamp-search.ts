@@ -5,6 +5,7 @@
  * Invariants: results are the offset and timestamp of a single record, even in compressed batches; only written batches
  * are searched; large batches do not block the event loop (large-batch.ts), except in formats before v2.
  */
+
 import type { BufferPool, SharedBuffer } from "@samsa/env";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import { readMessageSet, recordBatch } from "@samsa/protocol/records";
@@ -15,10 +16,12 @@ import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import { sliceBatch, tryVisitRecordsSync, visitRecordsIncrementally } from "../batches/large-batch.ts";
 import {
   checkMaxTimestamp,
+  offsetAfterSegment,
   positionOfOffset,
   reportIndexMismatch,
   scanFromOffset,
 } from "../batches/stored-batch-scans.ts";
+import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import type { TimeIndexEntry } from "../segments/time-index.ts";
@@ -37,16 +40,35 @@ function servedSegments({ segments, logStartOffset }: PartitionLogState): readon
 }
 
 /**
+ * Reads the largest timestamp of each segment, up to the first that reaches `timestamp`. After a start there may be
+ * tens of thousands, so their files do not stay open.
+ */
+async function loadMaxTimestamps(state: PartitionLogState, timestamp: Int64): Promise<void> {
+  const slice = new EventLoopTimeSlice(state.context.world.clock);
+  let previous: Int64 = Number.POSITIVE_INFINITY;
+  for (const segment of [...servedSegments(state)]) {
+    if (segment.largestTimestamp >= timestamp) return;
+    const before = previous;
+    previous = segment.maxTimestamp;
+    if (!segment.isMaxTimestampChecked) {
+      // The time index is complete if it ends with the last batch, at a time that fits the segment before it.
+      const endsWithLastBatch = segment.offsetOfMaxTimestamp === offsetAfterSegment(state, segment) - 1;
+      const isChecking = !endsWithLastBatch || segment.maxTimestamp < before;
+      if (isChecking) await checkMaxTimestamp(state, segment);
+      for (const file of isChecking ? segment.files : [segment.timeIndex.file]) if (!file.pinned) file.closeIfIdle();
+      if (slice.isOver) await slice.pause();
+    }
+  }
+}
+
+/**
  * Finds the first record at or above the log start offset with at least this timestamp. Rejects with `FileSystemError`.
  */
 export async function findOffsetByTimestamp(
   state: PartitionLogState,
   timestamp: Int64,
 ): Promise<TimestampedOffset | undefined> {
-  for (const skipped of [...servedSegments(state)]) {
-    if (skipped.largestTimestamp >= timestamp) break;
-    if (!skipped.isMaxTimestampChecked) await checkMaxTimestamp(state, skipped);
-  }
+  await loadMaxTimestamps(state, timestamp);
   const segment = servedSegments(state).find((candidate) => candidate.largestTimestamp >= timestamp);
   if (segment === undefined) return undefined;
   const fromOffset = state.logStartOffset;
@@ -80,6 +102,7 @@ export async function findTimestampInBatch(
 
 /** Finds the first record with the largest timestamp. Rejects with `FileSystemError`. */
 export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promise<TimestampedOffset | undefined> {
+  await loadMaxTimestamps(state, Number.POSITIVE_INFINITY);
   // While the log is being restarted it briefly has no segments.
   if (state.segments.all.length === 0) return undefined;
   let segment = state.segments.active;

@@ -109,7 +109,10 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   }
   if (segments.all.length === 0) {
     logEndOffset = options.logStartOffset;
-    segments.add(newSegment(context, { directory, baseOffset: logEndOffset, config: options.config }));
+    const segment = newSegment(context, { directory, baseOffset: logEndOffset, config: options.config });
+    if (context.pace.isQuick(0)) segment.createNow();
+    else await segment.create(files);
+    segments.add(segment);
     if (storedTopicId !== undefined) await files.syncDirectory(directory);
   }
   const topicId = storedTopicId ?? (await makeDurable(context, options));

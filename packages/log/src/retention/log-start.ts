@@ -164,7 +164,7 @@ export class LogStartOffsetUpdater {
     if (this.#state.isClosed) return;
     if (isAll) {
       await this.#flushUnlessFull();
-      this.#rollUnlessFull();
+      await this.#rollUnlessFull();
       // The new snapshot is all that remains of the producers.
       await this.#flushUnlessFull();
       // If the new segment's name were lost but the removals were not, the log would restart at an old offset.
@@ -207,10 +207,10 @@ export class LogStartOffsetUpdater {
     if (error !== undefined && !isDiskFull(error)) throw error;
   }
 
-  /** On a full disk the active segment is kept, and removing the others frees space. Throws `FileSystemError`. */
-  #rollUnlessFull(): void {
+  /** On a full disk the active segment is kept, and removing the others frees space. Rejects with `FileSystemError`. */
+  async #rollUnlessFull(): Promise<void> {
     try {
-      this.#queue.rollNow();
+      await this.#queue.roll();
     } catch (error) {
       if (!isDiskFull(asFileSystemError(error))) throw error;
     }

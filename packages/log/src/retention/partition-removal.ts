@@ -2,8 +2,10 @@
  * Removes whole partition directories. A directory is first renamed to `-delete`, so that the next start ignores it,
  * and its files are removed after `file.delete.delay.ms`. If the node stops before that, the next start removes them.
  */
+
 import type { Timer, World } from "@samsa/env";
-import { deletedDirectoryName, parentDirectoryOf } from "../files/file-names.ts";
+import { deletedDirectoryName, logSuffix, parentDirectoryOf } from "../files/file-names.ts";
+import type { PacedFileRemover } from "../pacing/paced-removal.ts";
 import type { PartitionLog } from "../partition-log.ts";
 
 /** Returns the path to which a deleted partition's directory is renamed, in the log directory `parent`. */
@@ -27,12 +29,15 @@ export async function renameLogAsDeleted(world: World, log: PartitionLog): Promi
 
 export class PartitionRemover {
   readonly #world: World;
+  readonly #removers: ReadonlyMap<string, PacedFileRemover>;
   readonly #timers = new Set<Timer>();
   /** Directories are removed one at a time, so that many of them do not occupy the whole thread pool. */
   #removing: Promise<void> = Promise.resolve();
   #isStopped = false;
 
-  constructor(world: World) {
+  /** `removers`: by log directory. */
+  constructor(world: World, removers: ReadonlyMap<string, PacedFileRemover>) {
+    this.#removers = removers;
     this.#world = world;
   }
 
@@ -56,6 +61,9 @@ export class PartitionRemover {
   async #removeNow(directory: string): Promise<void> {
     if (this.#isStopped) return;
     try {
+      const remover = this.#removers.get(parentDirectoryOf(directory));
+      for (const name of await this.#world.files.list(directory))
+        if (name.includes(logSuffix)) await remover?.remove(`${directory}/${name}`, () => this.#isStopped);
       await this.#world.files.removeTree(directory);
     } catch (error) {
       this.#world.logger.warn("the directory of a deleted partition could not be removed", {

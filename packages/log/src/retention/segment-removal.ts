@@ -18,6 +18,8 @@ export class SegmentRemover {
   /** The files that each timer will remove. */
   readonly #waiting = new Map<Timer, readonly CachedFileHandle[]>();
   #removing: Promise<void> = Promise.resolve();
+  /** Removals are not paced while somebody waits for them. */
+  #waiters = 0;
 
   constructor(state: PartitionLogState) {
     this.#state = state;
@@ -92,7 +94,7 @@ export class SegmentRemover {
   /** A later segment with the same name may have overwritten the marked file, which is then already removed. */
   async #removeOne(path: string): Promise<void> {
     try {
-      await this.#state.context.world.files.remove(path);
+      await this.#state.context.remover.remove(path, () => this.#waiters > 0);
     } catch (error) {
       const failure = asFileSystemError(error);
       if (failure.code !== "ENOENT") throw failure;
@@ -103,7 +105,9 @@ export class SegmentRemover {
   async stop(): Promise<void> {
     for (const timer of this.#waiting.keys()) timer.cancel();
     this.#waiting.clear();
+    this.#waiters++;
     await this.#removing;
+    this.#waiters--;
   }
 
   /** Removes all marked files now, because no reader needs them. */
@@ -111,6 +115,6 @@ export class SegmentRemover {
     const marked = [...this.#waiting.values()].flat();
     await this.stop();
     this.#removing = this.#remove(marked);
-    await this.#removing;
+    await this.stop();
   }
 }

@@ -50,8 +50,10 @@ export class LogFlusher {
       const waiting = this.#waiting;
       this.#waiting = [];
       let failure = this.#state.failure;
+      const { pace, writeback } = this.#state.context;
+      const isLarge = writeback.forget(this);
       try {
-        if (failure === undefined) await this.#flushOnce();
+        if (failure === undefined) await (isLarge ? pace.busyWith(this.#flushOnce()) : this.#flushOnce());
       } catch (error) {
         failure = asFileSystemError(error);
         if (!isDiskFull(failure)) this.#state.fail(failure);

@@ -16,6 +16,13 @@ import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 /** The number of new entries that are collected before they are written. On a full disk there may be more. */
 const tailEntriesMax = 128;
 
+interface TailWrite {
+  readonly bytes: Buffer;
+  /** The number of entries before it. */
+  readonly onDisk: number;
+  readonly hadLeftovers: boolean;
+}
+
 export class IndexFile {
   readonly file: CachedFileHandle;
   readonly entryBytes: number;
@@ -54,6 +61,10 @@ export class IndexFile {
 
   get isLoaded(): boolean {
     return this.#loaded !== undefined || this.#diskCount === 0;
+  }
+
+  get isTailFull(): boolean {
+    return this.#tailCount >= tailEntriesMax;
   }
 
   get bytesInMemory(): number {
@@ -149,10 +160,10 @@ export class IndexFile {
 
   /**
    * Appends an entry, which `write` must fill in. Throws `FileSystemError` if the tail must be written and that fails,
-   * except on a full disk.
+   * except on a full disk. `persistsLater`: nothing is written, and the caller checks `isTailFull`.
    */
-  append(write: (buffer: Buffer, at: number) => void): void {
-    if (this.#tailCount > 0 && this.#tailCount % tailEntriesMax === 0) this.#persistUnlessFull();
+  append(write: (buffer: Buffer, at: number) => void, persistsLater = false): void {
+    if (!persistsLater && this.#tailCount > 0 && this.#tailCount % tailEntriesMax === 0) this.#persistUnlessFull();
     const needed = (this.#tailCount + 1) * this.entryBytes;
     if (this.#tail === undefined || this.#tail.length < needed) {
       const grown = Buffer.allocUnsafe(Math.max(4, this.#tailCount * 2) * this.entryBytes);
@@ -183,18 +194,36 @@ export class IndexFile {
 
   /** Writes the tail. Throws `FileSystemError`. */
   persistNow(): void {
-    if (this.#tailCount > 0 && this.#tail !== undefined) this.#writeTail(this.#tail);
+    const write = this.#beginTailWrite();
+    if (write !== undefined) {
+      this.file.now().writeNow([write.bytes], write.onDisk * this.entryBytes);
+      this.#endTailWrite(write);
+    }
     if (this.#hasLeftovers) this.truncateNow(this.count);
   }
 
-  #writeTail(tail: Buffer): void {
-    const bytes = tail.subarray(0, this.#tailCount * this.entryBytes);
-    const onDisk = this.#countOnDisk();
-    const hadLeftovers = this.#hasLeftovers;
+  /** Like `persistNow`, in the thread pool. Meanwhile the index may be searched, but not changed. */
+  async persist(): Promise<void> {
+    const write = this.#beginTailWrite();
+    if (write !== undefined) {
+      await this.file.write([write.bytes], write.onDisk * this.entryBytes);
+      this.#endTailWrite(write);
+    }
+    if (this.#hasLeftovers) this.truncateNow(this.count);
+  }
+
+  #beginTailWrite(): TailWrite | undefined {
+    if (this.#tailCount === 0 || this.#tail === undefined) return undefined;
+    const bytes = this.#tail.subarray(0, this.#tailCount * this.entryBytes);
+    const write = { bytes, onDisk: this.#countOnDisk(), hadLeftovers: this.#hasLeftovers };
     this.#hasLeftovers = true;
     this.#isUnsynced = true;
+    return write;
+  }
+
+  #endTailWrite({ bytes, onDisk, hadLeftovers }: TailWrite): void {
+    assert(bytes.length === this.#tailCount * this.entryBytes, "an index must not change while it is written");
     this.#generation++;
-    this.file.now().writeNow([bytes], onDisk * this.entryBytes);
     this.#hasLeftovers = hadLeftovers;
     // Keep the entries in memory only if they are searched, not just because new ones are added.
     if (this.#searchedLately) this.#appendLoaded(bytes, onDisk * this.entryBytes);

@@ -19,13 +19,13 @@ export class OffsetIndex extends IndexFile {
     this.baseOffset = baseOffset;
   }
 
-  appendEntry(offset: number, position: number): void {
+  appendEntry(offset: number, position: number, persistsLater = false): void {
     const relative = offset - this.baseOffset;
     assert(relative >= 0 && relative <= 0x7fffffff, "the relative offset of an index entry is out of range");
     this.append((buffer, at) => {
       buffer.writeInt32BE(relative, at);
       buffer.writeInt32BE(position, at + 4);
-    });
+    }, persistsLater);
   }
 
   /** Returns a position at or before the batch that contains `offset`: that of the last entry at or below it, or 0. */

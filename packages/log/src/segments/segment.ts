@@ -5,6 +5,7 @@
  * before the size includes them; index entries are added in the order of the batches; offsets are at most 2^31-1 above
  * the base offset.
  */
+import type { FileSystem } from "@samsa/env";
 import type { Int64 } from "@samsa/protocol";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
 import { batchMaxTimestamp } from "../batches/batch-header.ts";
@@ -17,6 +18,7 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
+import { overwriteFile } from "../files/overwrite-file.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { IndexFile } from "./index-file.ts";
 import { OffsetIndex, offsetIndexEntryBytes } from "./offset-index.ts";
@@ -122,6 +124,11 @@ export class LogSegment {
     }
   }
 
+  /** Like `createNow`, in the thread pool. */
+  async create(files: FileSystem): Promise<void> {
+    for (const { path } of [this.offsetIndex.file, this.timeIndex.file, this.log]) await overwriteFile(files, path);
+  }
+
   canHold(offset: number): boolean {
     return offset - this.baseOffset <= relativeOffsetMax;
   }
@@ -188,16 +195,16 @@ export class LogSegment {
 
   /**
    * Updates size, timestamps and, at intervals, the indexes after a batch was written at the end of the segment. Throws
-   * `FileSystemError`.
+   * `FileSystemError`. `persistsLater`: see `IndexFile.append`.
    */
-  appended(config: LogConfig, batch: AppendedBatch): void {
+  appended(config: LogConfig, batch: AppendedBatch, persistsLater = false): void {
     const position = this.sizeInBytes;
     if (position === 0) this.#firstTimestamp = batch.maxTimestamp;
     this.sizeInBytes = position + batch.sizeInBytes;
     if (batch.maxTimestamp > this.maxTimestamp) this.#noteTimestamp(batch.maxTimestamp, batch.lastOffset);
     if (this.#bytesSinceIndexEntry > config.indexIntervalBytes) {
-      this.offsetIndex.appendEntry(batch.lastOffset, position);
-      this.timeIndex.maybeAppend(this.maxTimestamp, this.#offsetOfMaxTimestamp);
+      this.offsetIndex.appendEntry(batch.lastOffset, position, persistsLater);
+      this.timeIndex.maybeAppend(this.maxTimestamp, this.#offsetOfMaxTimestamp, persistsLater);
       this.#bytesSinceIndexEntry = 0;
     }
     this.#bytesSinceIndexEntry += batch.sizeInBytes;
@@ -231,10 +238,28 @@ export class LogSegment {
    * entries. Throws `FileSystemError`.
    */
   finishNow(): void {
+    this.#indexMaxTimestamp();
+    this.persistIndexesNow();
+  }
+
+  /** Like `finishNow`, in the thread pool. */
+  async finish(): Promise<void> {
+    this.#indexMaxTimestamp();
+    await this.persistIndexes();
+  }
+
+  #indexMaxTimestamp(): void {
     this.#indexRoomFor = undefined;
     // If it is not known, nothing was appended since the segment was loaded, and it was finished before.
-    if (this.#isMaxTimestampKnown) this.timeIndex.maybeAppend(this.maxTimestamp, this.offsetOfMaxTimestamp);
-    this.persistIndexesNow();
+    if (this.#isMaxTimestampKnown) this.timeIndex.maybeAppend(this.maxTimestamp, this.offsetOfMaxTimestamp, true);
+  }
+
+  get hasFullIndexTail(): boolean {
+    return this.offsetIndex.isTailFull || this.transactionIndex.isTailFull;
+  }
+
+  async persistIndexes(): Promise<void> {
+    for (const index of this.indexes) await index.persist();
   }
 
   persistIndexesNow(): void {

@@ -29,14 +29,14 @@ export class TimeIndex extends IndexFile {
   }
 
   /** Appends an entry if its timestamp is larger than the last one. */
-  maybeAppend(timestamp: Int64, offset: number): void {
+  maybeAppend(timestamp: Int64, offset: number, persistsLater = false): void {
     if (timestamp <= this.lastTimestamp) return;
     const relative = offset - this.baseOffset;
     assert(relative >= 0 && relative <= 0x7fffffff, "the relative offset of a time index entry is out of range");
     this.append((buffer, at) => {
       writeInt64(buffer, at, timestamp);
       buffer.writeInt32BE(relative, at + 8);
-    });
+    }, persistsLater);
     this.#lastTimestamp = timestamp;
     this.#lastOffset = offset;
   }

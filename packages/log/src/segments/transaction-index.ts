@@ -29,14 +29,14 @@ export class TransactionIndex extends IndexFile {
     return this.lastEntry(lastOffsetAt) ?? -1;
   }
 
-  appendEntry(entry: AbortedTransactionEntry): void {
+  appendEntry(entry: AbortedTransactionEntry, persistsLater = false): void {
     this.append((buffer, at) => {
       buffer.writeInt16BE(entryVersion, at);
       writeInt64(buffer, at + 2, entry.producerId);
       writeInt64(buffer, at + 10, entry.firstOffset);
       writeInt64(buffer, at + 18, entry.lastOffset);
       writeInt64(buffer, at + 26, entry.lastStableOffset);
-    });
+    }, persistsLater);
   }
 
   /**

@@ -13,8 +13,6 @@ import {
   type PartitionOffset,
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
-import { SlowDiskDetector, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
-import { DiskSpaceReserve } from "../files/disk-reserve.ts";
 import {
   cleanerCheckpointFileName,
   highWatermarkCheckpointFileName,
@@ -37,6 +35,8 @@ import type { LogConfig } from "../log-config.ts";
 import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
+import { createDirectoryPacing, type DirectoryPacing } from "../pacing/directory-pacing.ts";
+import { SlowDiskDetector, startupDiskLatencyLimits } from "../pacing/disk-latency-guard.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
@@ -57,14 +57,14 @@ export type SharedStorageContext = Omit<
   | "directoryFailed"
   | "foundNoRoom"
   | "names"
-  | "pace"
-  | "reserve"
+  | keyof DirectoryPacing
 >;
 
 export interface OpenDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
   readonly nodeId: number;
+  readonly unsyncedBytesMax?: number | undefined;
   /** Returns whether the node can start without this directory. If undefined, it needs all of them. */
   readonly mayBeOffline?: (path: string) => boolean;
   readonly configFor: (topic: string) => LogConfig;
@@ -157,8 +157,7 @@ export class LogDirectory {
     this.#failed = options.failed;
     this.context = {
       ...shared,
-      pace: new SlowDiskDetector(shared.world.clock),
-      reserve: new DiskSpaceReserve(),
+      ...createDirectoryPacing(shared.world, options.unsyncedBytesMax),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
@@ -409,7 +408,9 @@ export class LogDirectory {
       if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset });
     }
     try {
-      await this.context.world.files.replace(`${this.path}/${name}`, formatPartitionOffsets(entries));
+      const { pace, world } = this.context;
+      const content = formatPartitionOffsets(entries);
+      await pace.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       if (isDiskFull(error)) {

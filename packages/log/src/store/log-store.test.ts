@@ -1,84 +1,16 @@
 /** A node's log directories: locks, ids, creation, deletion, clean and unclean starts, and a failed directory. */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { type FileSystemError, sleep, type World } from "@samsa/env";
-import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
+import { sleep } from "@samsa/env";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { defaultCleanerConfig } from "../compaction/log-cleaner.ts";
 import { LogDirectoryError, readMetaProperties, writeMetaProperties } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
-import type { AppendResult, OffsetForTimestampResult, ReadResult } from "../partition-log-api.ts";
-import {
-  buildTestBatch,
-  createCollectingLogger,
-  type LoggedMessage,
-  smallTestLogConfig,
-  type TestBatchOptions,
-} from "../test-log.ts";
-import type { LogDirectory } from "./log-directory.ts";
-import { LogStore, type LogStoreOptions } from "./log-store.ts";
-
-const clusterId = "vQ2leTyNSiq5v2Bf6-Ir4Q";
-const topicId = "kiRzcid2TNO3JShn3dDf-A";
-
-class TestStore {
-  readonly simulation: Simulation;
-  readonly lines: LoggedMessage[] = [];
-  readonly failed: string[] = [];
-  world: World;
-  readonly #directories: readonly string[];
-  #store: LogStore | undefined;
-
-  constructor(directories: readonly string[], seed = 1) {
-    this.simulation = createSimulation({ seed, logger: () => createCollectingLogger(this.lines) });
-    this.world = this.simulation.world("disk");
-    this.#directories = directories;
-  }
-
-  get store(): LogStore {
-    assert(this.#store !== undefined);
-    return this.#store;
-  }
-
-  settle<T>(promise: Promise<T>): Promise<T> {
-    return this.simulation.settle(promise, { eventsMax: 100_000 });
-  }
-
-  async open(options: Partial<LogStoreOptions> = {}): Promise<LogStore> {
-    const pool = createBufferPool({ bytesMax: 1 << 24, poison: true });
-    const directoryFailed = (directory: LogDirectory, error: FileSystemError): void => {
-      this.failed.push(`${directory.path}: ${error.code}`);
-    };
-    const directories = this.#directories;
-    const fixed = { directories, clusterId, nodeId: 1, configFor: () => smallTestLogConfig, pool, directoryFailed };
-    this.#store = await this.settle(LogStore.open(this.world, { ...fixed, ...options }));
-    return this.#store;
-  }
-
-  create(topic: string, partition: number, directoryId?: string): Promise<PartitionLog> {
-    const options = { topic, topicId, partition, config: smallTestLogConfig };
-    return this.settle(this.store.create({ ...options, ...(directoryId !== undefined && { directoryId }) }));
-  }
-
-  append(log: PartitionLog, value: string, producer: Partial<TestBatchOptions> = {}): Promise<AppendResult> {
-    const request = {
-      records: buildTestBatch({ values: [value], ...producer }),
-      owner: undefined,
-      leaderEpoch: 0,
-      origin: "client",
-    } as const;
-    return this.settle(new Promise((resolve) => log.append(request, resolve)));
-  }
-
-  async text(path: string): Promise<string> {
-    return (await this.settle(this.world.files.readWhole(path))).toString();
-  }
-
-  list(path: string): Promise<string[]> {
-    return this.settle(this.world.files.list(path));
-  }
-}
+import type { OffsetForTimestampResult, ReadResult } from "../partition-log-api.ts";
+import { buildTestBatch, smallTestLogConfig } from "../test-log.ts";
+import { clusterId, TestStore, topicId } from "./test-store.ts";
 
 test("a clean shutdown writes the same marker and checkpoint files as Kafka, and the next start skips recovery", async () => {
   const t = new TestStore(["/data"]);
@@ -816,4 +748,20 @@ test("records appended after a segment roll failed on a full disk survive a rest
   const again = (await t.open()).get("a", 0);
   assert.strictEqual(again?.logEndOffset, 4);
   assert.strictEqual((await t.append(again, value)).baseOffset, 4);
+});
+
+test("the first lookup by time after a start opens one file of each older segment, and closes it", async ({ mock }) => {
+  const t = new TestStore(["/data"]);
+  await t.open();
+  const log = await t.create("a", 0);
+  for (let timestamp = 1; timestamp <= 100; timestamp++) await t.append(log, "x".repeat(1500), { timestamp });
+  for (const target of [100, "maxTimestamp"] as const) {
+    await t.settle(t.store.close());
+    const store = await t.open();
+    const opens = mock.method(t.world.files, "openNow").mock;
+    const found = new Promise<OffsetForTimestampResult>((done) => store.get("a", 0)?.offsetForTimestamp(target, done));
+    assert.strictEqual((await t.settle(found)).offset, 99);
+    assert(opens.callCount() < 60, `${opens.callCount()} files of 50 segments were opened`);
+    assert(store.directories[0]!.context.fileCache.openCount <= 3);
+  }
 });

@@ -4,6 +4,7 @@
  * Invariants: a partition is in one directory; the partitions of a failed directory return KAFKA_STORAGE_ERROR while
  * the others continue; memory and file descriptors are limited regardless of the number of partitions.
  */
+
 import assert from "node:assert";
 import { BoundedMap, type BufferPool, type FileSystemError, type Timer, type World } from "@samsa/env";
 import { AppendCoalescer } from "../appending/append-coalescer.ts";
@@ -21,6 +22,7 @@ import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
+import { type DiskLatency, DiskLatencyMonitor, latencyCheckIntervalMs } from "../pacing/latency-monitor.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
@@ -75,6 +77,8 @@ export interface LogStoreLimits {
   readonly producerIdExpirationCheckIntervalMs: number;
   /** `samsa.disk.reserve.bytes`: -1 for the automatic reserve, 0 for none. If undefined, disks are not measured. */
   readonly diskReserveBytes?: number | undefined;
+  /** `samsa.log.unsynced.max.bytes`. If undefined, the kernel decides when active segments are written. */
+  readonly unsyncedBytesMax?: number | undefined;
 }
 
 const diskCheckIntervalMs = 1000;
@@ -163,6 +167,7 @@ export class LogStore {
   readonly #removal: PartitionRemover;
   readonly #moves: ReplicaMover;
   readonly #disks = new Map<LogDirectory, DiskMonitor>();
+  readonly #latencies = new Map<LogDirectory, DiskLatencyMonitor>();
   /** The directory ids chosen in advance for partitions that do not exist yet, by name. */
   readonly #preferred = new BoundedMap<string, string>(preferredMax);
   #closed = false;
@@ -181,7 +186,10 @@ export class LogStore {
     }
     this.#cleaner = new LogCleaner(world, directories, limits.cleaner);
     this.#scrub = new LogScrubber(world, directories, limits.scrub, damageFound);
-    this.#removal = new PartitionRemover(world);
+    this.#removal = new PartitionRemover(
+      world,
+      new Map(directories.map(({ path, context }) => [path, context.remover])),
+    );
     this.#moves = new ReplicaMover(world, {
       directories,
       removal: this.#removal,
@@ -198,6 +206,9 @@ export class LogStore {
     if (diskReserveBytes === undefined) return;
     for (const directory of directories)
       this.#disks.set(directory, new DiskMonitor(world, directory, diskReserveBytes));
+    for (const directory of directories)
+      this.#latencies.set(directory, new DiskLatencyMonitor(world, directory.path, directory.context));
+    this.#every(latencyCheckIntervalMs, async (directory) => this.#latencies.get(directory)?.check());
     this.#every(diskCheckIntervalMs, async (directory) => this.#disks.get(directory)?.measure());
     this.#every(fullDiskRetentionIntervalMs, async (directory) => {
       if (directory.context.reserve.isFull) await this.#enforceRetention(directory);
@@ -223,10 +234,11 @@ export class LogStore {
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
     const directories: LogDirectory[] = [];
+    const { unsyncedBytesMax } = limits;
     const failed = options.directoryFailed ?? (() => {});
     try {
       for (const path of options.directories)
-        directories.push(await LogDirectory.open(shared, { ...options, path, failed }));
+        directories.push(await LogDirectory.open(shared, { ...options, path, failed, unsyncedBytesMax }));
       const failure = directories.every(({ state }) => state === "offline") ? directories[0]?.failure : undefined;
       if (failure !== undefined) throw failure;
       rejectDuplicates(directories);
@@ -257,6 +269,11 @@ export class LogStore {
   /** The last measurement of each online directory. */
   get disks(): DiskState[] {
     return [...this.#disks].flatMap(([{ state }, { current }]) => (state === "online" ? (current ?? []) : []));
+  }
+
+  /** Like `disks`. */
+  get diskLatencies(): DiskLatency[] {
+    return [...this.#latencies].flatMap(([{ state }, { current }]) => (state === "online" ? current : []));
   }
 
   get directories(): readonly LogDirectory[] {

@@ -23,7 +23,13 @@ import { isWildcardAddress } from "@samsa/servers/machine-name";
 import { readJwks } from "../logins/token-keys.ts";
 import { openFilesMaxForNode } from "../process/open-files.ts";
 import { parseRemoteStorageConfig } from "./remote-storage.ts";
-import { diskReserveBytesOf, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
+import {
+  diskReserveBytesOf,
+  replicationFactorMaxOf,
+  scrubConfigOf,
+  sendfileBytesMinOf,
+  unsyncedBytesMaxOf,
+} from "./samsa-keys.ts";
 
 /**
  * `config` must be validated (`validateServerProperties`). `machineName`: advertised for listeners that are bound to all
@@ -59,6 +65,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
     tablesFolder: tablesFolderOf(properties),
     comparesDefaults: true,
     diskReserveBytes: diskReserveBytesOf(properties),
+    unsyncedBytesMax: unsyncedBytesMaxOf(properties),
     requestTimeoutMs: config.number("request.timeout.ms"),
     properties,
     ...quorumSettings(config),

@@ -4,7 +4,7 @@
  */
 
 import { StartError } from "@samsa/commands/calling";
-import { defaultScrubConfig, type ScrubConfig } from "@samsa/log";
+import { defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import {
   commonServerSettingKeys,
@@ -19,6 +19,7 @@ const scrubIntervalKey = "samsa.log.scrub.interval.ms";
 const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
+const unsyncedBytesMaxKey = "samsa.log.unsynced.max.bytes";
 const diskReserveKey = "samsa.disk.reserve.bytes";
 export const disklessEnableKey = "samsa.diskless.enable";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
@@ -38,6 +39,13 @@ const numberKeys = [
     defaultValue: defaultScrubConfig.bytesPerSecondMax,
     lowest: 1,
     description: "The read rate of the scrub, for all log directories together.",
+  },
+  {
+    key: unsyncedBytesMaxKey,
+    defaultValue: defaultUnsyncedBytesMax,
+    lowest: -1,
+    description:
+      "Logs are flushed in the background when a log directory has more unsynced bytes, or one partition a sixteenth of them; -1 disables that. It keeps latency steady and is no guarantee of durability.",
   },
   {
     key: diskReserveKey,
@@ -107,6 +115,12 @@ export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfi
 /** Throws `StartError` if the value is not an integer in range. */
 export function diskReserveBytesOf(settings: ReadonlyMap<string, string>): number {
   return readIntegerSetting(settings, diskReserveKey, keys.get(diskReserveKey));
+}
+
+/** Returns undefined if there is no limit. Throws `StartError` if the value is not an integer in range. */
+export function unsyncedBytesMaxOf(settings: ReadonlyMap<string, string>): number | undefined {
+  const bytes = readIntegerSetting(settings, unsyncedBytesMaxKey, keys.get(unsyncedBytesMaxKey));
+  return bytes < 0 ? undefined : bytes;
 }
 
 /** Returns undefined if `sendfile` is disabled. Throws `StartError` if the value is not an integer in range. */

@@ -55,16 +55,25 @@ export class LogStoreLoader {
     return this.#current?.disks ?? [];
   }
 
+  get diskLatencies(): LogStore["diskLatencies"] {
+    return this.#current?.diskLatencies ?? [];
+  }
+
   /** The metadata has arrived, for which directories with tiered topics wait. */
   metadataChanged(image: MetadataImage): void {
     this.#metadata.resolve(image);
+  }
+
+  /** Undefined if the metadata has a directory of its own. */
+  async directoryWithMetadata(): Promise<LogDirectory | undefined> {
+    return (await this.#locked.promise).find(({ path }) => path === this.#opening.options.config.metadataLogDirectory);
   }
 
   /** Returns the id of the metadata directory. Locks the directory if it is not one of the log directories. */
   async metadataDirectoryId(): Promise<string> {
     const { world, options } = this.#opening;
     const { metadataLogDirectory: path } = options.config;
-    const known = (await this.#locked.promise).find((directory) => directory.path === path);
+    const known = await this.directoryWithMetadata();
     if (known !== undefined) return known.id;
     const lock = await lockDirectory(world, path);
     this.#opening.closeWith(() => lock.release());
@@ -99,6 +108,7 @@ export class LogStoreLoader {
       limits: {
         ...config.logs,
         diskReserveBytes: config.diskReserveBytes,
+        unsyncedBytesMax: config.unsyncedBytesMax,
         cleaner: logConfigs.cleaner(emptyMetadataImage),
       },
       directoryFailed: ({ path }, error) => {

@@ -3,6 +3,9 @@
  * (docs/internals/files.md#which-thread-calls-the-disk). A synchronous call costs one or two microseconds, one through
  * the thread pool thirty or forty; but a slow disk must not delay other directories' partitions.
  *
+ * The node's own work is known before a call: large syncs, removals and a backlog of unsynced bytes. Other causes only
+ * show in the duration of calls.
+ *
  * A single slow call proves little, because on a busy machine the thread can be preempted for a few milliseconds at any
  * time. So slow calls add up to a debt that decreases over time, and only a debt above the limit marks the directory as
  * slow. One call that hangs exceeds the limit alone; one that was merely preempted does not.
@@ -10,7 +13,9 @@
  * Invariant: once the debt has exceeded its limit, the directory is accessed through the thread pool for `slowForMs`;
  * the debt is then reset.
  */
+
 import type { Clock } from "@samsa/env";
+import { CallDurations } from "./call-durations.ts";
 
 /** Bytes per millisecond that even a busy page cache can handle. */
 const quickBytesPerMs = 256 * 1024;
@@ -18,6 +23,8 @@ const quickBytesPerMs = 256 * 1024;
 const ownThreadBytesMax = 1024 * 1024;
 /** How much the debt decreases per second. */
 const paidBackMsPerSecond = 50;
+/** The directory stays busy for this long after a large sync, because the next one often follows. */
+const busyAfterMs = 100;
 
 export interface DiskLatencyLimits {
   /** The time that any call may take, regardless of its size. */
@@ -33,6 +40,11 @@ const servingLimits: DiskLatencyLimits = { quickCallMs: 2, debtMsMax: 25, slowFo
 export const startupDiskLatencyLimits: DiskLatencyLimits = { quickCallMs: 0.1, debtMsMax: 5, slowForMs: 100 };
 
 export class SlowDiskDetector {
+  readonly writes: CallDurations;
+  readonly checkpoints: CallDurations;
+  /** Whether there are many unsynced bytes. Set by `SteadyWriteback`. */
+  hasBacklog: () => boolean = () => false;
+  #busyTasks = 0;
   readonly #clock: Clock;
   readonly #limits: DiskLatencyLimits;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
@@ -42,19 +54,45 @@ export class SlowDiskDetector {
   constructor(clock: Clock, limits = servingLimits) {
     this.#clock = clock;
     this.#limits = limits;
+    this.writes = new CallDurations(clock);
+    this.checkpoints = new CallDurations(clock);
   }
 
   /** Returns whether a call with this many bytes should be synchronous. */
   isQuick(sizeInBytes: number): boolean {
-    if (sizeInBytes > ownThreadBytesMax) return false;
-    return this.#slowUntilMs === Number.NEGATIVE_INFINITY || this.#clock.monotonicMs() >= this.#slowUntilMs;
+    return this.isQuickIfCached(sizeInBytes) && !this.hasBacklog();
+  }
+
+  /** Like `isQuick`, for a read of cached bytes. Even that can wait for a busy disk, to update the file's attributes. */
+  isQuickIfCached(sizeInBytes: number): boolean {
+    if (sizeInBytes > ownThreadBytesMax || this.#busyTasks > 0) return false;
+    if (this.#slowUntilMs === Number.NEGATIVE_INFINITY) return true;
+    if (this.#clock.monotonicMs() < this.#slowUntilMs) return false;
+    this.#slowUntilMs = Number.NEGATIVE_INFINITY;
+    return true;
+  }
+
+  /** No call is synchronous until the task has ended. */
+  async busyWith(task: Promise<void>): Promise<void> {
+    this.#busyTasks++;
+    try {
+      await task;
+    } finally {
+      this.#busyTasks--;
+      this.busyFor(busyAfterMs);
+    }
+  }
+
+  busyFor(durationMs: number): void {
+    this.#slowUntilMs = Math.max(this.#slowUntilMs, this.#clock.monotonicMs() + durationMs);
   }
 
   /** Makes the call and measures its duration. */
-  timed<T>(sizeInBytes: number, call: () => T): T {
+  timed<T>(sizeInBytes: number, call: () => T, durations?: CallDurations): T {
     const startMs = this.#clock.monotonicMs();
     const result = call();
     const endMs = this.#clock.monotonicMs();
+    durations?.add(endMs - startMs);
     const overMs = endMs - startMs - this.#limits.quickCallMs - sizeInBytes / quickBytesPerMs;
     if (overMs > 0) this.#owe(overMs, endMs);
     return result;

@@ -1,0 +1,23 @@
+/** Creates the parts of a `StorageContext` that share one disk among its logs. */
+
+import type { World } from "@samsa/env";
+import { DiskSpaceReserve } from "../files/disk-reserve.ts";
+import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
+import type { StorageContext } from "../storage-context.ts";
+import { SlowDiskDetector } from "./disk-latency-guard.ts";
+import { PacedFileRemover } from "./paced-removal.ts";
+import { SteadyWriteback } from "./writeback.ts";
+
+/** Each keeps a file open, so they must fit into the descriptors that the file cache leaves. */
+const pooledWritesMax = 128;
+
+export type DirectoryPacing = Pick<StorageContext, "pace" | "reserve" | "writeback" | "remover" | "pooledWrites">;
+
+export function createDirectoryPacing(world: World, unsyncedBytesMax?: number): DirectoryPacing {
+  const pace = new SlowDiskDetector(world.clock);
+  const reserve = new DiskSpaceReserve();
+  // The files of a diskless node are only a cache.
+  const writeback = new SteadyWriteback(world.clock, pace, world.journal === undefined ? unsyncedBytesMax : undefined);
+  const pooledWrites = new ConcurrencyLimit(pooledWritesMax);
+  return { pace, pooledWrites, reserve, writeback, remover: new PacedFileRemover(world, pace, reserve) };
+}
