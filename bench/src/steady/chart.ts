@@ -20,7 +20,7 @@ export function drawLatencyChart(series: readonly LatencySeries[], caption: stri
   );
   const byPhase = Map.groupBy(series, ({ phase }) => phase);
   const secondsOf = (lines: readonly LatencySeries[]): number => lines[0]?.p99Ms.length ?? 0;
-  const step = (width - 10 - left) / byPhase.values().reduce((sum, lines) => sum + secondsOf(lines), 0);
+  const step = (width - 10 - left) / [...byPhase.values()].reduce((sum, lines) => sum + secondsOf(lines), 0);
   let start = 0;
   for (const [phase, lines] of byPhase) {
     const xOf = (second: number): string => (left + (start + second) * step).toFixed(1);

@@ -151,3 +151,17 @@ test("a full disk with partitions below two segments gets a retention that frees
   assert.equal(findingFor(1500)?.command, "samsa configs alter --topic=t retention.bytes=500");
   assert.match(findingFor(900)?.advice ?? "", /only whole segments.*samsa delete-records/);
 });
+
+test("a slow disk is one finding with its node, directory and latency, which explains the missing in-sync replica", () => {
+  const disk = { path: "/d", writeMs: 900, syncMs: 1, unsyncedBytes: 0, isDelayed: true, isHanging: false };
+  const findingsWith = (slowMs: number | null) => {
+    const state = withPartition([1, 2, 3], [1, 2], 2);
+    const health = { disks: [], certificates: [], remoteStorage: null, diskLatencies: [{ ...disk, slowMs }] };
+    const brokers = state.brokers.map((broker) => (broker.id === 3 ? { ...broker, health } : broker));
+    return checkHealth({ ...state, brokers })
+      .map(({ code, cause }) => `${code}: ${cause}`)
+      .join("\n");
+  };
+  assert.match(findingsWith(900), /^disk-slow: The disk of \/d on node 3 is slow.* 900 ms.*1 of its 1 partitions.$/);
+  assert.match(findingsWith(null), /^replicas-out-of-sync: .*$/);
+});

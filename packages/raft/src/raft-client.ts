@@ -148,6 +148,8 @@ export interface RaftClient<T> {
   describeQuorum(): QuorumDescription | undefined;
   /** Handles requests of other replicas and of administrators; only available after `start`. */
   readonly requests: QuorumRequestHandlers;
+  /** Lets another voter lead, if this replica leads and the others are a majority without it. */
+  handOverLeadership(): void;
   /** Waits until pending appends are durable. Idempotent. */
   shutdown(): Promise<void>;
 }

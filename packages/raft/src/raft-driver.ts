@@ -330,6 +330,12 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
     return describeQuorum(this.#state, this.#now());
   }
 
+  handOverLeadership(): void {
+    const { role, history } = this.#state;
+    if (role.name !== "leader" || this.isStopping || latestVoterSet(history).length < 3) return;
+    void this.inTurn(() => this.apply({ type: "resign" })).catch(() => {});
+  }
+
   shutdown(): Promise<void> {
     this.#stopped ??= this.#stop();
     return this.#stopped;

@@ -134,6 +134,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   }
 
   frame(frame: SharedBuffer): void {
+    if (this.#context.isSuspended === true) this.stop();
     if (this.#certified === undefined && this.#context.identify !== undefined && !this.#isIdentified()) {
       frame.release();
       return;

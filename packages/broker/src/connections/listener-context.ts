@@ -33,6 +33,8 @@ export interface ListenerContext extends SharedRequestLimits {
   readonly services: { readonly current: NodeServices | undefined };
   /** While false, requests wait. */
   readonly open: boolean;
+  /** While true, a request closes its connection. */
+  isSuspended?: boolean;
 }
 
 /** Bounds on clients that are not authenticated. */

@@ -116,6 +116,12 @@ export class RequestListener {
     for (const connection of this.#connections) connection.beginRequests();
   }
 
+  /** A suspended listener closes its connections, so that clients turn to other brokers. */
+  setSuspended(isSuspended: boolean): void {
+    this.#context.isSuspended = isSuspended;
+    if (isSuspended) this.destroy();
+  }
+
   /** Stops accepting; resolves when every request in progress has its response and every connection closed. */
   async drain(): Promise<void> {
     const closed = this.#frames?.close();

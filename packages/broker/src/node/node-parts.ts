@@ -1,4 +1,5 @@
 /** Opens a node's parts in order and closes them in the reverse order; `node.ts` gives the overview. */
+
 import type { World } from "@samsa/env";
 import type { LogStore } from "@samsa/log";
 import type { Controller } from "@samsa/metadata";
@@ -17,6 +18,7 @@ import { localQuorumAdministration } from "../controller-channel/quorum-administ
 import type { NodeServices } from "../handlers/node-services.ts";
 import { readInterNodeSecurity } from "../other-nodes/inter-node-security.ts";
 import { FullDiskFailover } from "../partitions/directories/full-disks.ts";
+import { SlowDiskFailover } from "../partitions/directories/slow-disks.ts";
 import { openRaft } from "../quorum/open-raft.ts";
 import { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import { NodeQuotas } from "../quotas/node-quotas.ts";
@@ -147,6 +149,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   opened.whenVisible((image) => tables.update(image));
   const health = () => ({
     disks: logs.disks,
+    diskLatencies: logs.diskLatencies,
     certificates: tls.expiries,
     remoteStorage: remoteStorage?.health ?? null,
     journalProblem: world.journal?.problem,
@@ -185,7 +188,11 @@ function followMetadata(startup: NodeStartupContext, parts: OpenedParts, store: 
   parts.logs.foundNoRoom = (partition, isOnlyForProducers) => fullDisks.foundNoRoom(partition, isOnlyForProducers);
   whenVisible(() => fullDisks.metadataChanged());
   startup.closeWith(async () => fullDisks.close());
-  broker.current = brokerLifecycle(startup, parts, { store, cordoned });
+  const { config, interNodeSecurity } = startup.options;
+  const slowDisks = new SlowDiskFailover(startup.world, { ...parts, config, security: interNodeSecurity.atBrokers });
+  store.onLatencyMeasured = () => slowDisks.check();
+  startup.closeWith(() => slowDisks.close());
+  broker.current = brokerLifecycle(startup, parts, { store, cordoned, slowDisks });
   whenVisible((image) => broker.current?.metadataChanged(image));
   loader.addPublisher(partitions);
   return broker.current;
@@ -194,7 +201,11 @@ function followMetadata(startup: NodeStartupContext, parts: OpenedParts, store: 
 function brokerLifecycle(
   { world, options }: NodeStartupContext,
   { partitions, controller, advertised }: OpenedParts,
-  { store, cordoned }: { readonly store: LogStore; readonly cordoned: CordonedDirectories },
+  {
+    store,
+    cordoned,
+    slowDisks,
+  }: { readonly store: LogStore; readonly cordoned: CordonedDirectories; readonly slowDisks: SlowDiskFailover },
 ): BrokerLifecycle {
   const { config, clusterId } = options;
   const directoriesThatAre = (requested: "online" | "offline") =>
@@ -212,6 +223,7 @@ function brokerLifecycle(
     onlineDirectoryIds: () => directoriesThatAre("online"),
     offlineDirectoryIds: () => directoriesThatAre("offline"),
     cordonedDirectoryIds: () => cordoned.reportedIds,
+    wantsFence: () => slowDisks.wantsFence,
     previousBrokerEpoch: store.previousBrokerEpoch,
     intactSinceEpoch: () => store.intactSinceEpoch,
     image: () => partitions.visible,

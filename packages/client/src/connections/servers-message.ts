@@ -4,7 +4,7 @@
  * user can change them.
  */
 
-import type { DiskUsage, JournalStatus } from "@samsa/env";
+import type { DiskLatency, DiskUsage, JournalStatus } from "@samsa/env";
 import type { MessageCodec, Reader } from "@samsa/protocol";
 import { type DescribeClusterRequest, describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import {
@@ -35,6 +35,8 @@ export interface DiskHealth extends DiskUsage {
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
+  /** Undefined before 0.7. */
+  readonly diskLatencies?: readonly DiskLatency[];
   readonly certificates: readonly { readonly listener: string; readonly expiresMs: number }[];
   /** Null if the broker has none. The lag counts the closed segments of the partitions that it leads. */
   readonly remoteStorage: {

@@ -1,6 +1,6 @@
-/** Log directories that have failed, are full, or will be full soon. */
+/** Log directories that have failed, are slow or full, or will be full soon. */
 import type { DiskHealth } from "@samsa/client/connections";
-import { isDiskSpaceLow, readableDuration, readableSize } from "@samsa/env";
+import { type DiskLatency, isDiskSpaceLow, readableDuration, readableSize } from "@samsa/env";
 import type { ClusterState, LogDirectoryDescription } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { topicNamesOfPartitions } from "./formatting.ts";
@@ -17,6 +17,7 @@ export function checkDisks(state: ClusterState): HealthFinding[] {
     return [
       ...(failed.length === 0 ? [] : [offlineDirectories(state, id, failed)]),
       ...disks.filter((disk) => disk.state !== "ok").map((disk) => lowDisk(state, id, disk, replicasIn(disk.path))),
+      ...(health?.diskLatencies ?? []).flatMap((disk) => slowDisk(state, id, disk, replicasIn(disk.path))),
     ];
   });
 }
@@ -29,6 +30,13 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
         health?.disks.some(({ state }) => state === "full") === true ||
         logDirectories.get(id)?.some(({ error }) => error !== undefined) === true,
     )
+    .map(({ id }) => id);
+}
+
+/** A slow disk explains lagging replicas, too. */
+export function brokersWithSlowDisks({ brokers }: ClusterState): number[] {
+  return brokers
+    .filter(({ health }) => health?.diskLatencies?.some(({ slowMs }) => slowMs !== null))
     .map(({ id }) => id);
 }
 
@@ -57,6 +65,28 @@ function offlineDirectories(state: ClusterState, id: number, paths: readonly str
     nodes: [id],
     topics: topicNamesOfPartitions(lost),
   });
+}
+
+function slowDisk(state: ClusterState, id: number, disk: DiskLatency, replicas: Replicas): HealthFinding[] {
+  if (disk.slowMs === null) return [];
+  const hosted = state.partitions.filter((partition) => partition.replicas.includes(id));
+  const inSync = hosted.filter(({ inSyncReplicas }) => inSyncReplicas.includes(id)).length;
+  const effect =
+    inSync === hosted.length
+      ? ""
+      : ` The node has left the in-sync replicas of ${hosted.length - inSync} of its ${hosted.length} partitions.`;
+  const condition = disk.isDelayed
+    ? "is slow: a write or sync takes"
+    : "was slow within the last minute: a write or sync took";
+  return [
+    createFinding("disk-slow", "warning", {
+      cause: `The disk of ${disk.path} on node ${id} ${condition} ${disk.slowMs} ms.${effect}`,
+      advice:
+        "Check the disk, its limits of IOPS and throughput, and other programs that use it. The node recovers by itself when the disk has been fast for a minute.",
+      nodes: [id],
+      topics: topicNamesOfPartitions(replicas),
+    }),
+  ];
 }
 
 function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Replicas): HealthFinding {

@@ -18,6 +18,7 @@ const clusterFindingCodes = [
   "log-directory-offline",
   "disk-low",
   "disk-full",
+  "disk-slow",
   "certificate-expiring",
   "certificate-expired",
   "settings-differ",

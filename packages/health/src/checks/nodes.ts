@@ -1,7 +1,9 @@
 /** Nodes that are down, and the quorum of controllers. */
+
 import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
 import type { BrokerState, ClusterState, QuorumDescription, QuorumReplica } from "../state/cluster-state.ts";
+import { brokersWithSlowDisks } from "./disks.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, topicNamesOfPartitions } from "./formatting.ts";
 import { brokerReplacementObstacles } from "./replacement.ts";
@@ -14,7 +16,8 @@ export function checkNodesAndQuorum(state: ClusterState): HealthFinding[] {
   const { quorum } = state;
   const down = state.brokers.filter(({ status }) => status !== "up").map((broker) => nodeDown(state, broker));
   if (KafkaError.is(quorum)) return quorum.retriable ? [noQuorum(state), ...down] : down;
-  const running = quorum.voters.filter(({ id }) => !downBrokerIds(state).includes(id));
+  const explained = [...downBrokerIds(state), ...brokersWithSlowDisks(state)];
+  const running = quorum.voters.filter(({ id }) => !explained.includes(id));
   const behind = running.filter((voter) => quorumLagMs(quorum, voter) > voterLagMsMax);
   return [...down, ...behind.map((voter) => voterBehind(quorum, voter))];
 }
@@ -37,7 +40,7 @@ function nodeDown(state: ClusterState, { id, address, status }: BrokerState): He
   const condition = status === "fenced" ? "is down: the controller has fenced it" : "does not respond";
   const cause = `Node ${id}${address === undefined ? "" : ` (${address})`} ${condition}.${isVoter ? " The quorum lacks its vote." : ""}${sentences}`;
   const fields = { cause, nodes: [id], topics: topicNamesOfPartitions(hosted) };
-  const start = `Start node ${id}, or repair its network.`;
+  const start = `Start node ${id}, or repair its network.${status === "fenced" ? " If it runs, its log says whether a disk hangs." : ""}`;
   // Replicas are copied from their leaders, and only a fenced node is known to be down for everybody.
   if (status !== "fenced" || KafkaError.is(state.quorum) || hosted.some(({ leader }) => leader < 0))
     return createFinding("node-down", severity, { ...fields, advice: start });

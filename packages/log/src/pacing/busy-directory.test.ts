@@ -46,7 +46,7 @@ for (const isBusy of [false, true]) {
     const log = await t.create("b", 0);
     log.updateConfig({ ...smallTestLogConfig, segmentBytes: 12_000, indexIntervalBytes: 1 });
     for (let timestamp = 0; timestamp < 400; timestamp++) await t.append(log, "x", { timestamp });
-    assert.deepStrictEqual([...new Set(calls)], isBusy ? [] : ["create", "writeNow"]);
+    assert.deepStrictEqual([...new Set(calls)], isBusy ? [] : ["create", "truncateNow", "writeNow"]);
     const sizeOf = (name: string) => t.world.files.statusNow(`/data/b-0/00000000000000000${name}`)?.size;
     assert.deepStrictEqual(["000.index", "173.timeindex", "346.snapshot"].map(sizeOf), [172 * 8, 172 * 12, 10]);
   });

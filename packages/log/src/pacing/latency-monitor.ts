@@ -4,7 +4,7 @@
  *
  * Invariant: a second does not count as slow if the node's own load or a late event loop explains its latency.
  */
-import type { World } from "@samsa/env";
+import type { DiskLatency, World } from "@samsa/env";
 import type { DirectoryPacing } from "./directory-pacing.ts";
 
 export const latencyCheckIntervalMs = 1000;
@@ -22,20 +22,6 @@ const syncsPerCheckpoint = 2;
 const meanAgeMsMax = 10_000;
 /** A disk hangs if no append has ended for this long. */
 const hangingMs = 10_000;
-
-export interface DiskLatency {
-  readonly path: string;
-  /** The mean of the recent appends, including their wait for a thread. */
-  readonly writeMs: number;
-  /** Of a small file. */
-  readonly syncMs: number;
-  readonly unsyncedBytes: number;
-  /** The latency that was last measured as too high; null unless the disk counts as slow. */
-  readonly slowMs: number | null;
-  /** Whether the last measurement was too high, for whatever reason. */
-  readonly isDelayed: boolean;
-  readonly isHanging: boolean;
-}
 
 export class DiskLatencyMonitor {
   current: DiskLatency;

@@ -6,7 +6,14 @@
  */
 
 import assert from "node:assert";
-import { BoundedMap, type BufferPool, type FileSystemError, type Timer, type World } from "@samsa/env";
+import {
+  BoundedMap,
+  type BufferPool,
+  type DiskLatency,
+  type FileSystemError,
+  type Timer,
+  type World,
+} from "@samsa/env";
 import { AppendCoalescer } from "../appending/append-coalescer.ts";
 import { defaultScrubConfig, LogScrubber, type ScrubConfig, type ScrubRoundStatistics } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
@@ -22,7 +29,7 @@ import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
-import { type DiskLatency, DiskLatencyMonitor, latencyCheckIntervalMs } from "../pacing/latency-monitor.ts";
+import { DiskLatencyMonitor, latencyCheckIntervalMs } from "../pacing/latency-monitor.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
@@ -155,6 +162,8 @@ export interface CreatePartitionOptions {
 
 export class LogStore {
   readonly batchThreads: BatchThreads;
+  /** Called when `diskLatencies` has new values. */
+  onLatencyMeasured: () => void = () => {};
   readonly #world: World;
   readonly #directories: LogDirectory[];
   readonly #partitions = new Map<string, { readonly log: PartitionLog; readonly directory: LogDirectory }>();
@@ -208,7 +217,10 @@ export class LogStore {
       this.#disks.set(directory, new DiskMonitor(world, directory, diskReserveBytes));
     for (const directory of directories)
       this.#latencies.set(directory, new DiskLatencyMonitor(world, directory.path, directory.context));
-    this.#every(latencyCheckIntervalMs, async (directory) => this.#latencies.get(directory)?.check());
+    this.#every(latencyCheckIntervalMs, async (directory) => {
+      this.#latencies.get(directory)?.check();
+      this.onLatencyMeasured();
+    });
     this.#every(diskCheckIntervalMs, async (directory) => this.#disks.get(directory)?.measure());
     this.#every(fullDiskRetentionIntervalMs, async (directory) => {
       if (directory.context.reserve.isFull) await this.#enforceRetention(directory);

@@ -188,6 +188,9 @@ export class InMemoryRaftLog implements RaftClient<MetadataRecord> {
     return undefined;
   }
 
+  /** A single voter keeps leading. */
+  handOverLeadership(): void {}
+
   shutdown(): Promise<void> {
     return Promise.resolve();
   }

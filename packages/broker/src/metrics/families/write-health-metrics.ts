@@ -1,6 +1,7 @@
 /** What ends a node's work unless somebody acts in time: disks, certificates, and voters that fall behind. */
 
 import type { DiskHealth } from "@samsa/client/connections";
+import type { DiskLatency } from "@samsa/env";
 import {
   completeMsOfAll,
   followerReportsOf,
@@ -29,6 +30,13 @@ const ofDisk: readonly MetricFamily<DiskHealth>[] = [
   ),
   defineGauge("samsa_disk_low", "1 if the disk is full or will be full soon", ({ state }) => state !== "ok"),
   defineGauge("samsa_disk_full", "1 while producers are refused", ({ state }) => state === "full"),
+];
+
+const ofLatency: readonly MetricFamily<DiskLatency>[] = [
+  defineGauge("samsa_disk_write_seconds", "Mean duration of the recent appends", (disk) => disk.writeMs / 1000),
+  defineGauge("samsa_disk_sync_seconds", "Duration of a recent sync of a small file", (disk) => disk.syncMs / 1000),
+  defineGauge("samsa_disk_unsynced_bytes", "Bytes that wait for a background flush", (disk) => disk.unsyncedBytes),
+  defineGauge("samsa_disk_slow", "1 while the disk counts as slow", ({ slowMs }) => slowMs !== null),
 ];
 
 const ofCertificate: readonly MetricFamily<number>[] = [
@@ -72,7 +80,11 @@ export function* writeHealthMetrics(
   text: PrometheusTextWriter,
   { health, raft, world, partitions }: NodeServices,
 ): IncrementalMetricsWrite {
-  const { disks, certificates } = health();
+  const { disks, diskLatencies = [], certificates } = health();
+  yield* text.write(
+    ofLatency,
+    diskLatencies.map((subject) => ({ labels: formatMetricLabels({ directory: subject.path }), subject })),
+  );
   yield* text.write(
     ofDisk,
     disks.map((subject) => ({ labels: formatMetricLabels({ directory: subject.path }), subject })),

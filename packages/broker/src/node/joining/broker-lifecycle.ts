@@ -44,6 +44,8 @@ export interface BrokerLifecycleOptions {
   readonly offlineDirectoryIds: () => string[];
   /** Directories that get no new replicas (KIP-1066); null leaves them out of the heartbeat. */
   readonly cordonedDirectoryIds: () => string[] | null;
+  /** Whether a running broker asks to be fenced, because it cannot write. */
+  readonly wantsFence?: () => boolean;
   /** The broker epoch at the last clean shutdown; -1 if there was none. */
   readonly previousBrokerEpoch: number;
   /** The epoch before a crash that lost none of the broker's writes; else -1. */
@@ -224,11 +226,12 @@ export class BrokerLifecycle {
     while (this.#isRunning) {
       if (!this.#isHeartbeatDue) await this.#pause(pauseMs);
       if (!this.#isRunning) return;
-      const response = await this.#heartbeat();
+      const wantFence = this.#options.wantsFence?.() ?? false;
+      const response = await this.#heartbeat({ wantFence });
       if (!this.#isRunning) return;
-      this.#logOnce(problemOf(response));
+      this.#logOnce(wantFence ? "A disk hangs: this broker asks to be fenced until it can write" : problemOf(response));
       if (response === undefined) this.#isHeartbeatDue = true;
-      const isWell = response?.errorCode === errorCode.NONE && !response.isFenced;
+      const isWell = response?.errorCode === errorCode.NONE && response.isFenced === wantFence;
       pauseMs = isWell ? heartbeatIntervalMs : Math.min(retryMs, heartbeatIntervalMs);
     }
   }

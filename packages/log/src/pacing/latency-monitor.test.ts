@@ -1,0 +1,39 @@
+import assert from "node:assert";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { createFrozenClock } from "../test-log.ts";
+import { createDirectoryPacing } from "./directory-pacing.ts";
+import { DiskLatencyMonitor } from "./latency-monitor.ts";
+
+/** Returns a function that lets seconds pass with one call each, and returns the verdict. */
+function monitoredDisk(kind: "writes" | "checkpoints" = "writes") {
+  let nowMs = 0;
+  const clock = { ...createFrozenClock().clock, monotonicMs: () => nowMs };
+  const world = { ...createSimulation({ seed: 1 }).world("disk"), clock };
+  const pacing = createDirectoryPacing(world);
+  const monitor = new DiskLatencyMonitor(world, "/data", pacing);
+  return (seconds: number, callMs: number, { lateMs = 0, bytes = 0 } = {}): number | null => {
+    for (let second = 0; second < seconds; second++) {
+      nowMs += 1000 + lateMs;
+      pacing.reserve.writtenBytes += bytes;
+      pacing.pace[kind].add(callMs);
+      monitor.check();
+    }
+    return monitor.current.slowMs;
+  };
+}
+
+test("a disk is slow after 20 slow seconds in a row, and fast again after 60 fast ones", () => {
+  const pass = monitoredDisk();
+  assert.deepStrictEqual([pass(19, 300), pass(1, 5), pass(19, 300), pass(1, 300)], [null, null, null, 300]);
+  assert.deepStrictEqual([pass(59, 5), pass(1, 400), pass(59, 5), pass(1, 5)], [300, 300, 300, null]);
+});
+
+test("a disk without appends is slow if its checkpoints are", () => {
+  assert.strictEqual(monitoredDisk("checkpoints")(20, 1000), 500);
+});
+
+test("a late event loop or a bulk load does not make a disk slow", () => {
+  assert.strictEqual(monitoredDisk()(100, 500, { lateMs: 100 }), null);
+  assert.strictEqual(monitoredDisk()(100, 500, { bytes: 150e6 }), null);
+});
