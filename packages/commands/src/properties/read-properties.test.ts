@@ -1,3 +1,4 @@
+/** The encodings of .properties files. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

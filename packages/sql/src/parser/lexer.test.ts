@@ -1,3 +1,4 @@
+/** Line ends in SQL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseStatements } from "./read-statements.ts";

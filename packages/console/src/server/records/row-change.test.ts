@@ -1,3 +1,4 @@
+/** A deleted row has only values that are known. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { toRowChangeDto } from "./row-change.ts";
