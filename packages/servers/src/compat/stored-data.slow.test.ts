@@ -38,8 +38,11 @@ async function assertRecordsAndOffsets(kafka: Kafka): Promise<void> {
   assert.deepEqual(records, ["a 1.5", "b 20", "a 2.25"]);
 }
 
-function readValues(kafka: Kafka, topic: string): Promise<string[]> {
-  return Array.fromAsync(kafka.consumer({ topics: topic, from: "earliest", until: "end" }), ({ value }) => `${value}`);
+async function readValues(kafka: Kafka, topic: string): Promise<string[]> {
+  const values: string[] = [];
+  for await (const { value } of kafka.consumer({ topics: topic, from: "earliest", until: "end" }))
+    values.push(`${value}`);
+  return values;
 }
 
 /** Writes a further record to the table, and returns all rows. */
