@@ -94,6 +94,7 @@ test("close finishes the waiting records before one that has started, so that no
 const backlogs: [handlerMs: number, ConsumerRunOptions, closeMsMin: number, closeMsMax: number][] = [
   [50, {}, 0, 1200],
   [1000, {}, 0, 11_000],
+  [50, { concurrency: 100 }, 0, 6000],
   [50, { backlogMsMax: 0 }, 0, 600],
   [50, { backlogMsMax: 4000 }, 3000, 5000],
   [30, { attempts: 2 }, 10_000, 25_000],

@@ -9,11 +9,7 @@ import type { RecordInProgress } from "../reading/fetched-record-iterator.ts";
 import { Attempt } from "./attempt.ts";
 import { Sleepers } from "./retries.ts";
 
-/**
- * A committed offset cannot pass a waiting record, so the finished records after it would be delivered again. Such
- * records therefore still start for this long after a stop. It leaves room for handlers that have become slower.
- */
-const drainMsMaxOf = (backlogMsMax: number): number => Math.max(5000, (backlogMsMax * 5) / 3);
+const shortDrainMs = { min: 5000, max: 25_000 };
 const waitingRecordsMax = 1000;
 /** The estimate for a handler, until a record that has waited for its key is finished. */
 const firstHandlerMs = 250;
@@ -25,6 +21,7 @@ export class PartitionRun {
   records = 0;
   bytes = 0;
   readonly #clock: Clock;
+  readonly #concurrency: number;
   /** No more records wait than one key finishes in this time. */
   readonly #backlogMsMax: number;
   readonly #attempts = new Set<Attempt>();
@@ -39,6 +36,7 @@ export class PartitionRun {
   constructor(clock: Clock, concurrency: number, backlogMsMax: number) {
     this.#backlogMsMax = backlogMsMax;
     this.#clock = clock;
+    this.#concurrency = concurrency;
     this.#drainsLeft = concurrency;
     this.sleepers = new Sleepers(clock);
   }
@@ -50,6 +48,16 @@ export class PartitionRun {
   get waitingRecordsMax(): number {
     if (this.#backlogMsMax === 0) return 0;
     return Math.min(waitingRecordsMax, this.#backlogMsMax / (this.#handlerMs ?? firstHandlerMs));
+  }
+
+  /**
+   * A committed offset cannot pass a waiting record, so the finished records after it would be delivered again. Such
+   * records therefore still start for this long after a stop. It leaves room for handlers that have become slower, and
+   * for the `concurrency` records that can wait for one key in addition to the backlog.
+   */
+  get #drainMsMax(): number {
+    const shortMs = shortDrainMs.min + this.#concurrency * (this.#handlerMs ?? firstHandlerMs);
+    return Math.max(Math.min(shortMs, shortDrainMs.max), (this.#backlogMsMax * 5) / 3);
   }
 
   /** Called for each attempt of a record that has waited for its key. */
@@ -68,7 +76,7 @@ export class PartitionRun {
     if (state.isGone || state.progress !== progress) return false;
     if (this.#stop === undefined) return true;
     if (offset > this.#lastStartedOffset || offset > this.#firstLeftOffset) return false;
-    return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < drainMsMaxOf(this.#backlogMsMax);
+    return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < this.#drainMsMax;
   }
 
   begin({ raw }: RecordInProgress, number: number): Attempt {
