@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { isRepeatable } from "./tests/repetition.ts";
 
@@ -106,7 +106,16 @@ async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
   kill(child, "SIGKILL");
   running.delete(child);
   const seconds = (performance.now() - startedMs) / 1000;
-  return { step, status: code === 0 ? "ok" : failure, seconds, output: stripVTControlCharacters(output) };
+  output = stripVTControlCharacters(output);
+  if (code === 0 && hasRunNoTest(step, output)) return { step, status: "FAILED", seconds, output: "No test has run." };
+  return { step, status: code === 0 ? "ok" : failure, seconds, output };
+}
+
+/** Node's runner then reports the file itself as a passed test. */
+function hasRunNoTest({ node }: Step, output: string): boolean {
+  const file = basename(node.at(-1) ?? "");
+  const isOfFile = (line: string): boolean => line.startsWith("✔ ") && line.includes(`${file} (`);
+  return file.endsWith(".test.ts") && output.split("\n").some(isOfFile);
 }
 
 function kill(child: ChildProcess, signal: NodeJS.Signals): void {

@@ -48,6 +48,19 @@ test("a step in an endless loop is killed at its timeout, fails, and is not repe
   assert.doesNotMatch(stdout, /second run/);
 });
 
+test("a suite fails if its pattern selects no test", () => {
+  const file = join(directory, "renamed.test.ts");
+  writeFileSync(file, `import { test } from "node:test"; test("new", () => {})`);
+  const steps = ["old", "new"].map((name) => ({
+    name,
+    node: testArguments("quick", `--test-name-pattern=${name}`, file),
+  }));
+  const { status, stdout } = run(...steps);
+  assert.equal(status, 1);
+  assert.match(stdout, /old failed\nNo test has run/);
+  assert.match(stdout, /^ok .* new/m);
+});
+
 /** The file runs `source` only at its first run. */
 function failingOnce(name: string, source: string): Step {
   const file = join(directory, `${name}.mjs`);
@@ -66,6 +79,8 @@ test("an assertion or another error that occurs only at the first run fails, als
     failingOnce("assertion", `${timesOut} test("a", () => assert.fail("EADDRINUSE"))`),
     failingOnce("error", `${timesOut} test("a", () => { throw Error("a record is lost") })`),
     failingOnce("wait", `test("a", (t) => t.waitFor(() => assert(false), { timeout: 1 }))`),
+    failingOnce("result", `test("a", () => { throw Error("it said /is fenced/: not within 1 ms") })`),
+    failingOnce("log", `test("a", () => { throw Error("all rows: not within 1 ms\\nWARN the port is in use") })`),
   );
   assert.equal(status, 1);
   assert.doesNotMatch(stdout, /second run|^ok/m);
@@ -75,6 +90,7 @@ test("a timeout and a failed start are repeated once, and are named in the summa
   const { status, stdout } = run(
     failingOnce("late", timesOut),
     failingOnce("port", `throw Error("listen EADDRINUSE")`),
+    failingOnce("start", `test("a", () => { throw Error("it said /Samsa is ready/: not within 1 ms") })`),
   );
   assert.equal(status, 0, stdout);
   assert.match(stdout, /timed out after 1ms.*\nrepeated [ \d.]+s +late/s);
