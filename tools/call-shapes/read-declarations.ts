@@ -10,7 +10,7 @@ type Tree = any;
 type Fields = Readonly<Record<string, Shape>>;
 
 /** Objects that are passed on without checks: their users check what they need. */
-const opaque: ReadonlySet<string> = new Set(["Logger", "World", "TlsOptions"]);
+const opaque: ReadonlySet<string> = new Set(["Logger", "ExternalLogger", "World", "TlsOptions"]);
 
 /** JavaScript's own types, which the package does not declare. */
 const builtIn: Readonly<Record<string, Shape>> = {

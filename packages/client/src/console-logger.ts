@@ -1,9 +1,42 @@
-/** The default logger of a client: warnings and errors go to standard error, everything else is dropped. */
+/** The logger of a client. By default warnings and errors go to standard error, and everything else is dropped. */
 import type { Logger } from "@samsa/env";
+import { KafkaError } from "./kafka-error.ts";
 import type { KafkaOptions } from "./kafka-options.ts";
+import { messageOfThrown, stackOf } from "./stack-of.ts";
+
+type Level = "debug" | "info" | "warn" | "error";
+
+/** `console`, pino, the logger of Fastify, or any other one that takes the message first. */
+export interface ExternalLogger extends Pick<Logger, Level> {
+  readonly child?: object;
+}
 
 export function loggerFromOptions(options: Pick<KafkaOptions, "logger" | "world">): Logger {
-  return options?.logger ?? options?.world?.logger ?? consoleLogger;
+  return adaptLogger(options?.logger ?? options?.world?.logger ?? consoleLogger);
+}
+
+/** Returns a `Logger` unchanged. */
+export function adaptLogger(given: Logger | ExternalLogger): Logger {
+  const isPino = Symbol.for("pino.serializers") in Object(given);
+  if (!isPino && "child" in Object(given)) return given as Logger;
+  const target = given as Record<Level, (...parts: unknown[]) => void>;
+  const writerFor =
+    (level: Level): Logger[Level] =>
+    (message, fields) => {
+      if (fields === undefined) return target[level](message);
+      if (!isPino) return target[level](message, fields);
+      // pino writes the stack and the causes only of the field `err`.
+      const { error: err, ...others } = fields;
+      target[level](typeof err === "object" ? { ...others, err } : fields, message);
+    };
+  const logger: Logger = {
+    debug: writerFor("debug"),
+    info: writerFor("info"),
+    warn: writerFor("warn"),
+    error: writerFor("error"),
+    child: () => logger,
+  };
+  return logger;
 }
 
 const consoleLogger: Logger = {
@@ -15,6 +48,11 @@ const consoleLogger: Logger = {
 };
 
 function print(level: string, message: string, fields: Record<string, unknown> = {}): void {
-  const details = Object.entries(fields).map(([name, value]) => `${name}=${String(value)}`);
-  console.error(["samsa/client", `${level}:`, message, ...details].join(" "));
+  const details = Object.entries(fields).map(
+    ([name, value]) => `${name}=${Error.isError(value) ? value : messageOfThrown(value)}`,
+  );
+  const line = ["samsa/client", `${level}:`, message, ...details].join(" ");
+  const { error } = fields;
+  // The message of a KafkaError has its cause, and its stack shows only the client.
+  console.error(Error.isError(error) && !KafkaError.is(error) ? `${line}\n${stackOf(error)}` : line);
 }

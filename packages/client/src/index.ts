@@ -6,6 +6,7 @@ export type { Admin, AdminOptions } from "./admin/admin.ts";
 export type { OffsetResetTarget, PlannedOffset } from "./admin/groups/offset-plan.ts";
 export type { OnMissing, Outcome } from "./admin/requests/requests.ts";
 export type { CustomLogin, SaslExchange } from "./connections/sasl/authenticator.ts";
+export type { ExternalLogger } from "./console-logger.ts";
 export type { ConsumedRecord } from "./consumer/consumed-record.ts";
 export type { Consumer, PartitionLag } from "./consumer/consumer.ts";
 export type { BadRecord, ConsumerOptions, DeletedRecords } from "./consumer/consumer-options.ts";
@@ -36,6 +37,7 @@ export type { Partitioner, PartitionerName } from "./producer/partitioners/parti
 export type { Producer, RecordToSend } from "./producer/producer.ts";
 export type { ProducerOptions } from "./producer/producer-options.ts";
 export type { Transaction } from "./producer/transactions/transaction.ts";
+export type { DeadJob } from "./queue/dead-jobs.ts";
 export type { Queue } from "./queue/queue.ts";
 export type { AddJobOptions, Job, QueueOptions, WorkOptions } from "./queue/queue-options.ts";
 export type { QueueCounts } from "./queue/queue-state.ts";

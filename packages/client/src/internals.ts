@@ -31,7 +31,7 @@ export type { Cluster, RequestTarget } from "./cluster/cluster.ts";
 export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
-export { loggerFromOptions } from "./console-logger.ts";
+export { adaptLogger, loggerFromOptions } from "./console-logger.ts";
 export { FetchedRecords } from "./consumer/fetched-records.ts";
 export type { GroupMember, GroupMemberOptions, GroupProtocol } from "./consumer/group/classic/group-member.ts";
 export {
@@ -65,14 +65,13 @@ export { partitionerNames, resolvePartitioner } from "./producer/partitioners/pa
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export {
-  type DeadJob,
   findQueueNames,
   listQueueNames,
   type QueueState,
-  readDeadJobs,
   readQueueState,
 } from "./queue/queue-state.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
+export { checkedValue, checkedWithDates } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";
 export { createTypeHeaderAppender } from "./values/type-headers.ts";

@@ -1,4 +1,5 @@
 /** The options of a client: how it reaches its cluster. */
+
 import { type Logger, type SocketFactory, silentLogger, type TlsOptions, type World } from "@samsa/env";
 import {
   anyOfRule,
@@ -24,6 +25,7 @@ import type {
   SaslOptions,
   TokenLogin,
 } from "./connections/sasl/authenticator.ts";
+import type { ExternalLogger } from "./console-logger.ts";
 import type { ClientRequestEvent } from "./diagnostics/channels.ts";
 import { KafkaError } from "./kafka-error.ts";
 
@@ -64,9 +66,9 @@ export interface KafkaOptions {
   readonly allowAutoTopicCreation?: boolean;
   /**
    * Receives the client's log lines. By default warnings and errors go to the console's standard error; `silentLogger`
-   * drops them.
+   * drops them. `console`, pino and Fastify's logger work too.
    */
-  readonly logger?: Logger;
+  readonly logger?: Logger | ExternalLogger;
   /** The environment that the client uses, such as the clock and the network. Tests pass a simulated one. */
   readonly world?: World;
 }

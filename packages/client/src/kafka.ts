@@ -41,7 +41,7 @@ const connectionIdleMsMax = 180_000;
 /** A gateway has the connections of many pages. Those with a request in flight, such as a fetch, are not idle. */
 const gatewayIdleMsMax = 10_000;
 /** The time for the last commits and records, after handlers have used up the timeout of `close`. */
-const closeGraceMs = 2000;
+const closeGraceMs = 1000;
 
 /** A producer, a consumer, a queue or a table. */
 interface Part {
@@ -365,18 +365,19 @@ export class Kafka {
   async close(options: CallOptions = {}): Promise<void> {
     const { timeoutMs, signal } = options;
     const deadline = new Deadline(this.#cluster.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
-    const closeAll = (parts: Set<Part>): Promise<PromiseSettledResult<void>[]> => {
-      const leftMs = Math.max(Math.ceil(deadline.leftMs), closeGraceMs);
+    const closeAll = (parts: Iterable<Part>, graceMs = closeGraceMs): Promise<PromiseSettledResult<void>[]> => {
+      const leftMs = Math.max(Math.ceil(deadline.leftMs), graceMs);
       const left = timeoutMs === undefined ? options : { ...options, timeoutMs: Math.min(timeoutMs, leftMs) };
       return Promise.allSettled(Array.from(parts, (part) => part.close(left)));
     };
     // A running job may read from a consumer.
     if (this.#workers.size > 0) await this.#stopWorkers(deadline);
     const closed = this.#consumers.size > 0 ? await closeAll(this.#consumers) : [];
-    if (this.#queues.size > 0) closed.push(...(await closeAll(this.#queues)));
+    // Queues add their own grace period.
+    if (this.#queues.size > 0) closed.push(...(await closeAll(this.#queues, 0)));
     const earlier = this.#flushing;
     // The last handlers may have created consumers.
-    const flushing = closeAll(new Set([...this.#consumers, ...this.#parts]));
+    const flushing = closeAll([...this.#consumers, ...this.#parts]);
     this.#flushing = Promise.all([earlier, flushing]);
     closed.push(...(await flushing));
     if (earlier !== undefined) await deadline.wait(earlier);

@@ -38,7 +38,7 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     load: () => import("./groups/share-groups.ts"),
   },
   queues: {
-    description: "show the jobs of queues; list and redrive dead jobs",
+    description: "show the jobs of queues; retry or discard dead jobs; empty a queue",
     load: () => import("./groups/queues.ts"),
   },
   configs: {

@@ -6,10 +6,12 @@
  * const producer = kafka.producer({ value: await registry.avro<Order>("orders-value", schema) });
  * ```
  */
-import type { ValueType } from "@samsa/client";
+
+import type { StandardSchema, ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { type Clock, createRealWorld, type Logger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
+import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import { parseQualifiedSubject } from "./records/subject-name.ts";
@@ -17,6 +19,7 @@ import { toPortableSchemaText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
 import { createRegistryValueType } from "./values/registry-value.ts";
 import { createSchemaWriter } from "./values/schema-writer.ts";
+import { convertStandardSchema, isStandardSchema, withStandardSchema } from "./values/standard-schema.ts";
 
 export interface SchemaOptions {
   /** The schemas of other subjects that this one uses. */
@@ -66,8 +69,16 @@ export class Registry {
     return this.#value(subject, "AVRO", schema, options);
   }
 
-  /** Values of a JSON Schema, which are checked when they are written and when they are read. */
-  json<T>(subject: string, schema?: string | object, options: SchemaOptions = {}): Promise<ValueType<T>> {
+  /**
+   * Values of a JSON Schema, which are checked when they are written and when they are read. A schema of zod or another
+   * Standard Schema is registered as a JSON Schema, and checks the values itself.
+   */
+  json<T>(
+    subject: string,
+    schema?: string | StandardSchema<T> | object,
+    options: SchemaOptions = {},
+  ): Promise<ValueType<T>> {
+    if (isStandardSchema<T>(schema)) return this.#standardValue(subject, schema, options);
     return this.#value(subject, "JSON", schema, options);
   }
 
@@ -94,11 +105,36 @@ export class Registry {
     return store;
   }
 
+  async #standardValue<T>(subject: string, schema: StandardSchema<T>, options: SchemaOptions): Promise<ValueType<T>> {
+    const converted = convertStandardSchema(schema);
+    if (converted === undefined)
+      this.#logger.warn(
+        `The library of the schema for ${subject} cannot convert it to a JSON Schema, so the registry does not know its fields. Use zod 4.2 or later, or pass a JSON Schema`,
+      );
+    try {
+      // The library reads values with the fields of later versions, which a closed JSON Schema would refuse.
+      const type = await this.#value(subject, "JSON", converted?.text ?? schema, options, { checksReads: false });
+      return withStandardSchema(type, schema, converted?.writes ?? "input");
+    } catch (error) {
+      if (!RegistryError.is(error)) throw error;
+      // Up to 0.6 the library's object was registered as it is. The subject may accept no real schema after it.
+      const earlier = await this.#value<T>(subject, "JSON", schema, { ...options, register: false }).catch(() =>
+        Promise.reject(error),
+      );
+      this.#logger.warn(
+        `The subject ${subject} has the internals of a schema library, so no field is checked. Set its compatibility to NONE for one start`,
+        { error: error.message },
+      );
+      return earlier;
+    }
+  }
+
   async #value<T>(
     subject: string,
     schemaType: SchemaType,
     given: string | object | undefined,
     options: MessageOptions,
+    { checksReads = true }: { readonly checksReads?: boolean } = {},
   ): Promise<ValueType<T>> {
     const retry = { forMs: this.#api.timeoutMs };
     const schemas = this.#storeOf(subject);
@@ -119,7 +155,7 @@ export class Registry {
     if (!schemas.has(stored.id)) schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.
     await schemas.loadVersions(subject, retry);
-    const reader = { source, messageName: options.message };
+    const reader = checksReads ? { source, messageName: options.message } : undefined;
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
     const registered = schemas.get(stored.id).source;
     const writer = createSchemaWriter(stored, { guid, message: options.message, registered });

@@ -1,4 +1,5 @@
 /** Encodes values that users write as JSON, with the newest schema of a subject. */
+import { adaptLogger } from "@samsa/client/internals";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
@@ -31,7 +32,7 @@ export async function createJsonTextSerializer(
   subject: string,
   onAmbiguous: AmbiguousJsonListener,
 ): Promise<JsonTextSerializer | undefined> {
-  const latest = await latestSchema(createStore(options, options.logger), subject);
+  const latest = await latestSchema(createStore(options, options.logger && adaptLogger(options.logger)), subject);
   if (latest === undefined) return undefined;
   const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
   const parse = createJsonTextParser(latest.source, undefined, onAmbiguous);

@@ -28,3 +28,30 @@ test("a queue's page shows its dead jobs with their errors, and redrives them", 
   assert.deepEqual(await mails.counts(), { pending: 1, delayed: 1, dead: 0 });
   await page.close();
 });
+
+test("a queue's page shows a job's stack, retries and discards single jobs, and empties the queue", async () => {
+  const exports = kafka.queue<string>("exports");
+  for (const value of ["first", "second", "third"]) await exports.add(value);
+  await exports.work(({ value }) => {
+    if (value === "third") void exports.close();
+    throw new PermanentError(`${value} failed`, { cause: new Error(`no route for ${value}`) });
+  });
+  const page = await openPage("/queues/exports");
+  await page.getByText("second failed", { exact: true }).click();
+  await page.getByText("Caused by: Error: no route for second").waitFor();
+  for (const [value, action] of [
+    ["second", "Retry"],
+    ["third", "Discard"],
+  ]) {
+    const row = page.getByRole("row", { name: `${value} failed` });
+    await row.getByRole("button", { name: `${action} …` }).click();
+    await page.getByRole("button", { name: `${action} the job` }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    await row.waitFor({ state: "detached" });
+  }
+  assert.deepEqual(await exports.counts(), { pending: 1, delayed: 0, dead: 1 });
+  await page.getByRole("button", { name: "Empty …" }).click();
+  await page.getByRole("button", { name: "Delete all jobs" }).click();
+  await page.getByRole("row", { name: "exports Healthy 0 0 0 0" }).waitFor();
+  await page.close();
+});

@@ -77,6 +77,8 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #source: MetadataSource;
   /** The addresses for which a warning was already logged. */
+  /** Topics that brokers must not create with their defaults. The function is called if a record waits for a missing one. */
+  readonly topicCreators: Map<string, () => void> = new Map();
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;
@@ -139,7 +141,9 @@ export class Cluster {
    * it.
    */
   trackTopic(name: string, how: "read" | "write" = "read"): void {
-    this.#source.use(name, how);
+    const create = how === "write" ? this.topicCreators.get(name) : undefined;
+    this.#source.use(name, create === undefined ? how : "read");
+    if (create !== undefined && this.metadata.errors.get(name) === errorCode.UNKNOWN_TOPIC_OR_PARTITION) create();
   }
 
   /** Must be called when the topic was deleted, so that no record is sent to partitions that a new one may not have. */

@@ -40,6 +40,11 @@ export class Deadline {
     return this.leftMs === 0;
   }
 
+  /** Whether the time is over, or the caller has aborted. */
+  get hasEnded(): boolean {
+    return this.isOver || this.signal?.aborted === true;
+  }
+
   /** The options for a call that is a part of this one. */
   get remaining(): CallOptions {
     const { leftMs, signal } = this;
@@ -49,6 +54,10 @@ export class Deadline {
   /** Throws if the caller has aborted the call. */
   check(): void {
     if (this.signal?.aborted === true) throw this.#abortedError();
+  }
+
+  throwIfEnded(what: string): void {
+    if (this.hasEnded) throw this.endError(what);
   }
 
   /** Creates the error for an expired call. `last` is the error of the last try. */
@@ -75,6 +84,7 @@ export class Deadline {
         settle(() => reject(new KafkaError("TIMED_OUT", `${missing} in ${Math.round(timeMs)} ms`))),
       );
       signal?.addEventListener("abort", giveUp, { once: true });
+      if (signal?.aborted === true) giveUp();
       work.then(
         (result) => settle(() => resolve(result)),
         (error: unknown) => settle(() => reject(error)),
@@ -83,39 +93,43 @@ export class Deadline {
   }
 
   /**
-   * Resolves when the work is done or after `ms`, and rejects if the work does. It leaves no timer behind, which would
-   * keep the process alive.
+   * Resolves when the work is done, after `ms`, or when the caller aborts. Rejects if the work does. It leaves no timer
+   * behind, which would keep the process alive.
    */
   wait(work: Promise<unknown>, ms: number = this.leftMs): Promise<void> {
     return new Promise((resolve, reject) => {
-      const timer = this.#clock.setTimer(Math.min(ms, this.leftMs), resolve);
-      work.then(
-        () => {
-          timer.cancel();
-          resolve();
-        },
-        (error: unknown) => {
-          timer.cancel();
-          reject(error);
-        },
-      );
+      const cancel = this.whenEnded(resolve, ms);
+      work.then(cancel, cancel);
+      work.then(() => resolve(), reject);
     });
   }
 
   /** Sleeps, but not past the deadline. Rejects when the caller aborts. */
   sleep(delayMs: number): Promise<void> {
-    const { signal } = this;
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => {
-        timer.cancel();
-        reject(this.#abortedError());
-      };
-      const timer = this.#clock.setTimer(Math.min(delayMs, this.leftMs), () => {
-        signal?.removeEventListener("abort", giveUp);
-        resolve();
-      });
-      signal?.addEventListener("abort", giveUp, { once: true });
+      this.whenEnded(() => (this.signal?.aborted === true ? reject(this.#abortedError()) : resolve()), delayMs);
     });
+  }
+
+  /** Calls the listener once, and never in this call: at the deadline, after `ms`, or at the abort. The result cancels. */
+  whenEnded(listener: () => void, ms: number = this.leftMs): () => void {
+    const { signal } = this;
+    const cancel = (): void => {
+      timer.cancel();
+      signal?.removeEventListener("abort", end);
+    };
+    const end = (): void => {
+      cancel();
+      listener();
+    };
+    const timer = this.#clock.setTimer(signal?.aborted === true ? 0 : Math.min(ms, this.leftMs), end);
+    signal?.addEventListener("abort", end);
+    return cancel;
+  }
+
+  /** Creates the error for a call that was aborted, or else has expired. */
+  endError(what: string): KafkaError {
+    return this.signal?.aborted === true ? this.#abortedError() : this.error(what, undefined);
   }
 
   #abortedError(): KafkaError {

@@ -160,7 +160,7 @@ export interface ConsumerSettings {
   readonly protocol: "classic" | "consumer";
   readonly instanceId: string | undefined;
   readonly sessionTimeoutMs: number;
-  readonly heartbeatIntervalMs: number | undefined;
+  heartbeatIntervalMs: number | undefined;
   readonly rebalanceTimeoutMs: number;
   readonly handlerTimeoutMs: number;
   readonly autoCommit: boolean;
@@ -169,7 +169,7 @@ export interface ConsumerSettings {
   readonly fetchBytesMin: number;
   readonly fetchBytesMax: number;
   readonly fetchPartitionBytesMax: number;
-  readonly fetchWaitMsMax: number;
+  fetchWaitMsMax: number;
   readonly rack: string;
 }
 

@@ -188,6 +188,14 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#onReplaced = listener;
   }
 
+  /**
+   * Changes how often the consumer sends requests, from the next ones on.
+   * @internal
+   */
+  set intervals(intervals: Pick<ConsumerSettings, "heartbeatIntervalMs" | "fetchWaitMsMax">) {
+    Object.assign(this.#context.settings, intervals);
+  }
+
   /** The partitions that are currently assigned to the consumer. */
   get assignment(): readonly TopicPartition[] {
     return this.#assigned.inTurn.map(({ topic, partition }) => ({ topic, partition }));
@@ -425,9 +433,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    *
    * If the loop itself awaits it, it acts like `break`: the current record is delivered again, unless it is committed.
    */
-  async close({ timeoutMs = closeTimeoutMs, signal }: CallOptions = {}): Promise<void> {
+  async close({ timeoutMs, signal }: CallOptions = {}): Promise<void> {
     const { clock } = this.#context.cluster.world;
-    this.#closing ??= this.#close(new Deadline(clock, timeoutMs, signal));
+    const deadline = new Deadline(clock, timeoutMs ?? closeTimeoutMs, signal);
+    const hasOwnLimit = this.#closing !== undefined && (timeoutMs ?? signal) !== undefined;
+    this.#closing ??= this.#close(deadline);
     // A loop that does not await `close` requests the next record in this turn, which finishes the current one.
     const { handled } = this.#loops;
     this.#callbacks.releaseCaller();
@@ -437,7 +447,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       this.#callbacks.release();
       this.#letGo();
     });
-    return this.#closing;
+    return hasOwnLimit ? deadline.wait(this.#closing) : this.#closing;
   }
 
   /**

@@ -86,9 +86,15 @@ export const methodsOfProducer: Readonly<Record<"flush" | "transaction" | "close
   "close": {"caller":"producer.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 
-export const methodsOfQueue: Readonly<Record<"add" | "work" | "close", FunctionShape>> = {
-  "add": {"caller":"queue.add","parameters":[{"name":"value","shape":"any","isOptional":false},{"name":"options","shape":{"fields":{"delayMs?":"number","headers?":{"oneOf":[{"values":{"oneOf":["text","bytes","nothing"]}},{"list":{"fields":{"key":"text","value":{"oneOf":["text","bytes","nothing"]}}}}]},"transaction?":{"made":"Transaction","by":"send"}}},"isOptional":true}],"isPromise":true},
-  "work": {"caller":"queue.work","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number","attempts?":"number","backoffMs?":"number","timeoutMs?":"number"}},"isOptional":true}],"isPromise":true},
+export const methodsOfQueue: Readonly<Record<"add" | "work" | "counts" | "deadJobs" | "redrive" | "retry" | "discard" | "empty" | "close", FunctionShape>> = {
+  "add": {"caller":"queue.add","parameters":[{"name":"value","shape":"any","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","delayMs?":"number","headers?":{"oneOf":[{"values":{"oneOf":["text","bytes","nothing"]}},{"list":{"fields":{"key":"text","value":{"oneOf":["text","bytes","nothing"]}}}}]},"transaction?":{"made":"Transaction","by":"send"}}},"isOptional":true}],"isPromise":true},
+  "work": {"caller":"queue.work","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number","attempts?":"number","backoffMs?":"number","handlerTimeoutMs?":"number","timeoutMs?":"number","onBadJob?":{"words":["dead","retry"]}}},"isOptional":true}],"isPromise":true},
+  "counts": {"caller":"queue.counts","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "deadJobs": {"caller":"queue.deadJobs","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","ids?":{"list":"text"},"jobsMax?":"number"}},"isOptional":true}],"isPromise":true},
+  "redrive": {"caller":"queue.redrive","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "retry": {"caller":"queue.retry","parameters":[{"name":"ids","shape":{"oneOf":["text",{"list":"text"}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "discard": {"caller":"queue.discard","parameters":[{"name":"ids","shape":{"oneOf":["text",{"list":"text"}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "empty": {"caller":"queue.empty","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal","only?":{"words":["pending","delayed","dead"]}}},"isOptional":true}],"isPromise":true},
   "close": {"caller":"queue.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 

@@ -65,7 +65,7 @@ export class Delivery implements Promise<SentRecord> {
   }
 
   /**
-   * The record failed before it was added to a batch. Returns the failure if nobody awaits the result yet.
+   * The record failed before it was added to a batch, or its caller has given up. Returns the failure if nobody awaits the result yet.
    * @internal
    */
   failed(error: unknown): UnhandledFailure {
@@ -100,8 +100,10 @@ export class Delivery implements Promise<SentRecord> {
       if (this.#failure !== undefined) {
         this.#failure.left = 0;
         reject(this.#failure.error);
-      } else if (this.#batch === undefined) this.#settle = settle;
-      else this.#batch.whenSettled(this.#index, settle);
+      } else {
+        this.#settle = settle;
+        this.#batch?.whenSettled(this.#index, settle);
+      }
     });
     return this.#promise;
   }

@@ -57,6 +57,8 @@ export interface RecordToSend<Key, Value> {
 }
 
 export interface SendOptions {
+  /** How long the caller waits. By default only `deliveryTimeoutMs` applies. */
+  readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -154,7 +156,7 @@ export class Producer<Key, Value> {
 
   /**
    * Sends a record and returns a promise of its position. Awaiting it is optional: `flush` throws failures that nobody
-   * has handled. If the signal aborts, the promise rejects; a record that is not in a batch yet is not sent then.
+   * has handled. At the abort or the timeout the promise rejects. A record that is in a batch by then may still arrive.
    */
   send(topic: string, record: RecordToSend<Key, Value>, options?: SendOptions): Delivery;
   /**
@@ -167,9 +169,8 @@ export class Producer<Key, Value> {
     records: RecordToSend<Key, Value> | readonly RecordToSend<Key, Value>[],
     options?: SendOptions,
   ): Delivery | MultiRecordSendResult {
-    const signal = options?.signal;
-    if (!isRecordList(records)) return this.#sendOne(topic, records, signal);
-    return new MultiRecordSendResult(records.map((record) => this.#sendOne(topic, record, signal)));
+    if (!isRecordList(records)) return this.#sendOne(topic, records, options);
+    return new MultiRecordSendResult(records.map((record) => this.#sendOne(topic, record, options)));
   }
 
   /**
@@ -232,8 +233,7 @@ export class Producer<Key, Value> {
     const isInTransaction = this.#settings.transactionalId !== undefined;
     const sentMs = isInTransaction ? Number.POSITIVE_INFINITY : this.#context.cluster.world.clock.monotonicMs();
     while (this.#isUnderWaySince(sentMs)) {
-      deadline.check();
-      if (deadline.isOver) throw deadline.error("flush", undefined);
+      deadline.throwIfEnded("flush");
       await this.#nextSettled(deadline);
     }
     const unseen = this.#failures.take() ?? this.#transactions.failure;
@@ -269,9 +269,11 @@ export class Producer<Key, Value> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     try {
-      if (this.#settings.transactionalId !== undefined) await this.#transactions.close(this.#deadline(options));
-      await this.flush(options);
-      await this.#sender.whenRead(this.#deadline({ timeoutMs: this.#context.requestTimeoutMs, ...options }));
+      const deadline = this.#deadline(options);
+      const left = (): CallOptions => (options.timeoutMs === undefined ? options : deadline.remaining);
+      if (this.#settings.transactionalId !== undefined) await this.#transactions.close(deadline);
+      await this.flush(left());
+      await this.#sender.whenRead(this.#deadline({ timeoutMs: this.#context.requestTimeoutMs, ...left() }));
     } finally {
       this.#accumulator.close();
       this.#sender.close();
@@ -283,15 +285,19 @@ export class Producer<Key, Value> {
     return this.close();
   }
 
-  #sendOne(topic: string, record: RecordToSend<Key, Value>, signal: AbortSignal | undefined): Delivery {
+  #sendOne(topic: string, record: RecordToSend<Key, Value>, options: SendOptions | undefined): Delivery {
     try {
+      const signal = options?.signal;
+      const timeoutMs = options?.timeoutMs;
       this.#checkSending(signal);
+      if (signal === undefined && timeoutMs === undefined) return this.#add(topic, record);
+      const deadline = new Deadline(this.#context.cluster.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
       const delivery = this.#add(topic, record);
-      if (signal !== undefined) {
-        const abort = () => this.#accumulator.abort(delivery);
-        signal.addEventListener("abort", abort, { once: true });
-        delivery.whenOver(() => signal.removeEventListener("abort", abort));
-      }
+      const giveUp = (): void => {
+        this.#accumulator.abort(delivery, deadline.endError(`sending to ${topic}`));
+        this.#wakeFlushes();
+      };
+      delivery.whenOver(deadline.whenEnded(giveUp));
       return delivery;
     } catch (error) {
       return this.#refused(error);

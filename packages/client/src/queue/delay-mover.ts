@@ -4,10 +4,13 @@
  *
  * Invariant: no offset is committed or deleted before the copies of all jobs below it are acknowledged.
  */
+
 import type { Logger, Timer, World } from "@samsa/env";
+import { Deadline } from "../cluster/deadline.ts";
 import type { Consumer } from "../consumer/consumer.ts";
 import { Sleepers } from "../consumer/running/retries.ts";
 import type { Kafka } from "../kafka.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { copyJob, delayedTopicOf, holdMsOf, readJobFields, type StoredJob } from "./job-record.ts";
 import type { JobWriter } from "./job-writer.ts";
 
@@ -18,6 +21,10 @@ const sleepMsMax = 10_000;
 const cleanUpIntervalMs = 2000;
 const cleanUpOptions = { timeoutMs: 5000 };
 const batchLimits = { recordsMax: 1000, bytesMax: 131_072 };
+/** A resumed level is read only after the fetch in flight, and ending a long one costs a new connection. */
+const busyIntervals = { heartbeatIntervalMs: 1000, fetchWaitMsMax: 100 };
+const idleIntervals = { heartbeatIntervalMs: 3000, fetchWaitMsMax: 10_000 };
+const idleAfterMs = 5000;
 
 export interface DelayMoverContext {
   readonly queue: string;
@@ -44,6 +51,8 @@ export class DelayMover {
   /** Replaced at each rebalance, which ends the moves of the former assignment. */
   #levels = new Map<number, Level>();
   #timer: Timer | undefined;
+  #busyAtMs = 0;
+  #topicId: string | undefined;
   #isClosed = false;
   #hasLoggedDeletion = false;
 
@@ -59,11 +68,12 @@ export class DelayMover {
       // Each rebalance then revokes all levels.
       assignors: ["range"],
       sessionTimeoutMs: 10_000,
-      heartbeatIntervalMs: 1000,
-      // A resumed level is read only after the fetch in flight.
-      fetchWaitMsMax: 100,
+      ...busyIntervals,
       fetchPartitionBytesMax: batchLimits.bytesMax,
+      // The queue was emptied.
+      onDeleted() {},
       onAssigned: (partitions) => {
+        this.#markBusy();
         for (const { partition } of partitions)
           this.#levels.set(partition, { moving: undefined, moved: 0, committed: 0, deleted: 0 });
         this.#consumer.resume(partitions);
@@ -73,13 +83,14 @@ export class DelayMover {
     });
   }
 
-  /** Resolves after `close`. */
+  /** Resolves after `close`, or when the topic was created again. */
   async run(): Promise<void> {
     this.#scheduleCleanUp();
     for await (const records of this.#consumer.batches(batchLimits)) {
       const { partition } = records[0] as StoredJob;
       const level = this.#levels.get(partition);
-      if (level === undefined) continue;
+      if (level === undefined || this.#closeIfRecreated()) continue;
+      this.#markBusy();
       this.#consumer.pause([{ topic: this.#topic, partition }]);
       level.moving = this.#move(partition, level, records);
     }
@@ -116,7 +127,11 @@ export class DelayMover {
       const due = count < 0 ? left : left.slice(0, count);
       const last = due.at(-1);
       if (last === undefined) continue;
-      const written = await Promise.all(due.map((record) => writer.writeCopy(copyJob(record), isOwned)));
+      this.#markBusy();
+      const start = await this.#startOf(partition);
+      if (this.#closeIfRecreated()) return;
+      const kept = due.filter(({ offset }) => offset >= start);
+      const written = await Promise.all(kept.map((record) => writer.writeCopy(copyJob(record), isOwned)));
       if (written.includes(false)) return;
       left = left.slice(due.length);
       level.moved = last.offset + 1;
@@ -124,6 +139,34 @@ export class DelayMover {
     }
     level.moving = undefined;
     if (isOwned()) this.#consumer.resume([{ topic: this.#topic, partition }]);
+  }
+
+  /** The jobs in memory may have been deleted by `empty`. In doubt they are moved, so this never rejects. */
+  async #startOf(partition: number): Promise<number> {
+    const { cluster } = this.#context.kafka;
+    const options = { isReadCommitted: false, deadline: new Deadline(cluster.world.clock, cleanUpOptions.timeoutMs) };
+    const finding = listOffsetsForTimestamp(
+      cluster,
+      [{ topic: this.#topic, partition }],
+      listOffsetsTimestamps.earliest,
+      options,
+    );
+    return (await finding.catch(() => []))[0]?.offset ?? 0;
+  }
+
+  /** The offsets of a deleted topic would delete the jobs of its successor. */
+  #closeIfRecreated(): boolean {
+    const id = this.#context.kafka.cluster.metadata.topics.get(this.#topic)?.id;
+    this.#topicId ??= id;
+    if (id === undefined || id === this.#topicId) return false;
+    this.#levels.clear();
+    this.close().catch(() => {});
+    return true;
+  }
+
+  #markBusy(): void {
+    this.#busyAtMs = this.#context.world.clock.monotonicMs();
+    this.#consumer.intervals = busyIntervals;
   }
 
   /** Never rejects, because the next clean-up retries it. */
@@ -140,6 +183,9 @@ export class DelayMover {
 
   #scheduleCleanUp(): void {
     const cleanUp = (): void => {
+      if (this.#closeIfRecreated()) return;
+      if (this.#context.world.clock.monotonicMs() - this.#busyAtMs > idleAfterMs)
+        this.#consumer.intervals = idleIntervals;
       // Transaction markers after the last job would otherwise count as delayed jobs.
       for (const { partition, offset } of this.#consumer.finishedOffsets) {
         const level = this.#levels.get(partition);
@@ -154,8 +200,10 @@ export class DelayMover {
   async #cleanUp(levels: ReadonlyMap<number, Level>): Promise<void> {
     const { kafka, logger } = this.#context;
     const topic = this.#topic;
-    await Promise.all(Array.from(levels, ([partition, level]) => this.#commit(partition, level)));
-    const offsets = [...levels].flatMap(([partition, { committed, deleted }]) =>
+    const changed = [...levels].filter(([, { moved, deleted }]) => moved > deleted);
+    if (changed.length === 0 || this.#closeIfRecreated()) return;
+    await Promise.all(changed.map(([partition, level]) => this.#commit(partition, level)));
+    const offsets = changed.flatMap(([partition, { committed, deleted }]) =>
       committed > deleted ? { topic, partition, offset: committed } : [],
     );
     if (offsets.length === 0) return;

@@ -25,9 +25,13 @@ export interface JobFields {
   readonly attempt: number;
   /** The error of the last failed attempt. */
   readonly error: string | undefined;
+  /** The stacks of that error and of its causes. Only dead jobs have it. */
+  readonly stack?: string | undefined;
 }
 
 export interface JobToWrite extends JobFields {
+  /** The current time by default. */
+  readonly timestamp?: number;
   readonly key: Buffer | null;
   readonly value: string | Uint8Array | null;
   /** Without those of the fields. */
@@ -47,6 +51,7 @@ export function readJobFields({ partition, offset, headers }: StoredJob): JobFie
     at: positive(headers["samsa.job.at"]) ?? 0,
     attempt: positive(headers["samsa.job.attempt"]) ?? 1,
     error: headers["samsa.job.error"]?.toString(),
+    stack: headers["samsa.job.stack"]?.toString(),
   };
 }
 
@@ -59,10 +64,11 @@ export function withoutJobHeaders(headers: readonly HeaderToWrite[]): HeaderToWr
   return headers.filter(({ key }) => !key.startsWith(prefix));
 }
 
-export function headersOfJob({ headers, id, at, attempt, error }: JobToWrite): HeaderToWrite[] {
+export function headersOfJob({ headers, id, at, attempt, error, stack }: JobToWrite): HeaderToWrite[] {
   const all = [...headers, { key: "samsa.job.id", value: id }];
   if (at > 0) all.push({ key: "samsa.job.at", value: String(at) });
   if (attempt > 1) all.push({ key: "samsa.job.attempt", value: String(attempt) });
   if (error !== undefined) all.push({ key: "samsa.job.error", value: error });
+  if (stack !== undefined) all.push({ key: "samsa.job.stack", value: stack });
   return all;
 }

@@ -3,6 +3,7 @@
  *
  * Invariant: a job is accepted only after its handler has succeeded, or its copy is acknowledged.
  */
+
 import { type Logger, messageOf, type World } from "@samsa/env";
 import { CallContext } from "#callers";
 import { Deadline } from "../cluster/deadline.ts";
@@ -13,6 +14,7 @@ import { traceRecordHandler } from "../diagnostics/traced-processing.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
 import { lockLostReason } from "../share-consumer/share-run.ts";
+import { messageOfThrown, stackOf } from "../stack-of.ts";
 import { createRecordOrigin, prepareDeserialization } from "../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../values/value-type.ts";
 import { copyJob, type JobFields, readJobFields, type StoredJob } from "./job-record.ts";
@@ -33,6 +35,8 @@ export interface JobRunnerContext<Value> {
   readonly type: ValueType<Value>;
 }
 
+type WorkSettings = Required<Omit<WorkOptions, "timeoutMs">>;
+
 interface Running {
   readonly taken: RecordInProgress;
   readonly record: StoredJob;
@@ -43,7 +47,7 @@ interface Running {
 export class JobRunner<Value> {
   readonly #context: JobRunnerContext<Value>;
   readonly #consumer: ShareConsumer<unknown, unknown>;
-  readonly #options: Required<WorkOptions>;
+  readonly #options: WorkSettings;
   readonly #call: (record: StoredJob, running: Running) => unknown;
   readonly #callers = new CallContext<Attempt>();
   readonly #running = new Map<Attempt, Running>();
@@ -54,14 +58,14 @@ export class JobRunner<Value> {
     context: JobRunnerContext<Value>,
     consumer: ShareConsumer<unknown, unknown>,
     handler: (job: Job<Value>) => unknown,
-    options: Required<WorkOptions>,
+    options: WorkSettings,
   ) {
     this.#context = context;
     this.#consumer = consumer;
     this.#options = options;
     const call = (record: StoredJob, running: Running): Promise<unknown> => {
       const handling = this.#callers.run(running.attempt, () => this.#handle(handler, record, running));
-      return running.attempt.within(context.world.clock, options.timeoutMs, handling, () => "the job");
+      return running.attempt.within(context.world.clock, options.handlerTimeoutMs, handling, () => "the job");
     };
     this.#call = traceRecordHandler(call, context.queue);
   }
@@ -145,6 +149,7 @@ export class JobRunner<Value> {
     try {
       value = decodeValue(type, record.value, () => "the job", createRecordOrigin(type, "value", taken.raw.headers));
     } catch (error) {
+      if (this.#options.onBadJob === "retry") throw error;
       throw new PermanentError(messageOf(error), { cause: error });
     }
     return handler({
@@ -161,11 +166,11 @@ export class JobRunner<Value> {
   #retryOrGiveUp(record: StoredJob, fields: JobFields, thrown: unknown, isHeld: () => boolean): Promise<boolean> {
     const { queue, world, logger, writer } = this.#context;
     const { id, attempt } = fields;
-    const error = messageOf(thrown).slice(0, errorCharactersMax);
+    const error = messageOfThrown(thrown).slice(0, errorCharactersMax);
     const logged = { queue, job: id, attempt, error: thrown };
     if (attempt >= this.#options.attempts || isPermanentError(thrown)) {
       logger.error("A job is dead, because its last attempt failed", logged);
-      return writer.writeCopy(copyJob(record, { error }), isHeld, true);
+      return writer.writeCopy(copyJob(record, { error, stack: stackOf(thrown) }), isHeld, true);
     }
     const backoffMs = backoffAfter(attempt, this.#options.backoffMs, world.random);
     logger.warn("A job failed, and will be retried", { ...logged, backoffMs });

@@ -2,7 +2,7 @@
 import type { Logger, World } from "@samsa/env";
 import { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import type { Producer, RecordToSend } from "../producer/producer.ts";
+import type { Producer, RecordToSend, SendOptions } from "../producer/producer.ts";
 import { deadTopicOf, delayedTopicOf, headersOfJob, type JobToWrite, levelOf } from "./job-record.ts";
 
 type Bytes = string | Uint8Array | null;
@@ -35,15 +35,19 @@ export class JobWriter {
 
   place(job: JobToWrite, isDead = false): PlacedJob {
     const record = { key: job.key, value: job.value, headers: headersOfJob(job) };
-    if (isDead) return { topic: deadTopicOf(this.#queue), record: { ...record, partition: 0 } };
+    if (isDead)
+      return {
+        topic: deadTopicOf(this.#queue),
+        record: { ...record, partition: 0, timestamp: job.timestamp ?? this.#world.clock.nowMs() },
+      };
     const leftMs = job.at - this.#world.clock.nowMs();
     if (leftMs <= 0) return { topic: this.#queue, record };
     return { topic: delayedTopicOf(this.#queue), record: { ...record, partition: levelOf(leftMs) } };
   }
 
-  write(job: JobToWrite, isDead = false): Promise<unknown> {
+  write(job: JobToWrite, isDead = false, options?: SendOptions): Promise<unknown> {
     const { topic, record } = this.place(job, isDead);
-    return this.#producer.send(topic, record);
+    return this.#producer.send(topic, record, options);
   }
 
   /**
@@ -58,7 +62,9 @@ export class JobWriter {
       } catch (error) {
         const fields = { queue: this.#queue, job: job.id, error };
         if (KafkaError.is(error) && error.code === "CLOSED") break;
-        if (KafkaError.is(error) && sizeCodes.has(error.code) && (job.value !== null || !isDead)) {
+        const isTooLarge = KafkaError.is(error) && sizeCodes.has(error.code);
+        if (isTooLarge && job.stack !== undefined) job = { ...job, stack: undefined };
+        else if (isTooLarge && (job.value !== null || !isDead)) {
           const reason = `The job is too large to be copied${isDead ? ", so its value is left out" : ""}.`;
           this.#logger.error(`${reason} It is dead`, fields);
           job = { ...copy, ...(isDead && { key: null, value: null, headers: [] }) };
@@ -73,7 +79,7 @@ export class JobWriter {
     return false;
   }
 
-  close(): Promise<void> {
-    return this.#producer.close();
+  close(signal: AbortSignal): Promise<void> {
+    return this.#producer.close({ signal });
   }
 }

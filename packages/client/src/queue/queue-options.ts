@@ -1,16 +1,26 @@
 /** The options of a queue, of its jobs and of its workers, and the rules for them. */
-import { minimumRule, type OptionRules, objectRule, wholeNumberRule } from "../check-options.ts";
+
+import {
+  abortSignalRule,
+  minimumRule,
+  type OptionRules,
+  objectRule,
+  oneOfRule,
+  wholeNumberRule,
+} from "../check-options.ts";
+import type { CallOptions } from "../cluster/deadline.ts";
 import type { RecordHeaders } from "../consumer/received-record.ts";
 import type { RecordToSend } from "../producer/producer.ts";
 import type { Transaction } from "../producer/transactions/transaction.ts";
 import type { ValueType } from "../values/value-type.ts";
+import type { QueueCounts } from "./queue-state.ts";
 
 export interface QueueOptions<Value> {
   /** The type of the jobs' values; `json()` by default. */
   readonly value?: ValueType<Value>;
 }
 
-export interface AddJobOptions {
+export interface AddJobOptions extends CallOptions {
   /** The job does not start before this time has passed; 0 by default. */
   readonly delayMs?: number;
   readonly headers?: RecordToSend<never, never>["headers"];
@@ -27,7 +37,19 @@ export interface WorkOptions {
   /** The wait before the second attempt; one second by default. It doubles up to an hour, plus up to 25% jitter. */
   readonly backoffMs?: number;
   /** An attempt fails after this time; 15 minutes by default. 0 means no limit. */
+  readonly handlerTimeoutMs?: number;
+  /** Another name for `handlerTimeoutMs`. */
   readonly timeoutMs?: number;
+  /**
+   * What follows if a job cannot be deserialized. With `dead` (the default) it is dead at once. With `retry` it fails an
+   * attempt, so that a worker of a newer version can run it.
+   */
+  readonly onBadJob?: "dead" | "retry";
+}
+
+export interface EmptyQueueOptions extends CallOptions {
+  /** Deletes only the jobs in this state. */
+  readonly only?: keyof QueueCounts;
 }
 
 export interface Job<Value> {
@@ -51,11 +73,15 @@ export const addJobOptionRules: OptionRules<AddJobOptions> = {
   delayMs: { admits: (ms) => Number.isFinite(ms) && Number(ms) <= delayMsMax, expected: "at most a hundred years" },
   headers: objectRule,
   transaction: objectRule,
+  timeoutMs: minimumRule(0),
+  signal: abortSignalRule,
 };
 
 export const workOptionRules: OptionRules<WorkOptions> = {
   concurrency: wholeNumberRule(1),
   attempts: minimumRule(1),
   backoffMs: minimumRule(0),
+  handlerTimeoutMs: minimumRule(0),
   timeoutMs: minimumRule(0),
+  onBadJob: oneOfRule("dead", "retry"),
 };

@@ -1,6 +1,12 @@
 /** Creates what a queue lacks. It changes nothing that is right, so it then needs no permission to create or alter. */
+
 import type { Logger } from "@samsa/env";
+import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
+import { exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
 import type { Admin } from "../admin/admin.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { Deadline } from "../cluster/deadline.ts";
+import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
 
@@ -8,6 +14,8 @@ const groupConfigs = { "share.auto.offset.reset": "earliest", "share.isolation.l
 const unlimited = { "retention.ms": "-1", "retention.bytes": "-1" };
 /** Kafka's default of `max.message.bytes`. */
 const defaultRecordBytesMax = 1_048_588;
+const recreationPauseMs = 1000;
+const connectMsMax = 5000;
 
 /** Resolves with the size of the largest record that all topics of the queue accept. */
 export async function createQueueTopics(admin: Admin, name: string): Promise<number> {
@@ -21,7 +29,7 @@ export async function createQueueTopics(admin: Admin, name: string): Promise<num
   const found = await admin.topics.describe(topics.map((topic) => topic.name));
   const levels = found[1]?.partitions?.length ?? delayLevels;
   if (levels < delayLevels) {
-    const message = `the queue ${name} needs ${delayLevels} partitions in the topic ${delayedTopicOf(name)}, which has ${levels}`;
+    const message = `the queue ${name} needs ${delayLevels} partitions in the topic ${delayedTopicOf(name)}, which has ${levels}. If nothing else uses that topic, delete it`;
     throw new KafkaError("INVALID_PARTITIONS", message);
   }
   const invalid = found.find(({ error }) => error?.code === "INVALID_TOPIC_EXCEPTION");
@@ -36,6 +44,32 @@ export async function createQueueTopics(admin: Admin, name: string): Promise<num
   const resources = topics.map((topic) => ({ type: "topic", name: topic.name }) as const);
   const described = await admin.configs.describe(resources, { keys: ["max.message.bytes"] });
   return Math.min(...described.map(({ configs }) => Number(configs?.[0]?.value ?? defaultRecordBytesMax)));
+}
+
+/** A job for a deleted topic creates the queue again. A broker would create the topic with the wrong settings. */
+export function recreateDeletedTopics(kafka: Kafka, name: string, logger: Logger): void {
+  const { topicCreators, world } = kafka.cluster;
+  let pausedUntilMs = Number.NEGATIVE_INFINITY;
+  const create = async (): Promise<void> => {
+    if (world.clock.monotonicMs() < pausedUntilMs) return;
+    pausedUntilMs = Number.POSITIVE_INFINITY;
+    await createQueueTopics(kafka.admin(), name).catch((error: unknown) =>
+      logger.warn("The deleted topics of a queue could not be created again", { queue: name, error }),
+    );
+    pausedUntilMs = world.clock.monotonicMs() + recreationPauseMs;
+  };
+  for (const topic of [name, delayedTopicOf(name), deadTopicOf(name)]) topicCreators.set(topic, () => void create());
+}
+
+/**
+ * Whether the brokers are Samsa's, which alone have this API. Apache Kafka does not read from a connection while its
+ * fetch waits, so that fetch could acquire jobs after its worker has stopped.
+ */
+export function cancelsAbandonedFetches(cluster: Cluster): Promise<boolean> {
+  return cluster.connection("any", new Deadline(cluster.world.clock, connectMsMax)).then(
+    (connection) => connection.offers({ request: exportMetadataRequest, response: exportMetadataResponse }),
+    () => false,
+  );
 }
 
 /** Without these settings the group would skip the jobs from before its first worker, and run aborted ones. */

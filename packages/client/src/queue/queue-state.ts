@@ -1,9 +1,8 @@
 /** Reads the state of queues from their topics and groups. It creates nothing. */
 import type { Admin } from "../admin/admin.ts";
 import { successful } from "../admin/requests/requests.ts";
-import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { deadTopicOf, delayedTopicOf, delayLevels, readJobFields, type StoredJob } from "./job-record.ts";
+import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
 
 export interface QueueCounts {
   /** Jobs that are due, including the running ones. */
@@ -19,18 +18,6 @@ export interface QueueState extends QueueCounts {
   /** Whether the oldest pending job has used half of its topic's retention. */
   readonly isExpiring: boolean;
 }
-
-export interface DeadJob {
-  readonly id: string;
-  readonly attempts: number;
-  readonly error: string;
-  /** When it became dead, in milliseconds since 1970. */
-  readonly timestamp: number;
-  /** The beginning of the value, as UTF-8. */
-  readonly value: string | null;
-}
-
-const shownValueBytesMax = 2000;
 
 /** `partitionCounts` has the number of partitions by topic. */
 export function findQueueNames(partitionCounts: ReadonlyMap<string, number>): string[] {
@@ -63,37 +50,6 @@ export async function readQueueState(admin: Admin, name: string, nowMs: number):
   return { name, ...counts, workers: group?.members?.length ?? 0, isExpiring };
 }
 
-/** Yields the jobs that are dead now, the oldest first. */
-export async function* deadJobBatches(kafka: Kafka, name: string): AsyncGenerator<readonly StoredJob[]> {
-  const topic = deadTopicOf(name);
-  for (const { partition, start, end } of await readRanges(kafka.admin(), topic)) {
-    if (start === end) continue;
-    const consumer = kafka.consumer({ partitions: [{ topic, partition }], from: "earliest", until: "end" });
-    try {
-      for await (const records of consumer.batches({ bytesMax: 1_048_576 })) {
-        const old = records.filter(({ offset }) => offset < end);
-        if (old.length > 0) yield old;
-        if (old.length < records.length) break;
-      }
-    } finally {
-      await consumer.close();
-    }
-  }
-}
-
-export async function readDeadJobs(kafka: Kafka, name: string, jobsMax: number): Promise<DeadJob[]> {
-  const jobs: DeadJob[] = [];
-  for await (const records of deadJobBatches(kafka, name)) {
-    for (const record of records.slice(0, jobsMax - jobs.length)) {
-      const { id, attempt, error = "" } = readJobFields(record);
-      const value = record.value?.toString("utf8", 0, shownValueBytesMax) ?? null;
-      jobs.push({ id, attempts: attempt, error, timestamp: record.timestamp, value });
-    }
-    if (jobs.length >= jobsMax) break;
-  }
-  return jobs;
-}
-
 /** `first` is the offset of the oldest unfinished job. */
 async function readPending(admin: Admin, topic: string) {
   const shared = successful(await admin.shareGroups.offsets(topic).catch(withoutGroup));
@@ -123,7 +79,10 @@ async function hasExpiringJob(admin: Admin, name: string, nowMs: number): Promis
 }
 
 /** A topic that does not exist has none. */
-async function readRanges(admin: Admin, topic: string): Promise<{ partition: number; start: number; end: number }[]> {
+export async function readRanges(
+  admin: Admin,
+  topic: string,
+): Promise<{ partition: number; start: number; end: number }[]> {
   const found = await admin.topics.describe([topic]);
   if (found[0]?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return [];
   const all = successful(found).flatMap(({ partitions }) => partitions.map(({ partition }) => ({ topic, partition })));

@@ -1,5 +1,5 @@
 /** One call of `work`: a share consumer that runs the due jobs, and a consumer that moves the delayed ones. */
-import type { Deadline } from "../cluster/deadline.ts";
+import { Deadline } from "../cluster/deadline.ts";
 import { defaultBackoffMs, defaultConcurrency } from "../consumer/running/retries.ts";
 import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
 import { DelayMover, type DelayMoverContext } from "./delay-mover.ts";
@@ -9,6 +9,13 @@ import type { Job, WorkOptions } from "./queue-options.ts";
 /** A fetch reads this much of the log, however few jobs it acquires. */
 const fetchBytesMin = 32_768;
 const fetchBytesPerSlot = 1024;
+/** How long a worker may take to hand over its jobs and leave its groups, after the deadline of its stop. */
+const leaveMsMax = 3000;
+
+export interface QueueWorkerContext<Value> extends JobRunnerContext<Value>, DelayMoverContext {
+  /** See the share consumer's setting. */
+  readonly waitsLongWhenIdle: boolean;
+}
 
 /** What `kafka.close()` needs of a worker. */
 export type StoppableWorker = Pick<QueueWorker<unknown>, "stop" | "isCalling">;
@@ -16,17 +23,16 @@ export type StoppableWorker = Pick<QueueWorker<unknown>, "stop" | "isCalling">;
 export class QueueWorker<Value> {
   /** Resolves when the worker has ended after `stop`. Rejects if it cannot read its topics. */
   readonly ended: Promise<void>;
+  readonly #context: QueueWorkerContext<Value>;
   readonly #runner: JobRunner<Value>;
   readonly #stopping = new AbortController();
   readonly #abandoned = Promise.withResolvers<void>();
+  #leaving: Promise<void> | undefined;
   #handingOver: Promise<void> | undefined;
 
-  constructor(
-    context: JobRunnerContext<Value> & DelayMoverContext,
-    handler: (job: Job<Value>) => unknown,
-    options: WorkOptions,
-  ) {
+  constructor(context: QueueWorkerContext<Value>, handler: (job: Job<Value>) => unknown, options: WorkOptions) {
     const { kafka, queue } = context;
+    this.#context = context;
     const concurrency = options.concurrency ?? defaultConcurrency;
     const fetchBytesMax = Math.max(fetchBytesMin, Math.min(concurrency, 1024) * fetchBytesPerSlot);
     const consumer = kafka.shareConsumer({ group: queue, topics: queue, handlerTimeoutMs: 0, fetchBytesMax });
@@ -34,9 +40,10 @@ export class QueueWorker<Value> {
       concurrency,
       attempts: options.attempts ?? 10,
       backoffMs: options.backoffMs ?? defaultBackoffMs,
-      timeoutMs: options.timeoutMs ?? 900_000,
+      handlerTimeoutMs: options.handlerTimeoutMs ?? options.timeoutMs ?? 900_000,
+      onBadJob: options.onBadJob ?? "dead",
     });
-    this.ended = this.#run(consumer, new DelayMover(context), concurrency);
+    this.ended = this.#run(consumer, concurrency);
   }
 
   get isCalling(): boolean {
@@ -51,13 +58,18 @@ export class QueueWorker<Value> {
       this.#handingOver ??= this.#runner.abandon();
       this.#abandoned.resolve();
     });
-    await ended;
+    this.#leaving ??= new Deadline(this.#context.world.clock, leaveMsMax).wait(ended);
+    await this.#leaving;
   }
 
-  async #run(consumer: ShareConsumer<unknown, unknown>, mover: DelayMover, concurrency: number): Promise<void> {
+  async #run(consumer: ShareConsumer<unknown, unknown>, concurrency: number): Promise<void> {
     const { signal } = this.#stopping;
-    const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
-    const running = consumer.runUndecoded((taken) => this.#runner.run(taken), concurrency, signal);
+    const { waitsLongWhenIdle } = this.#context;
+    const running = consumer.runUndecoded(
+      (taken) => this.#runner.run(taken),
+      { concurrency, waitsLongWhenIdle },
+      signal,
+    );
     // If one of the two fails, the other ends too.
     const outcomes = await Promise.allSettled([
       Promise.race([running, this.#abandoned.promise]).finally(async () => {
@@ -65,9 +77,21 @@ export class QueueWorker<Value> {
         await this.#handingOver;
         await consumer.close();
       }),
-      mover.run().finally(() => this.#stopping.abort()),
-      stopped.then(() => mover.close()),
+      this.#moveDelayedJobs(signal).finally(() => this.#stopping.abort()),
     ]);
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  }
+
+  /** A mover ends by itself when its topic is created again. */
+  async #moveDelayedJobs(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const mover = new DelayMover(this.#context);
+      const close = (): void => void mover.close().catch(() => {});
+      signal.addEventListener("abort", close);
+      await mover.run().finally(() => {
+        signal.removeEventListener("abort", close);
+        return mover.close();
+      });
+    }
   }
 }

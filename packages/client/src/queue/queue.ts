@@ -21,20 +21,27 @@ import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/pla
 import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
-import { copyJob, deadTopicOf, type JobToWrite, type StoredJob, withoutJobHeaders } from "./job-record.ts";
+import { type DeadJob, DeadJobs, type DeadJobsOptions } from "./dead-jobs.ts";
+import { deadTopicOf, delayedTopicOf, type JobToWrite, withoutJobHeaders } from "./job-record.ts";
 import { errorCharactersMax } from "./job-runner.ts";
 import { JobWriter, jobProducerOptions } from "./job-writer.ts";
 import {
   type AddJobOptions,
   addJobOptionRules,
+  type EmptyQueueOptions,
   type Job,
   type QueueOptions,
   queueOptionRules,
   type WorkOptions,
   workOptionRules,
 } from "./queue-options.ts";
-import { configureQueueGroup, createQueueTopics } from "./queue-setup.ts";
-import { deadJobBatches, type QueueCounts, readQueueCounts } from "./queue-state.ts";
+import {
+  cancelsAbandonedFetches,
+  configureQueueGroup,
+  createQueueTopics,
+  recreateDeletedTopics,
+} from "./queue-setup.ts";
+import { type QueueCounts, readQueueCounts, readRanges } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
 
 export interface QueueContext {
@@ -50,6 +57,8 @@ export interface QueueContext {
 const reservedBytes = 3 * errorCharactersMax + 1096;
 const idBytes = 16;
 const idsAtOnce = 256;
+/** The time for jobs that are being stored, after the deadline of `close`. */
+const closeGraceMs = 2000;
 
 /** Adds and runs jobs. `kafka.queue()` creates it. */
 export class Queue<Value> {
@@ -58,6 +67,9 @@ export class Queue<Value> {
   readonly #type: ValueType<Value>;
   readonly #completeHeaders: (headers: JobToWrite["headers"]) => JobToWrite["headers"];
   readonly #writer: JobWriter;
+  readonly #dead: DeadJobs;
+  /** Aborts when `close` waits no longer for jobs that are being stored. */
+  readonly #givingUp = new AbortController();
   readonly #workers = new Set<QueueWorker<Value>>();
   #setUp: Promise<number> | undefined;
   /** Known when the topics exist. */
@@ -76,9 +88,13 @@ export class Queue<Value> {
     this.#type = options.value ?? json<Value>();
     this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.#type });
     this.#writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
+    this.#dead = new DeadJobs(kafka, name, this.#writer);
   }
 
-  /** Resolves with the job's id when the job is stored. The first call creates the queue's topics. */
+  /**
+   * Resolves with the job's id when the job is stored. The first call creates the queue's topics. After an abort or a
+   * timeout the job may still be stored.
+   */
   add(value: Value, options: AddJobOptions = {}): Promise<string> {
     const transaction = options?.transaction;
     if (transaction?.sendEncoded === undefined) return this.#add(value, options);
@@ -88,17 +104,22 @@ export class Queue<Value> {
 
   async #add(value: Value, options: AddJobOptions): Promise<string> {
     checkOptions("queue.add", options, addJobOptionRules, this.#context.logger);
+    const deadline = (options.timeoutMs ?? options.signal) === undefined ? undefined : this.#deadline(options);
+    deadline?.check();
     let job = this.#createJob(value, options);
     let recordBytesMax = this.#recordBytesMax;
     if (recordBytesMax === undefined) {
       // The caller may change the bytes while the topics are created.
       const { value: bytes, headers = [] } = copyRecord({ ...job, topic: this.name, partition: 0, timestamp: 0 });
       job = { ...job, value: bytes, headers };
-      recordBytesMax = await this.#createTopics();
+      const creating = this.#createTopics();
+      recordBytesMax = await (deadline?.within(creating, `the topics of ${this.name} were not found`) ?? creating);
     }
     this.#checkSize(job, recordBytesMax - reservedBytes);
     const { topic, record } = this.#writer.place(job);
-    await (options.transaction?.sendEncoded(topic, record) ?? this.#writer.write(job));
+    const sending = options.transaction?.sendEncoded(topic, record);
+    if (sending === undefined) await this.#writer.write(job, false, deadline?.remaining);
+    else await (deadline?.within(sending, `a job for ${this.name} was not stored`) ?? sending);
     return job.id;
   }
 
@@ -110,14 +131,24 @@ export class Queue<Value> {
     const { kafka, world, logger, workers } = this.#context;
     checkOptions("queue.work", options, workOptionRules, logger);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
+    let waitsLongWhenIdle = false;
     try {
       await this.#createTopics();
       await configureQueueGroup(kafka.admin(), this.name, logger);
+      waitsLongWhenIdle = await cancelsAbandonedFetches(kafka.cluster);
     } catch (error) {
       if (this.#closing === undefined) throw error;
     }
     if (this.#closing !== undefined) return;
-    const context = { kafka, world, logger, queue: this.name, writer: this.#writer, type: this.#type };
+    const context = {
+      kafka,
+      world,
+      logger,
+      queue: this.name,
+      writer: this.#writer,
+      type: this.#type,
+      waitsLongWhenIdle,
+    };
     const worker = new QueueWorker(context, handler, options);
     this.#workers.add(worker);
     workers.add(worker);
@@ -128,39 +159,65 @@ export class Queue<Value> {
   }
 
   /** Returns the numbers of pending, delayed and dead jobs. */
-  counts(): Promise<QueueCounts> {
-    return readQueueCounts(this.#context.kafka.admin(), this.name);
+  counts(options: CallOptions = {}): Promise<QueueCounts> {
+    return this.#within(options, "counted", () => readQueueCounts(this.#context.kafka.admin(), this.name));
+  }
+
+  /** Returns the oldest dead jobs, with their errors. */
+  deadJobs(options: DeadJobsOptions = {}): Promise<DeadJob[]> {
+    return this.#within(options, "read", (deadline) => this.#dead.read(options, deadline));
   }
 
   /** Makes the jobs that are dead now pending again, with all their attempts. Resolves with their number. */
-  async redrive(): Promise<number> {
-    const { kafka } = this.#context;
-    let count = 0;
-    for await (const records of deadJobBatches(kafka, this.name)) {
-      const { partition, offset } = records.at(-1) as StoredJob;
-      const deleteBelow = async (end: number) =>
-        successful(await kafka.admin().records.delete([{ topic: deadTopicOf(this.name), partition, offset: end }]));
-      // This deletes nothing, but fails without the permission. Otherwise each call would add the jobs again.
-      if (count === 0) await deleteBelow(0);
-      const fresh = { attempt: 1, at: 0, error: undefined };
-      await Promise.all(records.map((record) => this.#writer.write(copyJob(record, fresh))));
-      await deleteBelow(offset + 1);
-      count += records.length;
-    }
-    return count;
+  redrive(options: CallOptions = {}): Promise<number> {
+    return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", "retry", deadline));
+  }
+
+  /** Makes the dead jobs with these ids pending again, with all their attempts. Resolves with the number found. */
+  retry(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
+    return this.#within(options, "retried", (deadline) => this.#dead.remove([ids].flat(), "retry", deadline));
+  }
+
+  /** Deletes the dead jobs with these ids. Resolves with the number found. */
+  discard(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
+    return this.#within(options, "discarded", (deadline) => this.#dead.remove([ids].flat(), "discard", deadline));
+  }
+
+  /** Deletes the pending, delayed and dead jobs, and resolves with their numbers. Running jobs continue. */
+  empty({ only, ...options }: EmptyQueueOptions = {}): Promise<QueueCounts> {
+    const admin = this.#context.kafka.admin();
+    const topics = { delayed: delayedTopicOf(this.name), pending: this.name, dead: deadTopicOf(this.name) };
+    return this.#within(options, "deleted", async (deadline) => {
+      const counts = await readQueueCounts(admin, this.name);
+      // This is the order in which jobs move.
+      for (const state of only ? [only] : (["delayed", "pending", "dead"] as const)) {
+        const topic = topics[state];
+        const ends = (await readRanges(admin, topic)).map(({ partition, end }) => ({ topic, partition, offset: end }));
+        deadline.throwIfEnded(`emptying ${topic}`);
+        successful(await admin.records.delete(ends));
+      }
+      return only ? { pending: 0, delayed: 0, dead: 0, [only]: counts[only] } : counts;
+    });
   }
 
   /**
    * Starts no further job, and waits until the running ones end or time out. After `timeoutMs` their signals abort,
    * and other workers get them. It can be called several times. In a handler it does not wait.
    */
-  async close({ timeoutMs = Number.POSITIVE_INFINITY, signal }: CallOptions = {}): Promise<void> {
-    const deadline = new Deadline(this.#context.world.clock, timeoutMs, signal);
+  async close(options: CallOptions = {}): Promise<void> {
+    const deadline = this.#deadline(options);
     const workers = [...this.#workers];
     const stopping = Promise.all(workers.map((worker) => worker.stop(deadline)));
     this.#closing ??= stopping.then(() => this.#closeWriter());
-    if (workers.some(({ isCalling }) => isCalling)) this.#closing.catch(() => {});
-    else await this.#closing;
+    const closing = this.#closing;
+    const limited = stopping.then(async () => {
+      await deadline.wait(closing);
+      await this.#deadline({ timeoutMs: closeGraceMs }).wait(closing);
+      this.#givingUp.abort();
+      await closing;
+    });
+    if (workers.some(({ isCalling }) => isCalling)) limited.catch(() => {});
+    else await limited;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -169,14 +226,32 @@ export class Queue<Value> {
 
   /** Jobs that wait for the topics are still written. */
   async #closeWriter(): Promise<void> {
-    await this.#setUp?.catch(() => {});
-    await this.#writer.close().finally(() => this.#context.closed(this as unknown as Queue<never>));
+    const { signal } = this.#givingUp;
+    if (this.#setUp !== undefined) await this.#deadline({ signal }).wait(this.#setUp.catch(() => {}));
+    await this.#writer.close(signal).finally(() => this.#context.closed(this as unknown as Queue<never>));
+  }
+
+  /** Without a timeout, each request has that of the client. */
+  #deadline({ timeoutMs, signal }: CallOptions): Deadline {
+    return new Deadline(this.#context.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
+  }
+
+  /** `done` ends the sentence "the jobs were not …". */
+  async #within<Result>(
+    options: CallOptions,
+    done: string,
+    work: (deadline: Deadline) => Promise<Result>,
+  ): Promise<Result> {
+    const deadline = this.#deadline(options);
+    deadline.check();
+    return deadline.within(work(deadline), `the jobs of ${this.name} were not ${done}`);
   }
 
   #createTopics(): Promise<number> {
     this.#setUp ??= createQueueTopics(this.#context.kafka.admin(), this.name).then(
       (bytesMax) => {
         this.#recordBytesMax = bytesMax;
+        recreateDeletedTopics(this.#context.kafka, this.name, this.#context.logger);
         return bytesMax;
       },
       (error: unknown) => {

@@ -94,6 +94,11 @@ export interface ShareConsumerSettings {
    * broker's state, which counts as one lock.
    */
   acceptsGaps: boolean;
+  /**
+   * Whether fetches wait longer while there are no records. A stop then cuts the connection, so the broker must cancel
+   * the fetch of a closed one.
+   */
+  waitsLongWhenIdle: boolean;
   readonly fetchBytesMin: number;
   readonly fetchBytesMax: number;
   readonly fetchWaitMsMax: number;
@@ -124,6 +129,7 @@ export function resolveShareConsumerSettings(
     recordsMax: options.recordsMax ?? 500,
     hasFixedLimit: (options.acquireMode ?? options.recordsMax ?? null) !== null,
     acceptsGaps: false,
+    waitsLongWhenIdle: false,
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 52_428_800,
     fetchWaitMsMax: options.fetchWaitMsMax ?? (isBehindGateway ? gatewayWaitMs : 500),

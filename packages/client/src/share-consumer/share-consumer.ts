@@ -177,12 +177,13 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
    */
   async runUndecoded(
     handle: (taken: RecordInProgress) => Promise<void>,
-    concurrency: number,
+    { concurrency, waitsLongWhenIdle }: { readonly concurrency: number; readonly waitsLongWhenIdle: boolean },
     stopping: AbortSignal,
   ): Promise<void> {
     await this.#start();
     const runner = new KeyOrderedRunner(concurrency, () => {});
     this.#context.settings.acceptsGaps = true;
+    this.#context.settings.waitsLongWhenIdle = waitsLongWhenIdle;
     this.#recordsWanted = () => runner.freeSlots;
     stopping.addEventListener("abort", () => this.#wake());
     await this.#dispatch(runner, handle, stopping);
@@ -247,15 +248,17 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
    *
    * If the loop itself awaits it, it acts like `break`: the current record is released, unless it is accepted.
    */
-  async close({ timeoutMs = closeTimeoutMs, signal }: CallOptions = {}): Promise<void> {
+  async close({ timeoutMs, signal }: CallOptions = {}): Promise<void> {
     const { clock } = this.#context.cluster.world;
-    this.#closing ??= this.#close(new Deadline(clock, timeoutMs, signal));
+    const deadline = new Deadline(clock, timeoutMs ?? closeTimeoutMs, signal);
+    const hasOwnLimit = this.#closing !== undefined && (timeoutMs ?? signal) !== undefined;
+    this.#closing ??= this.#close(deadline);
     // A loop that does not await `close` requests the next record in this turn, which finishes the current one.
     const { handled } = this.#loops;
     if (this.#loops.isCalling) clock.defer(() => this.#letGo([...this.#inWork]));
     else if (handled !== undefined) clock.defer(() => this.#letGo([handled]));
     releaseIfDeadlocked(clock, this.#closing, () => this.#letGo([...this.#inWork]));
-    return this.#closing;
+    return hasOwnLimit ? deadline.wait(this.#closing) : this.#closing;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -266,7 +269,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     this.#ending.abort();
     this.#fetcher.release();
     this.#wake();
-    while (this.#inWork.size > 0 && !deadline.isOver) await deadline.wait(this.#change());
+    while (this.#inWork.size > 0 && !deadline.hasEnded) await deadline.wait(this.#change());
     await Promise.all([this.#fetcher.close(deadline), this.#isStarted ? this.#membership.leave(deadline) : undefined]);
     this.#context.closed(this as unknown as ShareConsumer<never, never>);
   }

@@ -61,6 +61,8 @@ export interface ShareLeaderFetcherOptions {
 
 /** `close` waits for a fetch that completes so soon. */
 const shortWaitMs = 500;
+/** After so many fetches without a locked record, the consumer counts as idle. */
+const fetchesUntilIdle = 6;
 
 export class ShareLeaderFetcher {
   readonly #options: ShareLeaderFetcherOptions;
@@ -75,6 +77,10 @@ export class ShareLeaderFetcher {
   /** Whether the request in flight has acknowledgements. */
   #isAcknowledging = false;
   #isClosing = false;
+  #isCut = false;
+  #idleFetches = 0;
+  /** Whether the fetch in flight has the long wait of an idle consumer. */
+  #isWaitingLong = false;
   #responseWaiters: (() => void)[] = [];
 
   constructor(options: ShareLeaderFetcherOptions) {
@@ -99,8 +105,9 @@ export class ShareLeaderFetcher {
     if (!this.#isBusy) void this.#work();
   }
 
-  /** Resolves when the request in flight has completed. */
+  /** Resolves when the request in flight has completed. It cuts a long wait. */
   async responded(): Promise<void> {
+    if (this.#isWaitingLong) this.#cut();
     if (this.#isBusy) await this.#nextResponse();
   }
 
@@ -118,12 +125,10 @@ export class ShareLeaderFetcher {
     this.#isClosing = true;
     this.#acknowledgementTimer?.cancel();
     this.#locks.close();
-    const { cluster, broker, settings } = this.#options;
     // A fetch without acknowledgements may wait for long, and the broker reads nothing else meanwhile.
     const isWaiting = this.#isBusy && !this.#isAcknowledging && !this.#locks.hasOpen;
-    if (isWaiting && settings.fetchWaitMsMax > shortWaitMs)
-      cluster.cut(broker, `fetches of consumer ${settings.number}`);
-    while (this.#isBusy && !deadline.isOver) await deadline.wait(this.#nextResponse());
+    if (isWaiting && (this.#isWaitingLong || this.#options.settings.fetchWaitMsMax > shortWaitMs)) this.#cut();
+    while (this.#isBusy && !deadline.hasEnded) await deadline.wait(this.#nextResponse());
     if (!this.#isBusy && this.#session.isOpen) {
       const acknowledged = this.#takePending();
       const send = () => sendShareAcknowledge(this.#context({ deadline }), this.#session.close(acknowledged));
@@ -131,6 +136,12 @@ export class ShareLeaderFetcher {
     }
     this.#locks.drop();
     this.#wakeWaiting();
+  }
+
+  #cut(): void {
+    const { cluster, broker, settings } = this.#options;
+    this.#isCut = true;
+    cluster.cut(broker, `fetches of consumer ${settings.number}`);
   }
 
   /** Never rejects. */
@@ -188,6 +199,9 @@ export class ShareLeaderFetcher {
   #fetch(requested: readonly PartitionWithTopicId[]): Promise<void> {
     const { refused, fetched } = this.#options;
     const acknowledged = this.#takePending();
+    const isIdle = acknowledged.length === 0 && !this.#locks.hasOpen && this.#session.isOpen;
+    this.#idleFetches = isIdle ? this.#idleFetches + 1 : 0;
+    this.#isWaitingLong = this.#options.settings.waitsLongWhenIdle && this.#idleFetches > fetchesUntilIdle;
     const waitMs = this.#waitMsOf(acknowledged);
     return this.#send(acknowledged, async () => {
       try {
@@ -201,9 +215,10 @@ export class ShareLeaderFetcher {
       } catch (error) {
         // If the session was lost, a new one is opened immediately.
         const isOver = KafkaError.is(error) && shareSessionErrorCodes.has(error.code) && this.#session.isOpen;
-        if (!isOver) for (const partition of requested) refused(partition, error);
+        if (!isOver && !this.#isCut) for (const partition of requested) refused(partition, error);
         throw error;
       } finally {
+        this.#isWaitingLong = false;
         fetched();
       }
     });
@@ -217,7 +232,7 @@ export class ShareLeaderFetcher {
     if (acknowledged.length > 0) return 0;
     const { fetchWaitMsMax } = this.#options.settings;
     const longestMs = this.#locks.hasOpen ? acknowledgementWaitMs : this.#locks.lockMs * fetchWaitShare;
-    return Math.floor(Math.min(fetchWaitMsMax, longestMs));
+    return Math.floor(this.#isWaitingLong ? longestMs : Math.min(fetchWaitMsMax, longestMs));
   }
 
   #receive(partition: PartitionWithTopicId, { partitions }: ShareFetchResult): void {

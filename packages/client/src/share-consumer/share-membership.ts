@@ -20,6 +20,8 @@ const api = { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeat
  * and then after twice the time, until there are some or the broker's interval is reached.
  */
 const firstIntervalMs = 50;
+/** Each member gets a partition, as soon as the brokers have stored the state of the group. */
+const assignmentMsMax = 15_000;
 
 export interface ShareMembershipOptions {
   readonly cluster: Cluster;
@@ -34,6 +36,19 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
   /** The subscription in the last heartbeat that had one. */
   let subscribed = "";
   let intervalMs = firstIntervalMs;
+  let hasPartitions = false;
+  /** Undefined while no assignment is expected. */
+  let warnAtMs: number | undefined;
+  const warnIfUnassigned = (names: readonly string[]): void => {
+    const nowMs = cluster.world.clock.monotonicMs();
+    const isExpected = !hasPartitions && names.some((name) => cluster.metadata.topics.has(name));
+    warnAtMs = isExpected ? (warnAtMs ?? nowMs + assignmentMsMax) : undefined;
+    if (warnAtMs === undefined || nowMs < warnAtMs) return;
+    warnAtMs = Number.POSITIVE_INFINITY;
+    logger.warn(
+      `The share group ${groupId} has assigned no partition in ${assignmentMsMax} ms, so no record arrives. Apache Kafka with fewer than three brokers needs share.coordinator.state.topic.replication.factor=1 and share.coordinator.state.topic.min.isr=1`,
+    );
+  };
   return new HeartbeatMembership<PartitionWithTopicId>({
     cluster,
     logger,
@@ -64,6 +79,8 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
       subscribed = requested;
       const assigned = response.assignment?.topicPartitions;
+      hasPartitions ||= assigned !== undefined && assigned.length > 0;
+      warnIfUnassigned(names);
       if (isJoining) intervalMs = firstIntervalMs;
       intervalMs = assigned !== undefined && assigned.length > 0 ? response.heartbeatIntervalMs : 2 * intervalMs;
       return {

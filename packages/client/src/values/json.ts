@@ -30,7 +30,7 @@ export function json<T>(schema?: StandardSchema<T>, options?: JsonOptions): Valu
   checkCall(functions.json, [schema, options]);
   return {
     encode(input) {
-      const output = schema === undefined ? input : valueOrThrow(validate(schema, input));
+      const output = schema === undefined ? input : checkedValue(schema, input);
       const value = options?.write === "output" ? output : input;
       const written = JSON.stringify(value);
       if (written === undefined) throw new Error(`a ${typeof value} cannot be represented in JSON`);
@@ -83,6 +83,11 @@ const isEmptyCollection = (value: object): boolean =>
   !("next" in value) &&
   (value as Iterable<unknown>)[Symbol.iterator]().next().done === true;
 
+/** Returns the schema's result, or throws its issues. */
+export function checkedValue<T>(schema: StandardSchema<T>, value: unknown): T {
+  return valueOrThrow(validate(schema, value));
+}
+
 function validate<T>(schema: StandardSchema<T>, value: unknown): SchemaResult<T> {
   const result = schema["~standard"].validate(value);
   if (result instanceof Promise) throw new Error("the schema is asynchronous, which is not supported for records");
@@ -98,7 +103,7 @@ const dateRoundsMax = 1000;
  * A Date is written as a string. So where the schema rejects such a string, it gets the Date. A union reports its issue
  * at the object, so then all dates within that are tried.
  */
-function checkedWithDates<T>(schema: StandardSchema<T>, value: unknown): T {
+export function checkedWithDates<T>(schema: StandardSchema<T>, value: unknown): T {
   const root = { value };
   let result = validate(schema, value);
   for (let round = 0; result.issues !== undefined && round < dateRoundsMax; round++) {

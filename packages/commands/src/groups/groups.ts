@@ -27,6 +27,7 @@ import {
 } from "./group-command.ts";
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
+import { waitAction } from "./groups-wait.ts";
 
 interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
   readonly type?: string | true;
@@ -63,6 +64,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.groups, options)),
       },
       describe: describeAction<GroupsOptions>(terminal, "group", describeGroups),
+      wait: waitAction(terminal),
       "reset-offsets": resetAction(terminal, "group"),
       "delete-offsets": groupAction(terminal, "group", "delete-offsets", {
         description: "delete the offsets of one group in some topics",

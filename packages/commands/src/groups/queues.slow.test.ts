@@ -38,3 +38,28 @@ test("samsa queues counts jobs, shows and redrives dead ones, and samsa health n
   await kafka.producer().send("older", { value: "1", timestamp: Date.now() - 4 * 86_400_000 });
   assert.match(await samsa("queues"), /0\nWarning: the oldest pending job of older has used half [^\n]*\n$/);
 });
+
+test("samsa queues shows, retries and discards single jobs and empties a queue, but not in a dry run", async () => {
+  await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, args);
+  const samsa = async (...args: string[]): Promise<string> => (await call(...args)).output.toString();
+  const mails = kafka.queue("mails");
+  const [, second = "", third = ""] = await Promise.all([1, 2, 3].map((value) => mails.add(value)));
+  const working = mails.work(() => Promise.reject(new PermanentError("failed", { cause: new Error("no route") })));
+  assert.equal(await samsa("groups", "wait", "mails"), "Group mails has caught up.\n");
+  await Promise.all([mails.close(), working]);
+  assert.match(
+    await samsa("queues", "show", "mails", second),
+    /Value: 2\n.*failed\n +at .*Caused by: Error: no route/s,
+  );
+
+  for (const action of ["retry", "discard"])
+    assert.equal(await samsa("queues", action, "mails", second, "--dry-run"), `Would ${action} 1 dead job of mails.\n`);
+  assert.match(await samsa("queues", "empty", "mails", "--dry-run"), /^Would delete .* 3 dead/);
+  assert.equal(await samsa("queues", "retry", "mails", second), "Retried 1 dead job of mails.\n");
+  assert.equal(await samsa("queues", "discard", "mails", third), "Discarded 1 dead job of mails.\n");
+  assert.match(JSON.stringify(await call("queues", "discard", "mails", third)), /has no dead job/);
+  assert.equal(await samsa("queues", "empty", "mails", "--only", "dead"), "Deleted jobs of mails: 1 dead.\n");
+  assert.equal(await samsa("queues", "empty", "mails"), "Deleted jobs of mails: 1 pending, 0 delayed, 0 dead.\n");
+});

@@ -1,19 +1,23 @@
-/** `samsa queues`: the queues of `kafka.queue()`, their dead jobs, and the redrive. */
-import { type Kafka, KafkaError } from "@samsa/client";
-import { listQueueNames, readDeadJobs, readQueueState } from "@samsa/client/internals";
+/** `samsa queues`: the queues of `kafka.queue()` and their dead jobs. */
+
+import { type DeadJob, type Kafka, KafkaError, type QueueCounts } from "@samsa/client";
+import { listQueueNames, readQueueState } from "@samsa/client/internals";
 import type { Command } from "commander";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { defineActions } from "../cluster-command/actions.ts";
+import { type Action, defineActions, option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printResult, resultOrKafkaError, successfulOutcomes } from "../terminal/output.ts";
+import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-type QueuesOptions = ClusterOptions & DryRunOptions;
+type QueuesOptions = ClusterOptions & DryRunOptions & { readonly only?: keyof QueueCounts };
 
+const states = ["pending", "delayed", "dead"] as const;
 const deadJobsMax = 100;
+const jobArguments = { "<name>": "the queue", "<ids...>": "the ids of dead jobs" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   const showCounts = (names: readonly string[], options: QueuesOptions): Promise<void> =>
@@ -34,6 +38,26 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         arguments: { "<name>": "the queue" },
         example: "samsa queues dead mails",
         run: ([name = ""], options) => withQueues([name], options, (kafka) => showDead(terminal, kafka, name, options)),
+      },
+      show: {
+        description: "show dead jobs with their values, stacks and causes",
+        arguments: jobArguments,
+        example: "samsa queues show mails JOB_ID",
+        run: ([name = "", ...ids], options) =>
+          withQueues([name], options, async (kafka) => {
+            const jobs = await findDeadJobs(terminal, kafka, name, ids);
+            printResult(terminal, options, jobs, () => jobs.map(formatDeadJob).join("\n"));
+          }),
+      },
+      retry: removeAction(terminal, "retry"),
+      discard: removeAction(terminal, "discard"),
+      empty: {
+        description: "delete the pending, delayed and dead jobs of a queue",
+        arguments: { "<name>": "the queue" },
+        options: [option("--only <state>", "delete only the jobs in this state").choices(states), dryRunOption()],
+        example: "samsa queues empty mails --only dead",
+        changes: true,
+        run: ([name = ""], options) => withQueues([name], options, (kafka) => empty(terminal, kafka, name, options)),
       },
       redrive: {
         description: "move all dead jobs back into their queue",
@@ -64,9 +88,67 @@ async function redrive(terminal: Terminal, kafka: Kafka, name: string, options: 
   const jobs = options.dryRun
     ? (await readQueueState(kafka.admin(), name, kafka.cluster.world.clock.nowMs())).dead
     : await kafka.queue(name).redrive();
-  const what = `${jobs} dead job${jobs === 1 ? "" : "s"} of ${name}`;
+  const what = countDeadJobs(jobs, name);
   if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`redrive ${what}`]);
   else printResult(terminal, options, { name, jobs }, () => `Redrove ${what}.\n`);
+}
+
+function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<QueuesOptions> {
+  return {
+    description: action === "retry" ? "move some dead jobs back into their queue" : "delete some dead jobs",
+    arguments: jobArguments,
+    options: [dryRunOption()],
+    example: `samsa queues ${action} mails JOB_ID`,
+    changes: true,
+    run: ([name = "", ...ids], options) =>
+      withQueues([name], options, async (kafka) => {
+        const found = await findDeadJobs(terminal, kafka, name, ids);
+        if (found.length === 0) return;
+        const jobs = options.dryRun ? found.length : await kafka.queue(name)[action](ids);
+        const what = countDeadJobs(jobs, name);
+        if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`${action} ${what}`]);
+        else
+          printResult(
+            terminal,
+            options,
+            { name, jobs },
+            () => `${action === "retry" ? "Retried" : "Discarded"} ${what}.\n`,
+          );
+      }),
+  };
+}
+
+const countDeadJobs = (jobs: number, name: string): string => `${jobs} dead job${jobs === 1 ? "" : "s"} of ${name}`;
+
+/** Prints an error for each id that is missing. */
+async function findDeadJobs(
+  terminal: Terminal,
+  kafka: Kafka,
+  name: string,
+  ids: readonly string[],
+): Promise<DeadJob[]> {
+  const jobs = await kafka.queue(name).deadJobs({ ids, jobsMax: Number.POSITIVE_INFINITY });
+  for (const id of ids)
+    if (!jobs.some((job) => job.id === id)) terminal.writeError(`Queue ${name} has no dead job ${id}.`);
+  return jobs;
+}
+
+function formatDeadJob({ id, timestamp, attempts, value, error, stack }: DeadJob): string {
+  const since = new Date(timestamp).toISOString();
+  return escapeControlsKeepingLines(
+    `Id: ${id}\nDead since: ${since}\nAttempts: ${attempts}\nValue: ${value}\n${stack ?? error}\n`,
+  );
+}
+
+async function empty(terminal: Terminal, kafka: Kafka, name: string, options: QueuesOptions): Promise<void> {
+  const { only, dryRun } = options;
+  const queue = kafka.queue(name);
+  const counts = await (dryRun ? queue.counts() : queue.empty(only && { only }));
+  const chosen = only === undefined ? states : [only];
+  const result = { name, ...Object.fromEntries(chosen.map((state) => [state, counts[state]])) };
+  const what = `jobs of ${name}: ${chosen.map((state) => `${counts[state]} ${state}`).join(", ")}`;
+  if (dryRun) printDryRun(terminal, options, result, [`delete ${what}`]);
+  else printResult(terminal, options, result, () => `Deleted ${what}.\n`);
 }
 
 function checkExists(name: string, all: readonly string[]): void {
@@ -99,7 +181,7 @@ async function list(terminal: Terminal, kafka: Kafka, names: readonly string[], 
 }
 
 async function showDead(terminal: Terminal, kafka: Kafka, name: string, options: OutputOptions): Promise<void> {
-  const jobs = await readDeadJobs(kafka, name, deadJobsMax);
+  const jobs = await kafka.queue(name).deadJobs({ jobsMax: deadJobsMax });
   const table = formatTable(jobs, {
     ID: ({ id }) => id,
     "DEAD-SINCE": ({ timestamp }) => new Date(timestamp).toISOString(),

@@ -1,5 +1,6 @@
 /** How a program reaches a schema registry. */
 
+import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
 import {
   anyOfRule,
@@ -33,7 +34,7 @@ export interface RegistryOptions {
   /** The timeout of a call, including all retries; 30 seconds by default. Consumers wait longer for a schema. */
   readonly timeoutMs?: number;
   /** Receives warnings, such as that the registry cannot be reached. By default they go to standard error. */
-  readonly logger?: Logger;
+  readonly logger?: Logger | ExternalLogger;
   /** The environment that is used, such as the clock and the network. Tests pass a simulated one. */
   readonly world?: World;
 }

@@ -6,8 +6,9 @@
 import { resolve } from "node:path";
 import { createNode, FaultInjector } from "@samsa/broker";
 import type { FaultRule, InjectedFault } from "@samsa/broker/fault-rule";
+import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
-import { checkCall } from "@samsa/client/internals";
+import { adaptLogger, checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import {
@@ -82,7 +83,7 @@ export interface StartNodeOptions {
   /** Use TLS, with a new self-signed certificate that `clientOptions` trusts. */
   readonly tls?: boolean;
   /** Receives the node's log; by default only warnings and errors are written to stderr. */
-  readonly logger?: Logger;
+  readonly logger?: Logger | ExternalLogger;
 }
 
 export interface RunningNode extends AsyncDisposable {
@@ -191,11 +192,12 @@ const warningsOnly = (): Logger =>
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   try {
-    checkCall(functions.startNode, [options], options?.logger);
+    checkCall(functions.startNode, [options], options?.logger && adaptLogger(options.logger));
   } catch (error) {
     throw KafkaError.is(error) ? new StartError(error.message) : error;
   }
-  const { logger = warningsOnly(), topics = {} } = options;
+  const { topics = {} } = options;
+  const logger = adaptLogger(options.logger ?? warningsOnly());
   const named = options.directory ?? (options.properties?.["log.dirs"]?.split(",")[0]?.trim() || undefined);
   const temporary = named === undefined ? await makeTemporaryDirectory() : undefined;
   const directory = named ?? temporary?.path ?? "";

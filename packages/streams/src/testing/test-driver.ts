@@ -4,8 +4,9 @@
  * written.
  */
 
+import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
-import { checkCall } from "@samsa/client/internals";
+import { adaptLogger, checkCall } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Builder } from "../dsl/builder.ts";
@@ -27,7 +28,7 @@ export interface TestOptions {
   readonly applicationId?: string;
   /** The initial time of the driver's clock. */
   readonly startMs?: number;
-  readonly logger?: Logger;
+  readonly logger?: Logger | ExternalLogger;
   /**
    * With `false`, records that the application writes but does not read itself are dropped, and `read` finds none. Use
    * it for long-running tests.
@@ -105,7 +106,7 @@ export class TestDriver {
     this.#globalTables = new GlobalTables(topology, openRows);
     const context: StreamTaskContext = {
       applicationId,
-      logger,
+      logger: adaptLogger(logger),
       partition: 0,
       clock: this.#clock,
       emitIntervalMs: 0,

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type Job, PermanentError, text, type WorkOptions } from "@samsa/client";
-import { readDeadJobs } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { OneNode } from "./one-node.ts";
 
@@ -63,7 +62,7 @@ test("a failing job is retried with backoff, becomes dead with its error, and ke
     await untilCounts("retries", { pending: 0, delayed: 0, dead: 1 });
     const [first = 0, second = 0, third = 0] = seen.map(({ atMs }) => atMs);
     assert(second - first >= 1000 && third - second >= 2000 && third - second < 3000, `${[first, second, third]}`);
-    const [dead] = await readDeadJobs(scene.kafka, "retries", 10);
+    const [dead] = await queue.deadJobs();
     assert.deepEqual([dead?.id, dead?.attempts, dead?.error, dead?.value], [id, 3, "the database is down", '"mail"']);
     isDown = false;
     assert.equal(await queue.redrive(), 1);
@@ -95,7 +94,7 @@ test("jobs that cannot be decoded, fail permanently, time out or are too large b
     const worker = startWorker("bad", handler, { attempts: 2, timeoutMs: 1000 });
     await untilCounts("bad", { pending: 0, delayed: 0, dead: 5 });
     assert.deepEqual(seen, ["good 1", "slow 1", "slow 2"]);
-    const errors = (await readDeadJobs(scene.kafka, "bad", 10)).map(({ error }) => error).join("\n");
+    const errors = (await queue.deadJobs()).map(({ error }) => error).join("\n");
     for (const reason of [/no such user/, /cannot be deserialized/, /is null/, /too large/, /did not finish the job/])
       assert.match(errors, reason);
     await worker.stop();
@@ -247,4 +246,95 @@ test("a minute's outage of the handler's database or of the broker makes no job 
     await until("all jobs have run", () => done.size === 100, 120_000);
     await worker.stop();
     assert.equal((await queue.counts()).dead, 0);
+  }));
+
+test("a dead job has its stack and causes, unless only its value fits", () =>
+  scene.play(async () => {
+    await scene.createTopic("stacks.dead", 0, { configs: { "max.message.bytes": "10000" } });
+    const queue = scene.kafka.queue<string>("stacks");
+    for (const value of ["error", "object", "x".repeat(5800)]) await queue.add(value);
+    const sendMail = ({ value }: Job<string>): never => {
+      if (value === "object") throw { status: 503 };
+      const cause = new AggregateError([1, 2, 3, 4].map(() => new Error(value)));
+      throw new TypeError("fetch failed", { cause });
+    };
+    const worker = startWorker("stacks", sendMail, { attempts: 1, concurrency: 1 });
+    await untilCounts("stacks", { pending: 0, delayed: 0, dead: 3 });
+    const [error, object, large] = await queue.deadJobs();
+    assert.match(`${error?.stack}`, /^TypeError: fetch failed\n +at sendMail.*Caused by: Error: error/s);
+    assert.deepEqual(
+      [object?.error, large?.error, large?.stack, large?.value?.length],
+      ['{"status":503}', "fetch failed", null, 2000],
+    );
+    await worker.stop();
+  }));
+
+test("concurrent calls of retry and discard remove their dead jobs, and leave the others unchanged", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue("single");
+    const ids = await Promise.all(Array.from({ length: 700 }, (_, index) => queue.add(index)));
+    const worker = startWorker("single", () => Promise.reject("down"), { attempts: 1, concurrency: 100 });
+    await untilCounts("single", { pending: 0, delayed: 0, dead: 700 });
+    await worker.stop();
+    const dead = await queue.deadJobs({ jobsMax: 700 });
+    const [first = "", middle = "", last = ""] = [0, 600, 699].map((index) => ids[index]);
+    const counts = await Promise.all([
+      queue.discard(first),
+      queue.retry(middle),
+      queue.discard([last, middle]),
+      queue.retry([]),
+    ]);
+    assert.deepEqual(counts, [1, 1, 1, 0]);
+    assert.deepEqual(
+      await queue.deadJobs({ jobsMax: 700 }),
+      dead.filter(({ id }) => ![first, middle, last].includes(id)),
+    );
+    assert.equal((await queue.counts()).pending, 1);
+  }));
+
+test("with onBadJob retry, a job that an old worker cannot decode is run by a new one", () =>
+  scene.play(async () => {
+    await scene.kafka.queue("kinds", { value: text }).add("{");
+    const old = startWorker("kinds", () => {}, { onBadJob: "retry", backoffMs: 5000 });
+    await untilCounts("kinds", { pending: 0, delayed: 1, dead: 0 });
+    await old.stop();
+    await using queue = scene.kafka.queue("kinds", { value: text });
+    assert.equal(await new Promise((resolve) => void queue.work(({ attempt }) => resolve(attempt))), 2);
+  }));
+
+for (const way of ["emptied", "deleted"])
+  test(`a queue that is ${way} under its worker runs no earlier job, and all later ones`, () =>
+    scene.play(async () => {
+      const seen: string[] = [];
+      const worker = startWorker<string>(way, ({ value }) => seen.push(value) && sleep(5000), { concurrency: 1 });
+      const queue = worker.kafka.queue(way);
+      await queue.add("running");
+      for (const delayMs of [0, 200, 20_000, 20_000]) await queue.add("earlier", { delayMs });
+      await until("the first job runs", () => seen.length > 0);
+      await sleep(2000);
+      if (way === "emptied") assert.deepEqual(await queue.empty(), { pending: 3, delayed: 2, dead: 0 });
+      else await scene.kafka.admin().topics.delete([way, `${way}.delayed`, `${way}.dead`]);
+      for (const delayMs of [20_000, 200, 0]) await queue.add("later", { delayMs });
+      await sleep(45_000);
+      assert.deepEqual(seen, ["running", "later", "later", "later"]);
+      await untilCounts(way, { pending: 0, delayed: 0, dead: 0 });
+      await worker.stop();
+    }));
+
+test("an idle worker sends less than a request a second, starts jobs on time, and stops at once", () =>
+  scene.play(async () => {
+    const lateness: number[] = [];
+    const worker = startWorker<number>("idle", ({ value }) => lateness.push(clock.nowMs() - value));
+    const add = (delayMs: number) => scene.kafka.queue("idle").add(clock.nowMs() + delayMs, { delayMs });
+    await add(100_000);
+    await sleep(15_000);
+    const { requests } = worker.kafka.statistics();
+    await sleep(30_000);
+    assert(worker.kafka.statistics().requests - requests < 30);
+    await Promise.all([0, 300, 20_000].map(add));
+    await sleep(75_000);
+    assert(lateness.length === 4 && Math.max(...lateness) < 250, `${lateness}`);
+    const stopMs = clock.nowMs();
+    await worker.stop();
+    assert(clock.nowMs() - stopMs < 500, `${clock.nowMs() - stopMs} ms`);
   }));

@@ -154,13 +154,13 @@ export class RecordAccumulator {
     this.failWaiting(new KafkaError("CLOSED", "the producer was closed before the record was sent"));
   }
 
-  /** Called when the caller has aborted. A record that is not in a batch yet is not sent. */
-  abort(delivery: Delivery): void {
+  /** Called when the caller has given up. A record that is not in a batch yet is not sent. */
+  abort(delivery: Delivery, { code, message, cause }: KafkaError): void {
     let removed: WaitingRecord | undefined;
     for (const line of this.#lines) removed ??= line.remove(delivery);
     if (removed !== undefined) this.#waitsNoMore(removed);
     const outcome = removed === undefined ? "may still arrive" : "was not sent";
-    delivery.failed(new KafkaError("ABORTED", `the call was aborted; the record ${outcome}`));
+    delivery.failed(new KafkaError(code, `${message}; the record ${outcome}`, { cause }));
   }
 
   failWaiting(error: unknown): void {

@@ -14,6 +14,8 @@ import type { TransactionRequests } from "./transaction-requests.ts";
  * How long a caller waits for the abort of a failed transaction. After that, the next transaction continues with it.
  */
 const abortMsMax = 5000;
+/** The same, if the caller's timeout has passed or its signal has aborted. */
+const lateAbortMsMax = 1000;
 
 /**
  * After this much idle time the producer requests its epoch again. A coordinator drops a producer without transactions
@@ -95,16 +97,16 @@ export class TransactionFinalizer {
   }
 
   /** Aborts the transaction. If that takes too long, the next transaction continues with it. */
-  async abort(rest: Promise<unknown>, isOpen: boolean): Promise<Outcome> {
+  async abort(rest: Promise<unknown>, isOpen: boolean, isLate = false): Promise<Outcome> {
     this.#unended = { rest, isOpen };
-    const deadline = this.#deadline(Math.min(abortMsMax, this.#settings.deliveryTimeoutMs));
+    const deadline = this.#deadline(Math.min(isLate ? lateAbortMsMax : abortMsMax, this.#settings.deliveryTimeoutMs));
     return this.#abortLast(deadline).catch(() => "unknown");
   }
 
   /** Tries once more to end the last transaction, if that is still open. */
-  async close({ leftMs }: Deadline): Promise<void> {
+  async close({ leftMs, signal }: Deadline): Promise<void> {
     if (this.#unended === undefined || this.#requests.fenced !== undefined) return;
-    await this.#abortLast(this.#deadline(Math.min(abortMsMax, leftMs))).catch(() => {});
+    await this.#abortLast(this.#deadline(Math.min(abortMsMax, leftMs), signal)).catch(() => {});
   }
 
   async #abortLast(deadline: Deadline): Promise<Outcome> {
@@ -128,8 +130,8 @@ export class TransactionFinalizer {
     return outcome;
   }
 
-  #deadline(ms: number): Deadline {
-    return new Deadline(this.#cluster.world.clock, ms);
+  #deadline(ms: number, signal?: AbortSignal): Deadline {
+    return new Deadline(this.#cluster.world.clock, ms, signal);
   }
 }
 

@@ -123,7 +123,20 @@ export class TransactionRunner {
     const call = new Deadline(clock, timeoutMs, signal);
     const refused = Promise.withResolvers<never>();
     let isRefused = false;
-    const running = this.#last.then(() => (isRefused ? refused.promise : this.#runNow(work, call)));
+    let hasStarted = false;
+    const running = this.#last.then(() => {
+      hasStarted = true;
+      return isRefused ? refused.promise : this.#runNow(work, call);
+    });
+    if (signal !== undefined || timeoutMs !== Number.POSITIVE_INFINITY) {
+      const cancel = call.whenEnded(() => {
+        isRefused = !hasStarted;
+        if (isRefused) refused.reject(call.endError("waiting for earlier transactions"));
+        // This rejects the sends that the function awaits. A commit that has begun is not affected.
+        else if (this.#open?.call === call) this.failed(call.endError("the transaction"));
+      });
+      running.then(cancel, cancel);
+    }
     const refuse = (): void => {
       if (this.#open !== open) return;
       isRefused = true;
@@ -139,8 +152,7 @@ export class TransactionRunner {
     work: (control: TransactionControl) => Result | Promise<Result>,
     call: Deadline,
   ): Promise<Result> {
-    call.check();
-    if (call.isOver) throw call.error("waiting for earlier transactions", undefined);
+    call.throwIfEnded("waiting for earlier transactions");
     this.#checkNotClosed();
     await this.#ends.ready(this.#deadline(call));
     this.#checkNotClosed();
@@ -183,7 +195,7 @@ export class TransactionRunner {
   async close(deadline: Deadline): Promise<void> {
     this.#isClosed = true;
     this.#open?.closed.reject(closedError());
-    await deadline.within(this.#last, "the transaction did not end");
+    if (this.isOpen || !deadline.hasEnded) await deadline.within(this.#last, "the transaction did not end");
     await this.#ends.close(deadline);
   }
 
@@ -235,7 +247,7 @@ export class TransactionRunner {
     open.failure ??= { error: new KafkaError("ABORTED", "the transaction was aborted", { cause: error }) };
     const dropped = this.#options.drop(open.failure.error);
     const rest = Promise.allSettled([dropped, open.adding, ...open.offsetCommits]);
-    if (open.hasBegun) await this.#ends.abort(rest, isKnownToCoordinator(open));
+    if (open.hasBegun) await this.#ends.abort(rest, isKnownToCoordinator(open), open.call.hasEnded);
   }
 
   /** All partitions that are needed in the same turn are added together. */

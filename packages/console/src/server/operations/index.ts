@@ -46,9 +46,9 @@ import { readDataFlow } from "./platform/read-data-flow.ts";
 import { readHealth } from "./platform/read-health.ts";
 import { readNeighbours } from "./platform/read-neighbours.ts";
 import { rebuildTable } from "./platform/rebuild-table.ts";
+import { emptyQueue, redriveQueue, removeDeadJob } from "./queues/change-queue.ts";
 import { listDeadJobs } from "./queues/list-dead-jobs.ts";
 import { listQueues } from "./queues/list-queues.ts";
-import { redriveQueue } from "./queues/redrive-queue.ts";
 import { checkFilter } from "./records/check-filter.ts";
 import { compareRow } from "./records/compare-row.ts";
 import { findMissingFields } from "./records/find-missing-fields.ts";
@@ -123,6 +123,8 @@ export const apiOperations = {
   listQueues,
   listDeadJobs,
   redriveQueue,
+  removeDeadJob,
+  emptyQueue,
   listTopics,
   listUsers,
   measureDisk,

@@ -1,14 +1,16 @@
-/** All queues with their counts, and the page of one, with its dead jobs and their redrive. */
+/** All queues with their counts, and the page of one, with its dead jobs. */
+
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
+import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
 import "./queues.css";
 
 type Queue = ApiResult<"listQueues">[number];
@@ -82,17 +84,23 @@ function QueueTable({ queues }: { readonly queues: readonly Queue[] }) {
 
 export function QueuePage() {
   const name = resourceNameFromUrl();
-  const { data, error, refetch } = useQueues();
+  const { data, error } = useQueues();
   const queue = data?.find((each) => each.name === name);
   const dead = queue?.state?.dead ?? 0;
   const mayChange = useCanModifyCluster();
-  const [isOpen, setOpen] = useState(false);
+  const [change, setChange] = useState<QueueChange>();
+  const jobs = dead + (queue?.state?.pending ?? 0) + (queue?.state?.delayed ?? 0);
   return (
     <>
       <PageHeading title={name} about="A queue of jobs. Pending jobs include the running ones.">
         {mayChange && dead > 0 && (
-          <button type="button" className="button" onClick={() => setOpen(true)}>
+          <button type="button" className="button" onClick={() => setChange({ action: "redrive" })}>
             Redrive …
+          </button>
+        )}
+        {mayChange && jobs > 0 && (
+          <button type="button" className="button" onClick={() => setChange({ action: "empty" })}>
+            Empty …
           </button>
         )}
       </PageHeading>
@@ -100,27 +108,20 @@ export function QueuePage() {
       {error === null && data === undefined && <LoadingNotice what="the queue" />}
       {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
       {queue !== undefined && <QueueTable queues={[queue]} />}
-      {dead > 0 && <DeadJobs name={name} count={dead} />}
-      {isOpen && (
-        <ConfirmChangeDialog
-          title={`Redrive the dead jobs of ${name}?`}
-          command={["queues", "redrive", name]}
-          action="Redrive the jobs"
-          change={() => callApi("redriveQueue", { name })}
-          done={() => {
-            setOpen(false);
-            void refetch();
-          }}
-          close={() => setOpen(false)}
-        >
-          <p>All dead jobs become pending, and get all their attempts again. Fix the cause of their errors first.</p>
-        </ConfirmChangeDialog>
-      )}
+      {dead > 0 && <DeadJobs name={name} count={dead} choose={mayChange ? setChange : undefined} />}
+      {change !== undefined && <QueueDialog name={name} change={change} close={() => setChange(undefined)} />}
     </>
   );
 }
 
-function DeadJobs({ name, count }: { readonly name: string; readonly count: number }) {
+interface DeadJobsProps {
+  readonly name: string;
+  readonly count: number;
+  /** Undefined if the console is read-only. */
+  readonly choose: ((change: QueueChange) => void) | undefined;
+}
+
+function DeadJobs({ name, count, choose }: DeadJobsProps) {
   const response = useQuery({
     queryKey: ["dead jobs", name, count],
     queryFn: () => callApi("listDeadJobs", { name }),
@@ -138,19 +139,39 @@ function DeadJobs({ name, count }: { readonly name: string; readonly count: numb
                 <th className="amount">Attempts</th>
                 <th>Value</th>
                 <th>Id</th>
+                {choose !== undefined && <th>Actions</th>}
               </tr>
             </thead>
             <tbody className="dead-jobs">
-              {jobs.map(({ id, timestamp, error, attempts, value }, index) => (
+              {jobs.map(({ id, timestamp, error, stack, attempts, value }, index) => (
                 // biome-ignore lint/suspicious/noArrayIndexKey: a job that ran twice can be dead twice.
                 <tr key={index}>
                   <td>{new Date(timestamp).toLocaleString("en-GB")}</td>
-                  <td className="job-text">{error}</td>
+                  <td className="job-text">
+                    {stack === null ? (
+                      error
+                    ) : (
+                      <details>
+                        <summary>{error || "Stack"}</summary>
+                        <code>{stack}</code>
+                      </details>
+                    )}
+                  </td>
                   <td className="amount">{attempts}</td>
                   <td className="job-text">
                     <code>{value}</code>
                   </td>
-                  <td>{id}</td>
+                  <td className="job-text">{id}</td>
+                  {choose !== undefined && (
+                    <td>
+                      <button type="button" className="button" onClick={() => choose({ action: "retry", id })}>
+                        Retry …
+                      </button>{" "}
+                      <button type="button" className="button" onClick={() => choose({ action: "discard", id })}>
+                        Discard …
+                      </button>
+                    </td>
+                  )}
                 </tr>
               ))}
             </tbody>

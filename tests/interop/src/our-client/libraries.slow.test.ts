@@ -1,0 +1,67 @@
+/** The client with the loggers and schemas of other libraries. */
+import assert from "node:assert/strict";
+import { Console } from "node:console";
+import { PassThrough } from "node:stream";
+import { after, before, test } from "node:test";
+import { Kafka, silentLogger, type ValueType } from "@samsa/client";
+import { Registry } from "@samsa/registry";
+import Fastify from "fastify";
+import { pino } from "pino";
+import { type RunningNode, startNode } from "samsa";
+import { z } from "zod";
+
+let node: RunningNode;
+let registry: Registry;
+before(async () => {
+  node = await startNode({ registry: true, logger: pino({ level: "silent" }) });
+  registry = new Registry({ url: node.registryAddress ?? "", logger: silentLogger });
+});
+after(() => node?.stop());
+
+const loggers = {
+  pino: (stream: PassThrough) => pino(stream).child({ service: "mails" }),
+  fastify: (stream: PassThrough) => Fastify({ logger: { stream } }).log,
+  console: (stream: PassThrough) => new Console(stream),
+};
+
+for (const [name, create] of Object.entries(loggers))
+  test(`the logger of ${name} gets the id, the stack and the cause of a dead job`, async () => {
+    const stream = new PassThrough();
+    await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: create(stream) });
+    const queue = kafka.queue(name);
+    const id = await queue.add("mail");
+    const sendMail = (): never => {
+      void queue.close();
+      throw new Error("fetch failed", { cause: new Error("no route") });
+    };
+    await queue.work(sendMail, { attempts: 1 });
+    const log = (await stream.end().toArray()).join("");
+    for (const part of ["A job is dead", id, "at sendMail", "no route"]) assert(log.includes(part), log);
+  });
+
+async function read<T>(type: ValueType<T>, written: string | Uint8Array): Promise<T> {
+  await type.prepare?.(Buffer.from(written));
+  return type.decode(Buffer.from(written));
+}
+
+test("a zod schema is registered with its fields, and two versions read each other's records", async () => {
+  const Order = z.object({ cents: z.number().refine((cents) => cents > 0), at: z.date() });
+  const first = await registry.json("orders-value", Order);
+  const second = await registry.json("orders-value", Order.extend({ note: z.string().default("none") }));
+  const order = { cents: 5, at: new Date(0) };
+  assert.throws(() => first.encode({ ...order, cents: 0 }), /cents/);
+  assert.equal((await read(second, first.encode(order))).note, "none");
+  assert.deepEqual(await read(first, second.encode({ ...order, note: "x" })), order);
+  await assert.rejects(registry.json("orders-value", Order.extend({ cents: z.string() })), { code: 409 });
+});
+
+test("a transformation of a zod schema is applied once", async () => {
+  const type = await registry.json("prices-value", z.object({ cents: z.number().transform((euros) => euros * 100) }));
+  assert.deepEqual(await read(type, type.encode({ cents: 2 })), { cents: 200 });
+});
+
+test("a subject with zod's internals, as 0.6 registered them, stays usable", async () => {
+  const User = z.object({ name: z.string() });
+  const earlier = await registry.json("users-value", JSON.parse(JSON.stringify(User)));
+  assert.deepEqual(await read(await registry.json("users-value", User), earlier.encode({ name: "a" })), { name: "a" });
+});
