@@ -10,6 +10,8 @@
  *   npm run bench -- groups           offset commits, heartbeats and transactions beside Apache Kafka's; [quick]
  *   npm run bench -- share            records that a share group takes and accepts; [quick]
  *   npm run bench -- queue            what a job costs, beside BullMQ on Redis; [quick]
+ *   npm run bench -- queue idle       what twenty idle queues cost, beside BullMQ on Redis
+ *   npm run bench -- table            the CPU and memory for loading a table; [quick]
  *   npm run bench -- cluster          three nodes beside three of Apache Kafka; [quick]
  *   npm run bench -- security         records over TLS beside Apache Kafka; [quick]
  *   npm run bench -- client           what a record costs a program, by client; [quick]
@@ -84,9 +86,16 @@ switch (name) {
     break;
   }
   case "queue": {
-    const { runQueueBench } = await import("./queue.ts");
+    const { runIdleQueueBench, runQueueBench } = await import("./queue.ts");
     useTemporaryDirectory();
-    await runQueueBench(words.includes("quick") ? "quick" : "full");
+    if (words.includes("idle")) await runIdleQueueBench();
+    else await runQueueBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "table": {
+    const { runTableBench } = await import("./table.ts");
+    useTemporaryDirectory();
+    await runTableBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "cluster": {
@@ -161,7 +170,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are steady, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are steady, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle], table [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

@@ -1,6 +1,8 @@
 /** One measurement of `queue.ts`, in its own process. It prints its figures as JSON. */
+
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { paths } from "@samsa/interop-tests/install";
 import { cpuSecondsOf } from "./cpu.ts";
@@ -16,11 +18,13 @@ const [kind = "", name = "", count = "", address = "", serverPid = ""] = process
 const jobs = Number(count);
 const concurrency = 10;
 const addsAtOnce = 100;
+/** BullMQ looks for stalled jobs every 30 seconds. */
+const idleMs = { before: 15_000, measured: 30_000 };
 /** 100 bytes as JSON. */
 const value = { text: "x".repeat(89) };
 const kafka = new Kafka({ brokers: kind === "bullmq" ? "127.0.0.1" : address });
 
-function openSamsa(): MeasuredQueue {
+function openSamsa(name: string): MeasuredQueue {
   const queue = kafka.queue(name);
   return {
     add: () => queue.add(value),
@@ -32,7 +36,7 @@ function openSamsa(): MeasuredQueue {
   };
 }
 
-function openBullmq(): MeasuredQueue {
+function openBullmq(name: string): MeasuredQueue {
   const { Queue, Worker } = createRequire(join(paths.bullmq, "index.js"))("bullmq");
   const connection = { host: "127.0.0.1", port: Number(address) };
   const queue = new Queue(name, { connection });
@@ -82,13 +86,23 @@ async function measureWaiting(): Promise<object> {
   return { memoryMb: Number(((heapUsed + arrayBuffers) / 1e6).toFixed(1)), latenessMs: median(lateness) };
 }
 
+/** Returns the percent of a core of the server and of this process, after each queue has run one job. */
+async function measureIdle(queues: readonly MeasuredQueue[]): Promise<number[]> {
+  await Promise.all(queues.flatMap((queue) => [new Promise<void>((resolve) => queue.work(resolve)), queue.add()]));
+  await sleep(idleMs.before);
+  return (await cpuOf(() => sleep(idleMs.measured))).map((micros) => (micros * jobs) / idleMs.measured / 10);
+}
+
+const open = kind === "samsa" ? openSamsa : openBullmq;
 let figures: object = {};
 if (kind === "fill") {
   const queue = kafka.queue(name);
   await addAll(() => queue.add(value, { delayMs: 86_400_000 }), 1000);
 } else if (kind === "wait") figures = await measureWaiting();
+else if (name === "idle")
+  figures = await measureIdle(Array.from({ length: jobs }, (_, index) => open(`idle-${index}`)));
 else {
-  const queue = kind === "samsa" ? openSamsa() : openBullmq();
+  const queue = open(name);
   // The first round warms both sides up.
   await measureCpu(queue);
   figures = await measureCpu(queue);

@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- queue`: the CPU of server and client for each job, beside BullMQ on Redis with AOF, and a worker's
- * memory and lateness beside many delayed jobs.
+ * memory and lateness beside many delayed jobs. With `idle`: the CPU for queues without jobs.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -15,6 +15,10 @@ const sizes = {
   quick: { rounds: 1, jobs: 20_000, delayedCounts: [1000] },
 } as const;
 const neededShare = 0.6;
+const idle = { queues: 20, neededShare: 2 };
+
+/** The address and the process id of each server. */
+type Servers = Readonly<Record<"samsa" | "bullmq", readonly [string | number, number]>>;
 
 /** Returns the figures that `queue-work.ts` prints. */
 async function work(...args: readonly (string | number)[]): Promise<Readonly<Record<string, number>>> {
@@ -22,8 +26,7 @@ async function work(...args: readonly (string | number)[]): Promise<Readonly<Rec
   return JSON.parse((await run(process.execPath, program, { timeoutMs: 600_000 })).stdout.toString());
 }
 
-export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
-  const { rounds, jobs, delayedCounts } = sizes[name];
+async function withServers(measure: (servers: Servers) => Promise<void>): Promise<void> {
   install(["redis", "bullmq"]);
   execFileSync(process.execPath, [join(import.meta.dirname, "../../packages/samsa/tools/bundle.ts")], {
     stdio: "inherit",
@@ -33,7 +36,30 @@ export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
     const settings = ["--port", `${port}`, "--bind", "127.0.0.1", "--dir", directory, "--save", ""];
     const redis = startDaemon("redis-server", [...settings, "--appendonly", "yes"]);
     await redis.printed(/Ready to accept connections/);
-    const servers = { samsa: [bootstrap, pid], bullmq: [port, redis.process.pid ?? 0] };
+    await measure({ samsa: [bootstrap, pid], bullmq: [port, redis.process.pid ?? 0] }).finally(() =>
+      redis.end("SIGTERM"),
+    );
+  });
+}
+
+export function runIdleQueueBench(): Promise<void> {
+  return withServers(async (servers) => {
+    console.log(`| % of a core for ${idle.queues} idle queues | server | client | total |\n|---|--:|--:|--:|`);
+    const totals = (["samsa", "bullmq"] as const).map(async (kind) => {
+      const [server = 0, client = 0] = Object.values(await work(kind, "idle", idle.queues, ...servers[kind]));
+      console.log(`| ${kind} | ${[server, client, server + client].map((each) => each.toFixed(2)).join(" | ")} |`);
+      return server + client;
+    });
+    const [samsa = 0, bullmq = 0] = await Promise.all(totals);
+    if (samsa > idle.neededShare * bullmq) process.exitCode = 1;
+    console.log(`\n${(samsa / bullmq).toFixed(2)} × BullMQ's CPU (needed ${idle.neededShare})`);
+  });
+}
+
+export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
+  const { rounds, jobs, delayedCounts } = sizes[name];
+  await withServers(async (servers) => {
+    const [bootstrap] = servers.samsa;
     const totals = { samsa: [] as number[], bullmq: [] as number[] };
     console.log(
       "| CPU-µs a job | add: server | add: client | run: server | run: client | total |\n|---|--:|--:|--:|--:|--:|",
@@ -45,7 +71,6 @@ export async function runQueueBench(name: keyof typeof sizes): Promise<void> {
         totals[kind].push(total);
         console.log(`| ${kind} | ${[...figures, total].map((each) => each.toFixed(0)).join(" | ")} |`);
       }
-    await redis.end("SIGTERM");
     const share = median(totals.samsa) / median(totals.bullmq);
     if (share > neededShare) process.exitCode = 1;
     console.log(`\n${share.toFixed(2)} × BullMQ's CPU (needed ${neededShare})\n`);
