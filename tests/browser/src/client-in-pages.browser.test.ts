@@ -36,6 +36,20 @@ for (const bundler of bundlers) {
   });
 }
 
+test("a table in a web page loads its topic, and reads the page's own write", async () => {
+  await kafka.producer().send("stock", { key: "apples", value: "1" });
+  const page = await openPage("vite");
+  const count = await page.evaluate(async () => {
+    const options = { key: client.bytes, value: client.json<number>(), initial: () => 0 };
+    const stock = await kafkaOfPage.table("stock", { ...options, evolve: (sum, value) => sum + value });
+    await stock.reached(await kafkaOfPage.producer().send("stock", { key: "apples", value: "2" }));
+    await kafkaOfPage.close();
+    return stock.rows.get(new TextEncoder().encode("apples"));
+  });
+  assert.equal(count, 3);
+  await page.close();
+});
+
 test("a web page and a Node program share a group's partitions, and the page can close its consumer while iterating", async () => {
   const topic = "shared-orders";
   await kafka.admin().topics.create([{ name: topic, partitions: 4 }]);

@@ -1,7 +1,4 @@
-/**
- * Compiles the examples of docs/develop/client.md and docs/develop/moving.md, and runs them one after the other on a
- * node.
- */
+/** Compiles the examples of the client's guides, and runs them one after the other on a node. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +14,7 @@ after(() => rmSync(directory, { recursive: true, force: true }));
 test("each example of the client manual compiles and runs", async (context) => {
   await using node = await startNode();
   const { bootstrapServers } = node;
-  const page = ["docs/develop/client.md", "docs/develop/moving.md"];
+  const page = ["docs/develop/client.md", "docs/develop/moving.md", "docs/develop/topic-tables.md"];
   const files = await compileExamples({ page, entry: "client", bootstrapServers, directory });
   assert(files.length >= 7);
   for (const [index, file] of files.entries()) {

@@ -42,6 +42,23 @@ test("kafka.close() lets handlers use queues, tables and transactions, so deploy
     assert.equal((await scene.kafka.queue("deploys").counts()).pending, 100);
   }));
 
+test("a record whose handler outlasts the timeout of kafka.close() is not skipped", () =>
+  scene.play(async () => {
+    const kafka = scene.connect({ logger: silentLogger });
+    const mails = kafka.queue("deploys");
+    const started = Promise.withResolvers<void>();
+    const running = kafka
+      .consumer({ group: "late", topics: "orders", from: "earliest", onBadRecord: "skip" })
+      .run(async () => {
+        started.resolve();
+        await sleep(1001);
+        await mails.add("x");
+      });
+    await started.promise;
+    await Promise.all([kafka.close({ timeoutMs: 1000 }), running]);
+    assert.equal((await scene.kafka.admin().groups.offsets("late"))[0]?.offset ?? 0, 0);
+  }));
+
 test("a second kafka.close() does not cut off the records that the first one sends", () =>
   scene.play(async () => {
     const kafka = scene.connect();
