@@ -37,7 +37,7 @@ test("a queue's page shows a job's stack, retries and discards single jobs, and 
     throw new PermanentError(`${value} failed`, { cause: new Error(`no route for ${value}`) });
   });
   const page = await openPage("/queues/exports");
-  await page.getByText("second failed", { exact: true }).click();
+  await page.getByRole("row", { name: "second failed" }).getByText("Stack", { exact: true }).click();
   await page.getByText("Caused by: Error: no route for second").waitFor();
   for (const [value, action] of [
     ["second", "Retry"],

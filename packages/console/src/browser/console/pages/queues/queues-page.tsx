@@ -148,11 +148,10 @@ function DeadJobs({ name, count, choose }: DeadJobsProps) {
                 <tr key={index}>
                   <td>{new Date(timestamp).toLocaleString("en-GB")}</td>
                   <td className="job-text">
-                    {stack === null ? (
-                      error
-                    ) : (
+                    {error}
+                    {stack !== null && (
                       <details>
-                        <summary>{error || "Stack"}</summary>
+                        <summary>Stack</summary>
                         <code>{stack}</code>
                       </details>
                     )}
@@ -163,7 +162,7 @@ function DeadJobs({ name, count, choose }: DeadJobsProps) {
                   </td>
                   <td className="job-text">{id}</td>
                   {choose !== undefined && (
-                    <td>
+                    <td className="job-actions">
                       <button type="button" className="button" onClick={() => choose({ action: "retry", id })}>
                         Retry …
                       </button>{" "}
