@@ -72,9 +72,10 @@ async function stateOf([command = ""]: readonly string[]): Promise<string> {
     "share-groups": ["share-groups describe workers"],
     "delete-records": ["offsets orders"],
     transactions: ["transactions describe-producers --topic refunds --partition 0"],
+    queues: ["queues dead mails"],
     configs: ["configs describe topic orders"],
   };
-  const hasOverview = /^(queues|schemas|users|acls|tokens|features)$/.test(command);
+  const hasOverview = /^(schemas|users|acls|tokens|features)$/.test(command);
   const shown = lines[command] ?? [hasOverview ? command : "topics describe --if-exists orders.* payments applied"];
   return (await Promise.all(shown.map((line) => samsa(line)))).join();
 }
@@ -116,6 +117,7 @@ async function addDeadJob(kafka: Kafka): Promise<string> {
 function startFullNode(): Promise<RunningNode> {
   return startNode({
     ...{ registry: true, connect: true, sql: true, tables: true, logger: silentLogger },
+    directory: join(directory, "data"),
     users: { admin: "a" },
     topics: { orders: 1, refunds: 1 },
     properties: {
@@ -130,9 +132,11 @@ function startFullNode(): Promise<RunningNode> {
 }
 
 test("the examples for a node's files succeed", async () => {
+  const cwd = mkdtempSync(join(directory, "unformatted-"));
+  writeFileSync(join(cwd, "server.properties"), files["server.properties"]);
   for (const { args } of examplesOf(ofFiles))
     await assert.doesNotReject(
-      promisify(execFile)(process.execPath, [join(import.meta.dirname, "../main.ts"), ...args]),
+      promisify(execFile)(process.execPath, [join(import.meta.dirname, "../main.ts"), ...args], { cwd }),
     );
 });
 
@@ -143,13 +147,15 @@ test("the examples for one node succeed, and with --dry-run they change nothing"
   nameCluster(node.bootstrapServers, "admin.properties");
   await populate(kafka);
   const placeholders: Readonly<Record<string, () => Promise<string>>> = {
+    JOB_ID: () => addDeadJob(kafka),
     MEMBER_ID: async () => JSON.parse(await samsa("groups describe shipping --members --json"))[0].memberId,
     TOKEN_ID: async () => JSON.parse(await samsa("tokens --json"))[0].id,
   };
   for (const { command, name, args: words, inputFile } of examples) {
     if ([onlyParsed, ofFiles, ofThreeNodes, ofStandby].some((pattern) => pattern.test(name))) continue;
     await t.test(name, async () => {
-      if (name === "queues") await addDeadJob(kafka);
+      if (/^queues( redrive| empty)?$/.test(name)) await addDeadJob(kafka);
+      if (name === "groups wait") await samsa("groups reset-offsets billing --all-topics --to-latest --execute");
       const args = await Promise.all(words.map((word) => placeholders[word]?.() ?? word));
       if (takesOption(command, "--dry-run")) {
         const state = await stateOf(args);
