@@ -3,18 +3,14 @@ import type { Clock } from "@samsa/env";
 import { EventLoopTimeSlice } from "@samsa/log";
 import { type IncrementalMetricsWrite, PrometheusTextWriter } from "./metrics-text.ts";
 
-/** The number of samples between two readings of the clock, which is as expensive as several samples. */
-const samplesPerCheck = 50;
-
 export async function* renderMetricsPage(
   clock: Clock,
   write: (text: PrometheusTextWriter) => IncrementalMetricsWrite,
 ): AsyncGenerator<string> {
   const slice = new EventLoopTimeSlice(clock);
   const text = new PrometheusTextWriter();
-  let samples = 0;
   for (const waits of write(text)) {
-    if (waits === undefined && (++samples % samplesPerCheck !== 0 || !slice.isOver)) continue;
+    if (waits === undefined && !slice.isOver) continue;
     yield text.take();
     await waits;
     await slice.pause();

@@ -41,11 +41,15 @@ export interface LabelledMetricSubject<Subject> {
   readonly subject: Subject;
 }
 
+/** A step passes through several generators and reads the clock, which costs more than a sample. */
+const samplesPerStep = 50;
+
 export class PrometheusTextWriter {
   #text = "";
   #family = "";
+  #samples = 0;
 
-  /** Yields after each sample, since there may be many. */
+  /** Yields in steps, since there may be many samples. */
   *write<Subject>(
     families: readonly MetricFamily<Subject>[],
     subjects: readonly LabelledMetricSubject<Subject>[],
@@ -54,7 +58,7 @@ export class PrometheusTextWriter {
       for (const { labels, subject } of subjects) {
         const value = family.value(subject);
         if (value !== undefined) this.#sample(family, labels, Number(value));
-        yield;
+        if (++this.#samples % samplesPerStep === 0) yield;
       }
     }
   }
