@@ -45,6 +45,7 @@ export class SlowDiskDetector {
   /** Whether there are many unsynced bytes. Set by `SteadyWriteback`. */
   hasBacklog: () => boolean = () => false;
   #busyTasks = 0;
+  #busyUntilMs: number | undefined;
   readonly #clock: Clock;
   readonly #limits: DiskLatencyLimits;
   #slowUntilMs = Number.NEGATIVE_INFINITY;
@@ -65,11 +66,15 @@ export class SlowDiskDetector {
 
   /** Like `isQuick`, for a read of cached bytes. Even that can wait for a busy disk, to update the file's attributes. */
   isQuickIfCached(sizeInBytes: number): boolean {
-    if (sizeInBytes > ownThreadBytesMax || this.#busyTasks > 0) return false;
-    if (this.#slowUntilMs === Number.NEGATIVE_INFINITY) return true;
-    if (this.#clock.monotonicMs() < this.#slowUntilMs) return false;
-    this.#slowUntilMs = Number.NEGATIVE_INFINITY;
-    return true;
+    if (sizeInBytes > ownThreadBytesMax || this.isBusy) return false;
+    return this.#slowUntilMs === Number.NEGATIVE_INFINITY || this.#clock.monotonicMs() >= this.#slowUntilMs;
+  }
+
+  /** The disk is known to be occupied. A debt does not count, because a busy CPU causes that too. */
+  get isBusy(): boolean {
+    if (this.#busyUntilMs !== undefined && this.#clock.monotonicMs() >= this.#busyUntilMs)
+      this.#busyUntilMs = undefined;
+    return this.#busyTasks > 0 || this.#busyUntilMs !== undefined;
   }
 
   /** No call is synchronous until the task has ended. */
@@ -84,7 +89,7 @@ export class SlowDiskDetector {
   }
 
   busyFor(durationMs: number): void {
-    this.#slowUntilMs = Math.max(this.#slowUntilMs, this.#clock.monotonicMs() + durationMs);
+    this.#busyUntilMs = Math.max(this.#busyUntilMs ?? 0, this.#clock.monotonicMs() + durationMs);
   }
 
   /** Makes the call and measures its duration. */

@@ -275,7 +275,7 @@ export class SegmentReader {
   /** Returns undefined if the file gives no range. The read that follows then reports any error. */
   #rangeResult(segment: LogSegment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
     // A range is recorded in an attribute of the file, on the event loop.
-    if (!this.#state.context.pace.isQuickIfCached(0)) return undefined;
+    if (this.#state.context.pace.isBusy) return undefined;
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
     let range: FileRange | undefined;

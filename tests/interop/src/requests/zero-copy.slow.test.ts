@@ -62,10 +62,21 @@ test("fetches with random offsets and limits return the same bytes with and with
         recordBytes += records?.length ?? 0;
     },
   );
+  // Records are copied until the finished segments are synced.
+  await context.waitFor(
+    async () => {
+      const topics = [{ topic: "t", partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }] }];
+      await connections[0]?.request(fetchRequest, 12, { maxBytes: 1_000_000, topics });
+      assert((await sentBytes(direct)).sendfile);
+    },
+    { timeout: 60_000 },
+  );
+  const before = await sentBytes(direct);
   await fc.assert(property, { numRuns: 60 });
 
   assert.deepEqual(await sentBytes(copying), { sendfile: 0, copy: recordBytes });
-  const { sendfile = 0, copy = 0 } = await sentBytes(direct);
+  const after = await sentBytes(direct);
+  const [sendfile = 0, copy = 0] = ["sendfile", "copy"].map((path) => (after[path] ?? 0) - (before[path] ?? 0));
   assert.equal(sendfile + copy, recordBytes);
   assert(sendfile > recordBytes / 2, `${sendfile} of ${recordBytes} bytes by sendfile`);
 });
