@@ -1,3 +1,4 @@
+/** Percentiles over the histograms of several seconds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { percentileMs } from "./latency.ts";

@@ -1,6 +1,5 @@
 /** One broker with a plaintext and a TLS listener, and the clients of `clients/steady.go` for it. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,9 +20,9 @@ export type ClientFlags = { readonly seconds: number } & Readonly<Record<string,
 
 const clientProgram = (): string => join(tmpdir(), "steady");
 
-export function buildClients(): void {
+export async function buildClients(): Promise<void> {
   const args = ["build", "-o", clientProgram(), join(root, "bench/clients/steady.go")];
-  execFileSync("go", args, { cwd: join(root, "tests/interop/clients/go"), stdio: "inherit" });
+  await run("go", args, { cwd: join(root, "tests/interop/clients/go") });
 }
 
 export class LoadedBroker implements AsyncDisposable {

@@ -33,7 +33,7 @@ export async function runSteadyBench(words: readonly string[]): Promise<void> {
     process.exit(2);
   }
   install(["kafka", "franz"]);
-  buildClients();
+  await buildClients();
   bundleSamsa();
   const series: LatencySeries[] = [];
   const runs = Array.from({ length: options.runs }, () => new Map<BrokerKind, Measurements>());

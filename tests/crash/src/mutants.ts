@@ -126,8 +126,8 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/compaction/cleaned-segment.ts`,
-        from: "await this.write(throttle);\n    this.#segment.finishNow();",
-        to: "this.#segment.finishNow();",
+        from: "await this.write(throttle);\n    await this.#segment.finish();",
+        to: "await this.#segment.finish();",
       },
     ],
     caughtBy: "compaction removes only superseded records and keeps transaction outcomes",

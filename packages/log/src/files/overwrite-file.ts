@@ -1,3 +1,4 @@
+/** Writes the small files of a new segment while its directory is busy. */
 import { completed, type FileSystem } from "@samsa/env";
 
 /** Creates or overwrites a file in the thread pool, without a sync. Rejects with `FileSystemError`. */

@@ -1,3 +1,4 @@
+/** When a disk counts as slow, and when it does not. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
