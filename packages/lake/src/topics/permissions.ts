@@ -6,7 +6,7 @@ export interface CatalogPermissions {
   readable(topics: readonly string[]): Promise<ReadonlySet<string>>;
   /**
    * Rejects if the user has no permission, also if the topic is undefined because there is no such table. With
-   * `mayBeDeleted`, DESCRIBE is enough for a topic that does not exist.
+   * `mayBeDeleted`, WRITE is enough for a topic that does not exist.
    */
   require(
     right: "READ" | "WRITE" | "DELETE",

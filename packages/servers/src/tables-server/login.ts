@@ -1,6 +1,7 @@
 /** Who may read a table: users of the cluster with READ on its topic. */
 
 import type { Kafka } from "@samsa/client";
+import { findMissingPermission } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
 import type { CatalogPermissions } from "@samsa/lake";
 import type { FastifyRequest } from "fastify";
@@ -76,9 +77,11 @@ function permissionsOf(user: string, kafka: Kafka): CatalogPermissions {
     async require(permission, topic, options) {
       const [found] = topic === undefined ? [] : await acls.authorizedOperations([topic]);
       if (found?.operations?.has(permission) === true) return;
-      if (options?.mayBeDeleted === true && found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return;
+      const isDeleted = options?.mayBeDeleted === true && found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION";
+      const operation = isDeleted ? "WRITE" : permission;
+      if (isDeleted && (await findMissingPermission(kafka, [{ name: found.name, operation }])) === undefined) return;
       const which = topic === undefined ? "the topic of this table" : `the topic ${topic}`;
-      throw new HttpError(403, `User:${user} has no permission to ${permission} ${which}.`);
+      throw new HttpError(403, `User:${user} has no permission to ${operation} ${which}.`);
     },
   };
 }

@@ -430,6 +430,10 @@ test("a user cannot read or replace another topic's table by configuring that ta
     assert.equal(await rebuild("mia"), 403);
     await admin.topics.delete(["orders"]);
     assert.equal(await rebuild("mia"), 403);
+    await admin.acls.create([
+      { resourceType: "TOPIC", resourceName: "orders", operation: "DESCRIBE", principal: "User:mia" },
+    ]);
+    assert.equal(await rebuild("mia"), 403);
     assert.equal((await rows("orders")).length, 1);
     assert.equal(await rebuild("admin"), 200);
   }, withAuthorizer));

@@ -12,6 +12,8 @@ import type { PersistentQuery } from "./persistent-query.ts";
 export interface Catalogue {
   readonly sources: ReadonlyMap<string, DataSource>;
   readonly types: ReadonlyMap<string, SqlType>;
+  /** The principal that has created each type; undefined without logins. */
+  readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
   readonly queries: ReadonlyMap<string, PersistentQuery>;
 }
 

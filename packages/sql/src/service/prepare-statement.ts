@@ -19,15 +19,16 @@ export interface PrepareStatementContext {
   readonly user: AuthenticatedUser | undefined;
   /** The catalogue without the statement. */
   readonly before: Catalogue;
+  readonly statementTopic: string;
 }
 
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
   { catalogue, queryId, topic, deletedTopic }: StatementOutcome,
-  { kafka: own, readRules, user, before }: PrepareStatementContext,
+  { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
 ): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author">> {
   const kafka = user?.kafka ?? own;
-  const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal);
+  const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
     await requirePermissions(user, { writes, deletes: deletedTopic === undefined ? [] : [deletedTopic] });
   const query = [...catalogue.queries.values()].find(({ id, plan }) => before.queries.get(id)?.plan !== plan);

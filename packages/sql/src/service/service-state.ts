@@ -153,6 +153,7 @@ export class SqlServiceState {
         readRules: environment.readRules,
         user,
         before,
+        statementTopic: this.#options.topic,
       });
       return {
         version: this.version,

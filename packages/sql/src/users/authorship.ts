@@ -1,4 +1,4 @@
-/** The authors of streams, tables and queries. */
+/** The authors of streams, tables, types and queries. */
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
@@ -11,7 +11,13 @@ export function withStatementAuthor(
   before: Catalogue,
   after: Catalogue,
 ): Catalogue {
-  if (author === undefined) return after;
+  const typeAuthors = new Map(
+    Array.from(after.types.keys(), (name) => [
+      name,
+      before.types.has(name) ? before.typeAuthors?.get(name) : author?.principal,
+    ]),
+  );
+  if (author === undefined) return { ...after, typeAuthors };
   const sources = new Map(after.sources);
   for (const [name, source] of after.sources) {
     const old = before.sources.get(name);
@@ -21,11 +27,19 @@ export function withStatementAuthor(
   const queries = new Map(after.queries);
   for (const [id, query] of after.queries)
     if (before.queries.get(id)?.plan !== query.plan) queries.set(id, { ...query, author });
-  return { ...after, sources, queries };
+  return { ...after, sources, queries, typeAuthors };
 }
 
-/** The topics of everything that a statement changes or terminates and that another principal has created. */
-export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, principal: string): string[] {
+/**
+ * The topics of everything that a statement changes or terminates and that another principal has created. The topic of
+ * a type is that of the statements.
+ */
+export function topicsOfOtherAuthors(
+  before: Catalogue,
+  after: Catalogue,
+  principal: string,
+  statementTopic: string,
+): string[] {
   const isOfOther = ({ author }: DataSource | PersistentQuery) => author?.principal !== principal;
   const sources = [...before.sources.values()].filter(
     (source) => after.sources.get(source.name) !== source && isOfOther(source),
@@ -34,7 +48,10 @@ export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, princi
     (query) => after.queries.get(query.id) !== query && isOfOther(query),
   );
   const targets = queries.flatMap(({ into }) => before.sources.get(into) ?? []);
-  return [...new Set([...sources, ...targets].map(({ topic }) => topic))];
+  const topics = new Set([...sources, ...targets].map(({ topic }) => topic));
+  for (const name of before.types.keys())
+    if (!after.types.has(name) && before.typeAuthors?.get(name) !== principal) topics.add(statementTopic);
+  return [...topics];
 }
 
 export function topicsAccessedByQuery({ plan, isKeeper }: PersistentQuery, target: DataSource): TopicAccess {

@@ -1,11 +1,12 @@
 /** Checks a user's permissions for topics before a statement is carried out. */
+import { findMissingPermission } from "@samsa/client/internals";
 import type { AuthenticatedUser, TopicAccess } from "./user.ts";
 
 export interface RequiredTopicAccess extends Partial<TopicAccess> {
   readonly deletes?: readonly string[];
 }
 
-/** Rejects with an Error that names the missing permission. Topics that do not exist need none. */
+/** Rejects with an Error that names the missing permission. */
 export async function requirePermissions(
   { principal, kafka }: AuthenticatedUser,
   { reads = [], writes = [], deletes = [] }: RequiredTopicAccess,
@@ -15,14 +16,9 @@ export async function requirePermissions(
     ...writes.map((name) => ({ name, operation: "WRITE" }) as const),
     ...deletes.map((name) => ({ name, operation: "DELETE" }) as const),
   ];
-  const names = new Set(required.map(({ name }) => name));
-  const own = new Map((await kafka.admin().acls.authorizedOperations([...names])).map((topic) => [topic.name, topic]));
-  for (const { name, operation } of required) {
-    const topic = own.get(name);
-    if (topic?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION" || topic?.operations?.has(operation) === true) continue;
-    if (topic?.error !== undefined && topic.error.code !== "TOPIC_AUTHORIZATION_FAILED") throw topic.error;
-    throw new Error(`${principal} has no permission to ${operation} the topic ${name}.`);
-  }
+  const missing = await findMissingPermission(kafka, required);
+  if (missing !== undefined)
+    throw new Error(`${principal} has no permission to ${missing.operation} the topic ${missing.name}.`);
 }
 
 /** Whether the user has all permissions for the topics. In practice only super users do. */

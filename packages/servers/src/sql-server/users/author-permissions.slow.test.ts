@@ -136,3 +136,28 @@ test("a SQL user can use a schema id only with read permission on a subject that
     if (created !== undefined) return assert.match(created.statementText, /bonus/);
   }
 });
+
+test("only its author or an administrator drops a type", async () => {
+  const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
+  await anna.execute("CREATE TYPE city AS VARCHAR; CREATE TYPE zip AS INT;", session);
+  await assert.rejects(ben.execute("DROP TYPE city;", session), /User:ben has no permission to WRITE.*statements/);
+  await anna.execute("DROP TYPE city;", session);
+  await server.execute("DROP TYPE zip;", session);
+  await ben.execute("CREATE TYPE city AS INT; DROP TYPE city;", session);
+});
+
+test("after its topic is deleted, a reader drops neither a stream nor its subject, but a writer does", async () => {
+  const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
+  await allow("User:anna", "ALL", "pay");
+  await allow("User:ben", "READ", "pay");
+  const over = "(id INT) WITH (KAFKA_TOPIC='pay', PARTITIONS=1, VALUE_FORMAT='AVRO');";
+  await server.execute(`CREATE STREAM pay ${over}`, session);
+  await ben.execute(`CREATE STREAM own ${over}`, session);
+  await admin.admin().topics.delete(["pay"]);
+  const refusal = /User:ben has no permission to WRITE the topic pay/;
+  await assert.rejects(ben.execute("DROP STREAM pay;", session), refusal);
+  await anna.execute("DROP STREAM pay;", session);
+  await assert.rejects(ben.execute("DROP STREAM own DELETE TOPIC;", session), refusal);
+  assert.equal((await fetch(`${url}/subjects/pay-value/versions`)).status, 200);
+  await anna.execute("DROP STREAM own DELETE TOPIC;", session);
+});
