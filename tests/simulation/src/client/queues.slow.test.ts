@@ -338,3 +338,15 @@ test("an idle worker sends less than a request a second, starts jobs on time, an
     await worker.stop();
     assert(clock.nowMs() - stopMs < 500, `${clock.nowMs() - stopMs} ms`);
   }));
+
+test("a worker that gets no partition names the setting that a small cluster needs", async () => {
+  const small = new OneNode({ "share.coordinator.state.topic.replication.factor": "3" });
+  await small.start();
+  await small.play(async () => {
+    const warnings: string[] = [];
+    await using kafka = small.connect({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+    void kafka.queue("mails").work(() => {});
+    await small.until("the warning", () => warnings.join().includes("state.topic.replication.factor=1"));
+  });
+  await small.stop();
+});
