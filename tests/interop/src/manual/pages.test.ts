@@ -43,6 +43,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     "streams-examples",
     "streams-processors",
     "testing",
+    "topic-tables",
   ];
   const needOtherSystems = ["docker", "platforms", "production", "apache-kafka", "copies"];
   const withoutSteps = ["concepts", "health", "server-access", "streams-running"];
