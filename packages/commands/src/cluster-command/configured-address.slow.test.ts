@@ -1,6 +1,6 @@
 /** Which of two clusters a command uses, and which of several named things it changes. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -52,6 +52,18 @@ test("with the file of another cluster, a change is refused and a listing warns"
   const { code, output, stderr } = await samsa([local.bootstrapServers], "topics list --command-config", file);
   assert.deepEqual([code, output], [0, "local\n"]);
   assert.match(stderr, /^Warning: .*staging\.properties has bootstrap\.servers=/);
+});
+
+test("a change is refused if the file's cluster has the same id, as two containers have, but other topics", async () => {
+  const [first, second, config] = [join(directory, "a"), join(directory, "b"), join(directory, "twin.properties")];
+  await (await startNode({ directory: first })).stop();
+  cpSync(first, second, { recursive: true });
+  await using used = await startNode({ directory: first, topics: { orders: 1 } });
+  await using twin = await startNode({ directory: second, topics: { orders: 1 } });
+  writeFileSync(config, `bootstrap.servers=${twin.bootstrapServers}`);
+  const { code, stderr } = await samsa([used.bootstrapServers], "topics delete orders --command-config", config);
+  assert.equal(code, 1, stderr);
+  assert.match(stderr, /which is another cluster/);
 });
 
 test("if the address in the file does not respond, a change only warns", async () => {

@@ -1,6 +1,6 @@
 /** The `bootstrap.servers` in the file of `--command-config`. As in Kafka's tools, `--bootstrap-server` overrides it. */
 import { statSync } from "node:fs";
-import { KafkaError } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import { silentLogger, splitCommaList } from "@samsa/env";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
@@ -29,10 +29,10 @@ export async function checkConfiguredAddress(called: Command, terminal: Terminal
   }
   if (normalized(configured).some((address) => normalized(used).includes(address))) return;
   const difference = `${file} has bootstrap.servers=${configured}, but the command uses ${used}`;
-  const ids = isChange(called)
-    ? await Promise.all([configured, used].map((bootstrapServer) => clusterIdAt({ ...options, bootstrapServer })))
+  const [ofFile, ofCommand] = isChange(called)
+    ? await Promise.all([configured, used].map((bootstrapServer) => identityAt({ ...options, bootstrapServer })))
     : [];
-  if (ids[0] && ids[1] && ids[0] !== ids[1])
+  if (ofFile && ofCommand && areDifferent(ofFile, ofCommand))
     throw new StartError(
       `${difference}, which is another cluster. Choose one with --bootstrap-server.\nNothing was changed.`,
     );
@@ -58,11 +58,26 @@ function normalized(addresses: string): string[] {
   );
 }
 
-async function clusterIdAt(options: ClusterOptions): Promise<string | undefined> {
-  const described = await resultOrKafkaError(
-    withKafka({ ...options, timeout: clusterIdTimeoutMs }, (kafka) => kafka.admin().cluster.describe(), {
-      logger: silentLogger,
-    }),
+interface ClusterIdentity {
+  readonly clusterId: string;
+  readonly topicIds: ReadonlyMap<string, string>;
+}
+
+/** Containers share the default cluster id of their image, so two ids for one topic's name count too. */
+function areDifferent(left: ClusterIdentity, right: ClusterIdentity): boolean {
+  if (left.clusterId !== right.clusterId) return true;
+  return [...left.topicIds].some(([name, id]) => (right.topicIds.get(name) ?? id) !== id);
+}
+
+async function readIdentity(kafka: Kafka): Promise<ClusterIdentity | undefined> {
+  const admin = kafka.admin();
+  const [{ clusterId }, topics] = await Promise.all([admin.cluster.describe(), admin.topics.list()]);
+  return clusterId ? { clusterId, topicIds: new Map(topics.map(({ name, id }) => [name, id])) } : undefined;
+}
+
+async function identityAt(options: ClusterOptions): Promise<ClusterIdentity | undefined> {
+  const identity = await resultOrKafkaError(
+    withKafka({ ...options, timeout: clusterIdTimeoutMs }, readIdentity, { logger: silentLogger }),
   );
-  return KafkaError.is(described) ? undefined : (described.clusterId ?? undefined);
+  return KafkaError.is(identity) ? undefined : identity;
 }
