@@ -9,6 +9,7 @@ export {
   LogDirectoryError,
   lockDirectory,
   type MetaProperties,
+  metaPropertiesComment,
   readMetaProperties,
   writeMetaProperties,
 } from "./files/meta-properties.ts";

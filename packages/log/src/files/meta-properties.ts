@@ -44,8 +44,11 @@ export async function readMetaProperties(world: World, directory: string): Promi
   return { clusterId, nodeId: Number(nodeId), directoryId };
 }
 
+/** Tells Samsa's directories from Apache Kafka's, so it must stay the same. */
+export const metaPropertiesComment = "#written by Samsa";
+
 export async function writeMetaProperties(world: World, directory: string, properties: MetaProperties): Promise<void> {
-  const lines = ["#", `#written by Samsa`, `node.id=${properties.nodeId}`];
+  const lines = ["#", metaPropertiesComment, `node.id=${properties.nodeId}`];
   if (properties.directoryId !== undefined) lines.push(`directory.id=${properties.directoryId}`);
   lines.push("version=1", `cluster.id=${properties.clusterId}`, "");
   await world.files.replace(`${directory}/${metaPropertiesFileName}`, lines.join("\n"));

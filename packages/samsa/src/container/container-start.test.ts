@@ -22,11 +22,14 @@ function start(
   environment: Environment,
   volumes: readonly string[] = [],
   files: readonly string[] = [],
+  kafkaFiles: readonly string[] = [],
 ): ContainerStart {
   const root = mkdtempSync(join(folder, "root-"));
   const points = [...new Set([data, ...volumes])];
-  for (const path of [...points, "/proc/self", ...files.map(dirname)]) mkdirSync(join(root, path), { recursive: true });
-  for (const path of files) writeFileSync(join(root, path), "");
+  for (const path of [...points, "/proc/self", ...[...files, ...kafkaFiles].map(dirname)])
+    mkdirSync(join(root, path), { recursive: true });
+  for (const path of files) writeFileSync(join(root, path), "#written by Samsa\n");
+  for (const path of kafkaFiles) writeFileSync(join(root, path), "version=0\n");
   const nameOf = (path: string): string => (volumes.includes(path) ? "shop" : "a".repeat(64));
   const table = points.map((path) => `9 1 8:1 /docker/volumes/${nameOf(path)}/_data ${path} rw - ext4 /dev/sda1 rw\n`);
   writeFileSync(join(root, "proc/self/mountinfo"), table.join(""));
@@ -130,7 +133,7 @@ test("a volume or configuration file that is not used is reported, and other mou
   const warned = (...args: Parameters<typeof start>): string => start(...args).warnings.join();
   assert.match(warned({ KAFKA_LOG_DIRS: "/tmp/logs" }, [data]), /data is not used.*mount it at \/tmp\/logs/);
   assert.match(warned({}, ["/srv/events"]), /will not have them/);
-  assert.match(warned({}, ["/kafka"], ["/kafka/kafka-logs-a/meta.properties"]), /kafka-logs-a is from .*ZooKeeper/);
+  assert.match(warned({}, ["/kafka"], [], ["/kafka/kafka-logs-a/meta.properties"]), /kafka-logs-a is from .*ZooKeeper/);
   assert.match(warned({}, [], ["/opt/kafka/config/server.properties"]), /is not read/);
   assert.equal(warned({}, [data, "/scripts"]) + warned({}, ["/etc/kafka/secrets"]), "");
 });
@@ -153,4 +156,31 @@ test("Bitnami's cluster id replaces the image's in a new directory, and a format
   await assert.rejects(idIn("old", { CLUSTER_ID: ofBitnami }), /Invalid cluster.id/);
   writeFileSync(join(folder, "old/meta.properties"), "version=0\nbroker.id=1\n");
   await assert.rejects(idIn("old", {}), /ZooKeeper.*new volume.*standby/);
+});
+
+test("Bitnami's cluster id does not apply with several controllers, so an empty node joins a cluster of 0.6", () => {
+  const { prepare, warnings } = start({
+    CLUSTER_ID: "5L6g3nShT-eMCtK--X86sw",
+    KAFKA_KRAFT_CLUSTER_ID: "AAAAAAAAQACAAAAAAAAAAg",
+    KAFKA_CFG_NODE_ID: "1",
+    KAFKA_CFG_PROCESS_ROLES: "broker,controller",
+    KAFKA_CFG_LISTENERS: "PLAINTEXT://:1,CONTROLLER://:2",
+    KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: "1@a:2,2@b:2,3@c:2",
+  });
+  assert.equal(prepare.clusterId, "5L6g3nShT-eMCtK--X86sw");
+  assert.match(warnings.join(), /KAFKA_KRAFT_CLUSTER_ID is ignored/);
+});
+
+test("Kafka's data in another image's volume is reported, and the records go beside it if the volume has room", () => {
+  const [old, beside] = ["/bitnami/kafka/data", "/bitnami/kafka/data-samsa"];
+  const [ofKafka, own] = [[`${old}/meta.properties`], [`${beside}/meta.properties`]];
+  for (const [{ settings, warnings }, directory] of [
+    [start({}, ["/bitnami"], [], ofKafka), beside],
+    [start({}, ["/bitnami"], own, ofKafka), beside],
+    [start({}, [old], [], ofKafka), "data"],
+  ] as const) {
+    assert.equal(settings.get("log.dirs"), directory);
+    assert.match(warnings.join(), /kafka\/data is from .* not served.*standby/);
+  }
+  assert.equal(start({}, ["/bitnami"], own).settings.get("log.dirs"), beside);
 });

@@ -8,7 +8,7 @@ import type { InitialTopic } from "../start/initial-topics.ts";
 import { parseStorageFormatOptions } from "../storage/format-request.ts";
 import type { PrepareDirectoriesOptions } from "../storage/prepare-directories.ts";
 import { withBitnamiUsers } from "./bitnami-users.ts";
-import { oldAddressKeys } from "./derived-listeners.ts";
+import { namesSeveralControllers, oldAddressKeys } from "./derived-listeners.ts";
 import { settingsFromEnvironment } from "./environment-settings.ts";
 import { secretFileSettings } from "./secret-files.ts";
 import { convertVariablesToSettings, type Environment, type Warn } from "./variables.ts";
@@ -64,7 +64,7 @@ export function readContainerStart(sources: ContainerSources): ContainerStart {
     settings,
     warnings,
     topics: topicsToCreate(environment, Boolean(given.get("process.roles")), warn),
-    prepare: { ...clusterIdOptions(environment, isDiskless(given)), format, scramUsers, markerFile },
+    prepare: { ...clusterIdOptions(environment, given, warn), format, scramUsers, markerFile },
     serversFolder: directory && imageWorkingDirectory,
   };
 }
@@ -98,10 +98,13 @@ function oldAddressUse(
   return { ignoresOldAddress: true };
 }
 
-function clusterIdOptions(environment: Environment, isInStore: boolean): ContainerStart["prepare"] {
+function clusterIdOptions(environment: Environment, given: Settings, warn: Warn): ContainerStart["prepare"] {
   const { CLUSTER_ID: id, KAFKA_KRAFT_CLUSTER_ID: bitnamiId } = environment;
-  if (id !== imageClusterId || isInStore) return { clusterId: id || bitnamiId || undefined };
-  return { clusterId: bitnamiId || id, keepsStoredClusterId: true };
+  if (id !== imageClusterId || isDiskless(given)) return { clusterId: id || bitnamiId || undefined };
+  // A cluster from 0.6 has the image's id, and a node with a new volume must be able to join it.
+  const isIgnored = Boolean(bitnamiId) && namesSeveralControllers(given);
+  if (isIgnored) warn("KAFKA_KRAFT_CLUSTER_ID is ignored with several controllers. CLUSTER_ID sets a new cluster's id");
+  return { clusterId: isIgnored ? id : bitnamiId || id, keepsStoredClusterId: true };
 }
 
 /** wurstmeister's `name:partitions:replicas:cleanup.policy`. The images for KRaft ignore it, and their users rely on that. */

@@ -28,6 +28,10 @@ export function namesQuorum(settings: Settings): boolean {
   return Boolean(settings.get(votersKey) || settings.get(bootstrapKey));
 }
 
+export function namesSeveralControllers(settings: Settings): boolean {
+  return [votersKey, bootstrapKey].some((key) => splitCommaList(settings.get(key) ?? "").length > 1);
+}
+
 /** The keys from before Kafka 3.0, which `advertised.listeners` overrides. */
 export const oldAddressKeys: readonly string[] = ["advertised.host.name", "advertised.port", "port"];
 

@@ -1,10 +1,11 @@
 /**
  * Chooses the log directory of a container by its volumes, and reports those that get no data.
  *
- * Invariant: a log directory that has data is never left for another one.
+ * Invariant: a log directory that has Samsa's data is never left for another one.
  */
 import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { metaPropertiesComment } from "@samsa/log";
 import type { Warn } from "./variables.ts";
 
 export const imageWorkingDirectory = "/var/lib/kafka";
@@ -62,7 +63,12 @@ export class ContainerVolumes {
   chooseLogDirectory(): string | undefined {
     if (this.#list(defaultDirectory).length > 0) return undefined;
     const mounted = [...directoryByMountPoint].filter(([point]) => this.#mounts.some(({ path }) => path === point));
-    const directories = mounted.map(([, directory]) => directory);
+    const directories = mounted.flatMap(([point, directory]) => {
+      // Releases up to 0.6 start in spite of Kafka's data there, which would mostly be refused.
+      const beside = `${directory}-samsa`;
+      if (!this.#isOfKafka(directory) && !this.#isFormatted(beside)) return [directory];
+      return isWithin(beside, point) ? [beside] : [];
+    });
     const formatted = directories.find((directory) => this.#isFormatted(directory));
     if (formatted !== undefined || this.#volumeOf(defaultDirectory) !== undefined) return formatted;
     return directories.find((directory) => this.#isWritable(directory) && this.#list(directory).length === 0);
@@ -86,19 +92,24 @@ export class ContainerVolumes {
       if (isAnonymous || used.includes(path) || otherValues.some((value) => value.includes(path))) continue;
       if (isKept && path !== defaultDirectory && !directoryByMountPoint.has(path)) continue;
       const loss = isKept ? "" : ", and a new container will not have them";
-      const remedy = this.#isWritable(directoryByMountPoint.get(path) ?? path)
-        ? `To use the volume, copy them into it and mount it at ${directories[0]}`
-        : `The user ${process.getuid?.()} cannot write to the volume: change its owner, or give the service "user: root"`;
+      const remedy = this.#remedyFor(directoryByMountPoint.get(path) ?? path, directories);
       this.#warn(`The volume at ${path} is not used for records: they are in ${directories.join()}${loss}. ${remedy}`);
     }
-    for (const path of this.#list("/kafka").map((name) => `/kafka/${name}`))
-      if (path.startsWith("/kafka/kafka-logs-") && this.#isFormatted(path) && !directories.includes(path))
+    const ofWurstmeister = this.#list("/kafka").map((name) => `/kafka/${name}`);
+    for (const path of new Set([...directoryByMountPoint.values(), ...ofWurstmeister]))
+      if (this.#isOfKafka(path) && !directories.includes(path))
         this.#warn(
-          `${path} is from a broker with ZooKeeper, and its records are not served. To copy them, run that broker and samsa standby follow`,
+          `${path} is from Apache Kafka, with ZooKeeper or KRaft, and its records are not served. To copy them, run that broker and samsa standby follow`,
         );
     for (const file of foreignConfigFolders.map((folder) => `${folder}/server.properties`))
       if (this.#exists(file) && !otherValues.includes(file))
         this.#warn(`${file} is not read. Mount it at /mnt/shared/config/server.properties`);
+  }
+
+  #remedyFor(unused: string, [used]: readonly string[]): string {
+    if (this.#isOfKafka(unused)) return `Mount a new volume at ${used}`;
+    if (this.#isWritable(unused)) return `To use the volume, copy them into it and mount it at ${used}`;
+    return `The user ${process.getuid?.()} cannot write to the volume: change its owner, or give the service "user: root"`;
   }
 
   /** Returns the mount point, unless the path ends with its container. */
@@ -113,6 +124,15 @@ export class ContainerVolumes {
 
   #isFormatted(path: string): boolean {
     return this.#exists(`${path}/meta.properties`);
+  }
+
+  /** An unreadable directory may be Samsa's, so it does not count. */
+  #isOfKafka(path: string): boolean {
+    try {
+      return !readFileSync(join(this.#root, path, "meta.properties"), "latin1").includes(metaPropertiesComment);
+    } catch {
+      return false;
+    }
   }
 
   #list(path: string): string[] {

@@ -28,6 +28,16 @@ export const composeServices: readonly ComposeService[] = [
     ],
   },
   {
+    kind: "a command that starts a server.properties for ZooKeeper",
+    variables: {},
+    command: [
+      "sh",
+      "-c",
+      "printf '%s\\n' broker.id=3 zookeeper.connect=zookeeper:2181 listeners=PLAINTEXT://localhost:9095 > /tmp/own && exec kafka-server-start /tmp/own",
+    ],
+    checks: ["kafka-broker-api-versions --bootstrap-server localhost:9095 | grep 'id: 3'"],
+  },
+  {
     kind: "wurstmeister's image",
     variables: {
       KAFKA_BROKER_ID: "-1",
