@@ -59,7 +59,7 @@ export const composeServices: readonly ComposeService[] = [
       KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: "INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT",
     },
     command: ["/entrypoint.sh", "/run.sh"],
-    checks: ["/opt/bitnami/kafka/bin/kafka-cluster.sh cluster-id --bootstrap-server localhost:9092 | grep QACAAA"],
+    checks: ["/opt/bitnami/kafka/bin/kafka-cluster.sh cluster-id -b localhost:9092 | grep QACAAA"],
   },
   {
     kind: "Bitnami's image with logins",
