@@ -1,8 +1,10 @@
 /**
  * Writes api/current.txt, and compares it with api/released.txt. With --check nothing is written. The exit code is 1
- * for a break, or for a stale report.
+ * for a break, or for a stale report. It also writes the libraries' reference, so that their declarations are bundled once.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { libraryPage } from "../reference/library-page.ts";
+import { writeFiles } from "../reference/write-files.ts";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildCommandLine } from "../../packages/samsa/src/command-line.ts";
 import { bundledDeclarations, library } from "../../packages/samsa/tools/declarations.mjs";
@@ -21,7 +23,9 @@ const { exports } = JSON.parse(read("package.json")) as { exports: Record<string
 for (const [path, target] of Object.entries(exports))
   report.add(`entry ${path}`, ...(typeof target === "string" ? [] : Object.keys(target)));
 for (const [entry, path] of Object.entries({ ...library, kafkajs: join(root, "packages/kafkajs/src/declarations.ts") }))
-  addTypes(report, entry, await bundledDeclarations(path));
+{const declarations = await bundledDeclarations(path);
+addTypes(report, entry, declarations);
+if (entry in library) writeFiles({ [`docs/reference/api/${entry}.md`]: libraryPage(entry, declarations) });}
 addCommand(report, await buildCommandLine(() => true));
 await addSettings(report);
 await addRoutes(report);
@@ -30,12 +34,6 @@ addMetrics(report);
 const compatible = new Set(read("api/compatible.txt").split("\n"));
 const errors = findBreaks(Report.parse(read("api/released.txt")), report).filter((line) => !compatible.has(line));
 if (errors.length > 0) errors.push("These changes break released programs; see api/README.md.");
-if (read("api/current.txt") !== `${report}`) {
-  if (process.argv.includes("--check")) errors.push("stale: api/current.txt; run: npm run generate");
-  else {
-    writeFileSync(join(root, "api/current.txt"), `${report}`);
-    console.log("written: api/current.txt");
-  }
-}
+writeFiles({ "api/current.txt": `${report}` });
 for (const error of errors) console.error(error);
 if (errors.length > 0) process.exitCode = 1;

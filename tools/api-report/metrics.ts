@@ -1,4 +1,4 @@
-/** Lists the names and types of the metrics. Importing a node's metrics defines them. */
+/** Lists the metrics. Importing a node's metrics defines them. */
 import "../../packages/broker/src/metrics/node-metrics.ts";
 import { definedMetrics } from "../../packages/broker/src/metrics/metrics-text.ts";
 import {
@@ -9,10 +9,14 @@ import {
 import { formatGatewayMetrics } from "../../packages/servers/src/web-gateway/gateway-metrics.ts";
 import type { Report } from "./report.ts";
 
-export function addMetrics(report: Report): void {
-  for (const [name, type] of definedMetrics) report.add(`metric ${name}`, type);
+export function listMetrics(): { name: string; type: string; help: string }[] {
   const samples = Object.keys(serverMetricHelp).map((name): MetricSample => [name as MetricSample[0], {}, 0]);
   const page =
     formatSamples(samples) + formatGatewayMetrics({ connections: 0, connectionsTotal: 0, refused: {} } as never);
-  for (const [, name, type] of page.matchAll(/^# TYPE (\w+) (\w+)$/gm)) report.add(`metric ${name}`, type);
+const ofServers = page.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$/gm);
+return [...definedMetrics.values(), ...ofServers.map(([, name = "", help = "", type = ""]) => ({ name, type, help }))];
+}
+
+export function addMetrics(report: Report): void {
+for (const { name, type } of listMetrics()) report.add(`metric ${name}`, type);
 }

@@ -6,17 +6,18 @@ import { parseSync } from "rolldown/utils";
 import { input, neverMissing, type Report, required } from "./report.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the parser has no types that fit its trees of types
-type Tree = any;
+export type Tree = any;
+
+export  const declarationsIn = (statement: Tree): Tree[] => {
+    const declaration = statement.declaration ?? statement;
+    return declaration.declarations ?? (declaration.id ? [declaration] : []);
+  };
 
 /** Only Samsa creates these objects and users pass them on, so they may get further members. */
 const passedOn = /^(World|Clock|FileSystem|(Connector|Source|Sink)Context)$/;
 
 export function addTypes(report: Report, entry: string, source: string): void {
   const statements: Tree[] = parseSync("entry.d.ts", source).program.body;
-  const declarationsIn = (statement: Tree): Tree[] => {
-    const declaration = statement.declaration ?? statement;
-    return declaration.declarations ?? (declaration.id ? [declaration] : []);
-  };
   const declared = Map.groupBy(statements.flatMap(declarationsIn), ({ id }): string => id.name);
   const visited = new Set<string>();
   // The bundler numbers equal names in the order in which it finds them.

@@ -21,9 +21,9 @@ export function codeList(values: readonly string[]): string {
   return values.map(code).join(", ");
 }
 
-/** Escapes a description outside its code spans. Throws if there is none, so that every definition gets one. */
+/** Escapes a description outside its code spans and links. Throws if there is none, so that every definition gets one. */
 export function description(name: string, text: string | undefined): string {
   if (!text) throw new Error(`${name} has no description in its definition.`);
-  const escaped = text.replace(/`[^`]*`|[\\*<$[]/g, (match) => (match.length > 1 ? match : `\\${match}`));
+  const escaped = text.replace(/`[^`]*`|\[[^\]]+\]\([^)]+\.md[^)]*\)|[\\*<$[]/g, (match) => (match.length > 1 ? match : `\\${match}`));
   return escaped.endsWith(".") ? escaped : `${escaped}.`;
 }

@@ -15,8 +15,8 @@ export interface MetricFamily<Subject> {
 /** The work on a page in small steps; after a yielded promise it resumes when that is settled. */
 export type IncrementalMetricsWrite = Generator<Promise<void> | undefined>;
 
-/** The type of each metric by its name, for the API report. It has those that modules define when they are loaded. */
-export const definedMetrics: Map<string, string> = new Map();
+/** Each metric by its name, for the API report and the reference. It has those that modules define when they are loaded. */
+export const definedMetrics: Map<string, Omit<MetricFamily<never>, "value">> = new Map();
 
 type DefineMetric = <Subject>(
   name: string,
@@ -26,7 +26,7 @@ type DefineMetric = <Subject>(
 
 function definerOf(type: MetricFamily<never>["type"]): DefineMetric {
   return (name, help, value) => {
-    definedMetrics.set(name, type);
+    definedMetrics.set(name, { name, type, help });
     return { name, type, help, value };
   };
 }

@@ -42,14 +42,14 @@ export const packageSuites: readonly Suite[] = [
     [{ name: "readme", needs: ["ip"], file: "manual", environment: { SAMSA_PAGE: "README" }, core: true }],
   ),
   ...covering(
-    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md"],
+    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md", "docs/reference/sql-syntax.md", "examples/orders"],
     [
       {
         name: "manual",
         needs: ["ip", "kcat", "psql", "tables", "postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis"],
         short: {
           needs: ["ip", "kcat"],
-          environment: { SAMSA_PAGE: "running|command-line|queues|develop/sql\\.md|apply" },
+          environment: { SAMSA_PAGE: "tutorial|sql-syntax|running|command-line|queues|develop/sql\\.md|apply" },
         },
       },
     ],

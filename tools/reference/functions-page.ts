@@ -1,0 +1,31 @@
+/** The reference of SQL's built-in functions. */
+import { createRealWorld } from "../../packages/env/src/index.ts";
+import { builtInFunctions } from "../../packages/sql/src/functions/built-in.ts";
+import type { SqlFunction } from "../../packages/sql/src/functions/sql-function.ts";
+import { code, description, page, table } from "./markdown.ts";
+
+const sections: Readonly<Record<SqlFunction["kind"], string>> = {
+  scalar: "## Scalar functions\n\nThey return a value for each row.",
+  aggregate: "## Aggregate functions\n\nThey return a value for each group of `GROUP BY`.",
+  table: "## Table functions\n\nThey turn one row into several.",
+};
+
+function signatureOf({ parameters, result }: SqlFunction): string {
+  return code(`(${parameters.join(", ")})${typeof result === "string" ? ` → ${result}` : ""}`);
+}
+
+function rowOf([name, overloads]: [string, SqlFunction[]]): string[] {
+  const texts = new Set(overloads.map((each) => each.description));
+  return [code(name), overloads.map(signatureOf).join("<br>"), description(name, [...texts].join(" ").trim())];
+}
+
+export function functionsPage(): string {
+  const functions = builtInFunctions(createRealWorld()).toSorted((one, other) => one.name.localeCompare(other.name, "en"));
+  return page("SQL functions", [
+    "A single capital letter stands for any type, `...` for any number of arguments, `(T) => R` for a lambda, and `UNIT` for a word such as `DAYS`. Where no result is shown, its type depends on the arguments. See also [the syntax](sql-syntax.md), and [your own functions](../develop/sql-programs.md).",
+    ...Object.entries(sections).flatMap(([kind, heading]) => {
+      const byName = Map.groupBy(functions.filter((each) => each.kind === kind), ({ name }) => name);
+      return [heading, table(["function", "types", "description"], Array.from(byName, rowOf))];
+    }),
+  ]);
+}
