@@ -25,7 +25,8 @@ for (const [path, target] of Object.entries(exports))
 for (const [entry, path] of Object.entries({ ...library, kafkajs: join(root, "packages/kafkajs/src/declarations.ts") }))
 {const declarations = await bundledDeclarations(path);
 addTypes(report, entry, declarations);
-if (entry in library) writeFiles({ [`docs/reference/api/${entry}.md`]: libraryPage(entry, declarations) });}
+// The API of kafkajs has its own manual, and opentelemetry exports nothing.
+if (entry !== "kafkajs" && entry !== "opentelemetry") writeFiles({ [`docs/reference/api/${entry}.md`]: libraryPage(entry, declarations) });}
 addCommand(report, await buildCommandLine(() => true));
 await addSettings(report);
 await addRoutes(report);

@@ -7,7 +7,6 @@ const guides: Readonly<Record<string, string>> = {
   index: "testing",
   connect: "custom-connectors",
   sql: "sql-programs",
-  opentelemetry: "client-running",
 };
 
 /** The bundler numbers equal names. */
@@ -76,7 +75,7 @@ export function libraryPage(entry: string, source: string): string {
     `All exports, and the types that they use. [The guide](../../develop/${guides[entry] ?? entry}.md) has examples.`,
     titled("Index of classes", links(({ type }) => type === "ClassDeclaration")),
     titled("Index of options", links((tree) => nameOf(tree).endsWith("Options"))),
-    titled("Functions and constants", table(["export", "description"], values.map((tree) => [signatureOf(tree), tree.comment]))),
+    titled("Functions and constants", table(["export", "description"], values.map((tree) => [signatureOf(tree), tree.comment || description(nameOf(tree), undefined)]))),
     titled("Re-exports", table(["export", "is"], aliases)),
     titled("Classes and types", types.flatMap(sectionOf).filter(Boolean).join("\n\n")),
   ]);

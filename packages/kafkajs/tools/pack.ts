@@ -86,7 +86,7 @@ stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {
   // Links to other pages would not work there.
   write(
     "README.md",
-    manual.slice(0, manual.indexOf("\n## To `samsa/client`")).replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1"),
+    manual.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1"),
   );
   write(`${inner}/package.json`, JSON.stringify({ name: "kafkajs", version, main: "index.js" }));
   for (const [path, code] of Object.entries(entries)) write(`${inner}/${path}`, `"use strict";\n${code}`);

@@ -79,6 +79,7 @@ export class ClusterAdmin {
     }
   }
 
+  /** Returns the supported and finalized versions of features. */
   async features(options: DescribeFeaturesOptions = {}): Promise<Features> {
     return describeFeatures(this.#requests, options);
   }
@@ -91,6 +92,7 @@ export class ClusterAdmin {
     return updateFeatures(this.#requests, updates, options);
   }
 
+  /** Returns the state of the controllers' quorum. */
   async quorum(options: CallOptions = {}): Promise<Quorum> {
     return describeQuorum(this.#requests, options);
   }

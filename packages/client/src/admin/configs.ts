@@ -63,6 +63,7 @@ export interface ConfigEntry extends ConfigSynonym {
 }
 
 export interface DescribeConfigsOptions extends CallOptions {
+  /** Only these settings; by default all. */
   readonly keys?: readonly string[];
   /** Whether to return a description of each setting. */
   readonly documentation?: boolean;

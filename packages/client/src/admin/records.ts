@@ -45,6 +45,7 @@ export class RecordsAdmin {
     this.#requests = requests;
   }
 
+  /** Returns the offset of each partition at its start, its end or a time. */
   async offsets(
     partitions: readonly TopicPartition[],
     at: OffsetAt,

@@ -75,6 +75,7 @@ export class TopicsAdmin {
     return [...topics.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }
 
+  /** Returns the partitions of each topic, with their leaders and replicas. */
   async describe(names: readonly string[], options: CallOptions = {}): Promise<Outcome<Named, TopicInfo>[]> {
     const found = await fetchTopicsByName(this.#requests, names, this.#requests.deadline(options));
     return names.map((name) => {
@@ -83,6 +84,7 @@ export class TopicsAdmin {
     });
   }
 
+  /** Creates topics, with a result or an error for each. */
   async create(
     topics: readonly TopicToCreate[],
     { validateOnly = false, ...options }: ChangeOptions = {},
@@ -105,6 +107,7 @@ export class TopicsAdmin {
     );
   }
 
+  /** Deletes topics with their records. */
   async delete(names: readonly string[], options: CallOptions = {}): Promise<Outcome<Named>[]> {
     const deadline = this.#requests.deadline(options);
     const response = await this.#requests.send({
@@ -126,6 +129,7 @@ export class TopicsAdmin {
     });
   }
 
+  /** Adds partitions to topics, so that keys can get another partition. */
   async addPartitions(
     topics: readonly NewPartitionCount[],
     { validateOnly = false, ...options }: ChangeOptions = {},

@@ -36,7 +36,9 @@ export interface ListedTransaction {
 }
 
 export interface ListTransactionsOptions extends CallOptions {
+  /** Only transactions in these states. */
   readonly states?: readonly string[];
+  /** Only transactions of these producers. */
   readonly producerIds?: readonly number[];
   /** Lists only transactions that have been open for longer than this. Needs Kafka 3.8. */
   readonly durationMs?: number;
@@ -135,6 +137,7 @@ export class TransactionsAdmin {
       .toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1));
   }
 
+  /** Returns the state of each transactional id. */
   async describe(
     transactionalIds: readonly string[],
     options: CallOptions = {},

@@ -6,6 +6,7 @@ import { KafkaError } from "../kafka-error.ts";
 export interface CallOptions {
   /** The timeout of the call, including all retries. */
   readonly timeoutMs?: number;
+  /** Cancels the call. */
   readonly signal?: AbortSignal;
 }
 

@@ -244,8 +244,7 @@ test("a consumer option set to null gets its default", async () => {
 });
 
 test("the manual documents every consumer option", () => {
-  const manual = readFileSync(new URL("../../../../docs/develop/client.md", import.meta.url), "utf8");
-  const olderNames = ["partitionBytes", "maxWaitMs"];
-  const missing = Object.keys(consumerOptionRules).filter((name) => !manual.includes(`\`${name}\``));
-  assert.deepEqual(missing, olderNames);
+  const manual = readFileSync(new URL("../../../../docs/reference/api/client.md", import.meta.url), "utf8");
+  const options = manual.split("### ").find((section) => section.startsWith("ConsumerOptions")) ?? "";
+  for (const name of Object.keys(consumerOptionRules)) assert(options.includes(`| \`${name}?:`), name);
 });

@@ -396,6 +396,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#paused.pause(partitions);
   }
 
+  /** Resumes paused partitions, by default all. */
   resume(partitions?: readonly TopicPartition[]): void {
     this.#paused.resume(partitions);
     this.#fetcher.wake();

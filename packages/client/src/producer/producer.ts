@@ -59,6 +59,7 @@ export interface RecordToSend<Key, Value> {
 export interface SendOptions {
   /** How long the caller waits. By default only `deliveryTimeoutMs` applies. */
   readonly timeoutMs?: number | undefined;
+  /** Ends the wait; the record may still arrive. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -139,7 +139,7 @@ test("a send of several records rejects only the invalid record", () =>
   }));
 
 test("the manual documents every producer option", () => {
-  const manual = readFileSync(join(import.meta.dirname, "../../../../docs/develop/client.md"), "utf8");
-  const [, options = ""] = manual.split("| option of `kafka.producer` |");
-  for (const name of Object.keys(producerOptionRules)) assert(options.includes(`\`${name}\``), name);
+  const manual = readFileSync(join(import.meta.dirname, "../../../../docs/reference/api/client.md"), "utf8");
+  const options = manual.split("### ").find((section) => section.startsWith("ProducerOptions")) ?? "";
+  for (const name of Object.keys(producerOptionRules)) assert(options.includes(`| \`${name}?:`), name);
 });

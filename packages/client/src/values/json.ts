@@ -26,6 +26,7 @@ export interface JsonOptions {
   readonly write?: "input" | "output";
 }
 
+/** JSON, which a Standard Schema validates if one is given. */
 export function json<T>(schema?: StandardSchema<T>, options?: JsonOptions): ValueType<T> {
   checkCall(functions.json, [schema, options]);
   return {

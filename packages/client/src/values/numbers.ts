@@ -34,11 +34,13 @@ function toInteger(value: number): number {
   return number;
 }
 
+/** A 16-bit integer, as Java's `Short`. */
 export const int16: ValueType<number> = fixed<number>("an int16", 2, {
   write: (bytes, value) => bytes.writeInt16BE(toInteger(value)),
   read: (bytes) => bytes.readInt16BE(),
 });
 
+/** A 32-bit integer, as Java's `Integer`. */
 export const int32: ValueType<number> = fixed<number>("an int32", 4, {
   write: (bytes, value) => bytes.writeInt32BE(toInteger(value)),
   read: (bytes) => bytes.readInt32BE(),
@@ -64,11 +66,13 @@ export const int64: ValueType<number> = fixed<number>("an int64", 8, {
   },
 });
 
+/** A 64-bit integer as a BigInt, for the whole range of Java's `Long`. */
 export const bigint64: ValueType<bigint> = fixed<bigint>("an int64", 8, {
   write: (bytes, value) => bytes.writeBigInt64BE(value),
   read: (bytes) => bytes.readBigInt64BE(),
 });
 
+/** A number that is rounded to Java's `Float`. */
 export const float32: ValueType<number> = fixed<number>("a float", 4, {
   write(bytes, value) {
     const number = toNumber(value);
@@ -79,6 +83,7 @@ export const float32: ValueType<number> = fixed<number>("a float", 4, {
   read: (bytes) => bytes.readFloatBE(),
 });
 
+/** A number, as Java's `Double`. */
 export const float64: ValueType<number> = fixed<number>("a double", 8, {
   write: (bytes, value) => bytes.writeDoubleBE(toNumber(value)),
   read: (bytes) => bytes.readDoubleBE(),

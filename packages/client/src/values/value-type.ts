@@ -49,6 +49,7 @@ export const bytes: ValueType<Uint8Array> = {
   decode: (value) => value,
 };
 
+/** A string in UTF-8. */
 export const text: ValueType<string> = {
   encode: (value) => value,
   decode: (value) => value.toString("utf8"),

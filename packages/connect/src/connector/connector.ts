@@ -99,12 +99,14 @@ export type SinkConnector<Definitions extends SettingDefinitions = SettingDefini
   readonly type: "sink";
 };
 
+/** Defines a connector that reads another system into topics. */
 export function source<const Definitions extends SettingDefinitions>(
   definition: SourceDefinition<Definitions>,
 ): SourceConnector<Definitions> {
   return { ...definition, type: "source" };
 }
 
+/** Defines a connector that writes records to another system. */
 export function sink<const Definitions extends SettingDefinitions>(
   definition: SinkDefinition<Definitions>,
 ): SinkConnector<Definitions> {

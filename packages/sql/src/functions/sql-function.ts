@@ -117,6 +117,7 @@ export function typedScalar(
   return { kind: "scalar", name, parameters, result, create, description, takesNull };
 }
 
+/** Defines a function that turns one row into several. */
 export function tableFunction(
   name: string,
   parameters: readonly string[],
@@ -129,6 +130,7 @@ export function tableFunction(
   return { kind: "table", name, parameters, result, create, description };
 }
 
+/** Defines a function that folds the rows of a group into one value. */
 export function aggregate<State extends SqlValue, Arguments extends readonly SqlValue[]>(
   name: string,
   parameters: readonly string[],

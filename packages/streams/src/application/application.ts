@@ -58,6 +58,7 @@ export interface TaskStatus {
 interface WaitOptions {
   /** By default there is no time limit. */
   readonly timeoutMs?: number;
+  /** Ends the wait. */
   readonly signal?: AbortSignal;
 }
 
@@ -285,6 +286,7 @@ export class Application implements AsyncDisposable {
     this.#states.set("paused");
   }
 
+  /** Continues processing after `pause`. */
   resume(): void {
     if (this.#closing !== undefined) return;
     this.#instance.pause(false);

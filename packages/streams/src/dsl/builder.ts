@@ -35,7 +35,9 @@ export interface SourceOptions<Key, Value> extends Typed<Key, Value> {
 }
 
 export interface BuilderOptions<Key = unknown, Value = unknown> {
+  /** The default type of keys. */
   readonly key?: ValueType<Key>;
+  /** The default type of values. */
   readonly value?: ValueType<Value>;
   /**
    * `merge-repartitions`: steps after a change of key share one repartition topic. When you turn it on for an existing

@@ -91,6 +91,7 @@ export class Stream<Key, Value> {
     this.#repeatedSource = repeatedSource;
   }
 
+  /** Keeps the records that `test` accepts. */
   filter<Kept extends Value>(test: (value: Value, key: Key) => value is Kept, options?: Named): Stream<Key, Kept>;
   filter(test: Test<Key, Value>, options?: Named): Stream<Key, Value>;
   filter(test: Test<Key, Value>, options: Named = {}): Stream<Key, Value> {
@@ -98,6 +99,7 @@ export class Stream<Key, Value> {
     return this.#next({ ...this.#step, name });
   }
 
+  /** Replaces each value and keeps its key, so that later steps need no repartition topic. */
   mapValues<Result>(
     map: (value: Value, key: Key) => Synchronous<Result>,
     options: Typed<Key, Result> = {},
@@ -151,6 +153,7 @@ export class Stream<Key, Value> {
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
 
+  /** Replaces each record with any number of values, which keep its key. */
   flatMapValues<Result>(
     map: (value: Value, key: Key) => Iterable<Synchronous<Result>>,
     options: Typed<Key, Result> = {},
@@ -159,6 +162,7 @@ export class Stream<Key, Value> {
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
 
+  /** Replaces each record with the `[key, value]` that `map` returns. */
   map<NewKey, Result>(
     map: (value: Value, key: Key) => readonly [Synchronous<NewKey>, Synchronous<Result>],
     options: Typed<NewKey, Result> = {},
@@ -167,6 +171,7 @@ export class Stream<Key, Value> {
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
+  /** Replaces each record with any number of `[key, value]` pairs. */
   flatMap<NewKey, Result>(
     map: (value: Value, key: Key) => Iterable<readonly [Synchronous<NewKey>, Synchronous<Result>]>,
     options: Typed<NewKey, Result> = {},
@@ -323,6 +328,7 @@ export class Stream<Key, Value> {
     return this.#join("outer", other, joiner, options);
   }
 
+  /** Groups the records by their key, for an aggregation. */
   groupByKey(options: Typed<Key, Value> = {}): Grouped<Key, Value> {
     const types = this.#typesWith(options);
     return new Grouped(this.#topology, { ...this.#step, ...types, repartitionName: options.name });

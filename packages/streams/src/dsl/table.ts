@@ -49,6 +49,7 @@ export class Table<Key, Value> {
     this.#step = step;
   }
 
+  /** Keeps the rows that `test` accepts, and deletes the others from the result. */
   filter(test: (value: Value, key: Key) => boolean, options: Materialized<Key, Value> = {}): Table<Key, Value> {
     const map = (value: Value, key: Key): Value | null => (requireSynchronous(test(value, key)) ? value : null);
     const types = { key: options.key ?? this.#step.key, value: options.value ?? this.#step.value };

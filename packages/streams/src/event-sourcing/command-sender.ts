@@ -46,6 +46,7 @@ export interface SendOptions {
   readonly commandId?: string;
   /** How long to wait for the response; 30 seconds by default. After a timeout the command may still be executed. */
   readonly timeoutMs?: number;
+  /** Ends the wait. */
   readonly signal?: AbortSignal;
 }
 

@@ -25,6 +25,8 @@ export interface Given<Command, Event, State> {
 }
 
 /**
+ * Tests a decider without a broker, after the given events.
+ *
  * ```ts
  * assert.deepEqual(given(account, [opened]).when(deposit), [deposited]);
  * assert.throws(() => given(account).when(deposit), /not open/);

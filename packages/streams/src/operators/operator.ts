@@ -15,6 +15,7 @@ export interface Operator<Key = unknown, Value = unknown> {
 }
 
 export interface TimerOptions {
+  /** The interval of the timer. */
   readonly everyMs: number;
   /** Stream time advances only with the records, the clock always. */
   readonly by: "stream-time" | "clock";
@@ -23,6 +24,7 @@ export interface TimerOptions {
    * clock.
    */
   readonly firstMs?: number;
+  /** Called when the timer is due. */
   readonly run: (timeMs: number) => void;
 }
 

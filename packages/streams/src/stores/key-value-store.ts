@@ -82,6 +82,7 @@ export class KeyValueStore<Key, Value> {
   }
 }
 
+/** Defines a store with one value for each key. */
 export function keyValueStore<Key, Value>(
   types: RecordTypes<Key, Value>,
 ): StoreDefinition<Key, Value, KeyValueStore<Key, Value>> {

@@ -25,9 +25,11 @@ import type { StoreDefinition } from "../stores/store-definition.ts";
 import { TestClock } from "./test-clock.ts";
 
 export interface TestOptions {
+  /** The prefix of internal topics. */
   readonly applicationId?: string;
   /** The initial time of the driver's clock. */
   readonly startMs?: number;
+  /** Receives the log lines of the steps. */
   readonly logger?: Logger | ExternalLogger;
   /**
    * With `false`, records that the application writes but does not read itself are dropped, and `read` finds none. Use
@@ -59,6 +61,7 @@ export interface TestInput<Key, Value> {
 /** Accepts the records of a topic. */
 type Receiver = Pick<StreamTask, "add">;
 
+/** Runs the steps of a builder without a broker, with a clock of their own. */
 export function test(builder: Builder, options: TestOptions = {}): TestDriver {
   checkCall(functions.test, [builder, options]);
   return new TestDriver(builder.topology, options);

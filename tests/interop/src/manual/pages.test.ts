@@ -17,9 +17,9 @@ test("outside the reference, the manual has at most 70,000 words", () => {
   assert(count <= 70_000, `${count} words`);
 });
 
-test("outside the reference, only the pages that are a package's whole manual exceed 2,000 words", () => {
+test("outside the reference, no page exceeds 2,000 words", () => {
   const long = outsideReference.filter((page) => wordCount(read(page).replaceAll("|", "")) > 2000);
-  assert.deepEqual(long.sort(), ["docs/develop/client.md", "docs/develop/moving.md"]);
+  assert.deepEqual(long, []);
 });
 
 test("paragraphs, list items and table cells have fewer than 100 words", () => {
@@ -29,15 +29,15 @@ test("paragraphs, list items and table cells have fewer than 100 words", () => {
   }
 });
 
-test("the README links to every page", () => {
-  const readme = read("README.md");
-  for (const page of docs) assert(readme.includes(`(${page})`), page);
+test("the index links to every page", () => {
+  const index = read("docs/README.md");
+  for (const page of docs.filter((each) => each !== "docs/README.md")) assert(index.includes(`(${page.slice("docs/".length)})`), page);
 });
 
 test("each guide has tested steps, unless it is listed here", () => {
   const examplesInOtherTests = [
     "client",
-    "event-sourcing",
+"client-in-pages","consumers",    "event-sourcing",
     "moving",
     "streams",
     "streams-examples",
@@ -46,7 +46,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     "topic-tables",
   ];
   const needOtherSystems = ["docker", "platforms", "production", "apache-kafka", "copies"];
-  const withoutSteps = ["concepts", "health", "server-access", "streams-running"];
+  const withoutSteps = ["concepts", "health", "other-clients", "server-access", "streams-running"];
   const runAsDrills = ["standby"];
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))

@@ -105,7 +105,7 @@ const ofState: readonly MetricFamily<number>[] = [
 
 const ofQuorum: readonly MetricFamily<QuorumMetrics>[] = [
   defineGauge(`${raftMetrics}_current_leader`, "Leader of the metadata log; -1 if unknown", ({ leaderId }) => leaderId),
-  defineGauge(`${raftMetrics}_current_epoch`, "Its epoch", ({ epoch }) => epoch),
+  defineGauge(`${raftMetrics}_current_epoch`, "Leader epoch of the metadata log", ({ epoch }) => epoch),
   defineGauge(
     `${raftMetrics}_current_vote`,
     "The candidate that this replica voted for in the epoch; -1 if none",

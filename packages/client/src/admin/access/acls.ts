@@ -66,6 +66,7 @@ export class AclsAdmin {
     this.#requests = requests;
   }
 
+  /** Returns the ACLs that match the filter. */
   async list(filter: AclFilter = {}, options: CallOptions = {}): Promise<Acl[]> {
     checkNoUndefinedFields(filter, "an ACL filter");
     const { resources } = await this.#requests.send({
@@ -92,6 +93,7 @@ export class AclsAdmin {
     return this.authorizedOperations(topics, options);
   }
 
+  /** Creates ACLs, with a result for each. */
   async create(acls: readonly AclToCreate[], options: CallOptions = {}): Promise<Outcome<Acl>[]> {
     const whole = acls.map((acl): Acl => {
       checkNoUndefinedFields(acl, "a permission");

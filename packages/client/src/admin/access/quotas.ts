@@ -86,6 +86,7 @@ export class QuotasAdmin {
     }));
   }
 
+  /** Sets or removes quotas. */
   async alter(
     changes: readonly QuotaChange[],
     { validateOnly = false, ...options }: ChangeOptions = {},

@@ -81,6 +81,7 @@ export class TokensAdmin {
     this.#requests = requests;
   }
 
+  /** Creates a delegation token. */
   async create(options: CreateTokenOptions = {}): Promise<DelegationToken> {
     const { owner, renewers = [], lifetimeMs = unspecified } = options;
     const ownerParts = owner === undefined ? undefined : partsOf(owner);

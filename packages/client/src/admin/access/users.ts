@@ -106,6 +106,7 @@ export class UsersAdmin {
     return this.#change(credentials, { deletions: [], upsertions }, deadline);
   }
 
+  /** Deletes SCRAM credentials. */
   async delete(credentials: readonly CredentialId[], options: CallOptions = {}): Promise<Outcome<CredentialId>[]> {
     const deletions = credentials.map(({ name, mechanism }) => ({ name, mechanism: detailsOf(mechanism).code }));
     return this.#change(credentials, { deletions, upsertions: [] }, this.#requests.deadline(options));

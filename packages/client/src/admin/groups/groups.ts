@@ -107,6 +107,7 @@ export class GroupsAdmin {
       .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
   }
 
+  /** Returns the state and members of each group. */
   async describe(
     groupIds: readonly string[],
     options: CallOptions = {},

@@ -82,6 +82,7 @@ export class ShareGroupsAdmin {
     return this.#groups.list({ ...options, types: ["share"] });
   }
 
+  /** Returns the state and members of each group. */
   async describe(
     groupIds: readonly string[],
     options: CallOptions = {},

@@ -28,6 +28,7 @@ export class GroupedTable<Key, Value> {
     this.#step = step;
   }
 
+  /** Counts the current rows of each group. */
   count(options: Materialized<Key, number> = {}): Table<Key, number> {
     const subtract = (count: number): number => count - 1;
     return this.#total("KTABLE-AGGREGATE-", { ...countAggregator, subtract }, options, int64);
@@ -42,6 +43,7 @@ export class GroupedTable<Key, Value> {
     return this.#total("KTABLE-REDUCE-", { ...reduceAggregator(add), subtract }, options, this.#step.value);
   }
 
+  /** Aggregates the current rows of each group. A change subtracts the old row and adds the new one. */
   aggregate<Total>(
     initial: () => Total,
     add: (total: Total, value: Value, key: Key) => Total,
