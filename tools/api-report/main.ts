@@ -2,12 +2,13 @@
  * Writes api/current.txt, and compares it with api/released.txt. With --check nothing is written. The exit code is 1
  * for a break, or for a stale report. It also writes the libraries' reference, so that their declarations are bundled once.
  */
-import { libraryPage } from "../reference/library-page.ts";
-import { writeFiles } from "../reference/write-files.ts";
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildCommandLine } from "../../packages/samsa/src/command-line.ts";
 import { bundledDeclarations, library } from "../../packages/samsa/tools/declarations.mjs";
+import { libraryPage } from "../reference/library-page.ts";
+import { writeFiles } from "../reference/write-files.ts";
 import { addCommand } from "./commands.ts";
 import { addMetrics } from "./metrics.ts";
 import { findBreaks, Report } from "./report.ts";
@@ -22,11 +23,16 @@ const report = new Report();
 const { exports } = JSON.parse(read("package.json")) as { exports: Record<string, object | string> };
 for (const [path, target] of Object.entries(exports))
   report.add(`entry ${path}`, ...(typeof target === "string" ? [] : Object.keys(target)));
-for (const [entry, path] of Object.entries({ ...library, kafkajs: join(root, "packages/kafkajs/src/declarations.ts") }))
-{const declarations = await bundledDeclarations(path);
-addTypes(report, entry, declarations);
-// The API of kafkajs has its own manual, and opentelemetry exports nothing.
-if (entry !== "kafkajs" && entry !== "opentelemetry") writeFiles({ [`docs/reference/api/${entry}.md`]: libraryPage(entry, declarations) });}
+for (const [entry, path] of Object.entries({
+  ...library,
+  kafkajs: join(root, "packages/kafkajs/src/declarations.ts"),
+})) {
+  const declarations = await bundledDeclarations(path);
+  addTypes(report, entry, declarations);
+  // The API of kafkajs has its own manual, and opentelemetry exports nothing.
+  if (entry !== "kafkajs" && entry !== "opentelemetry")
+    writeFiles({ [`docs/reference/api/${entry}.md`]: libraryPage(entry, declarations) });
+}
 addCommand(report, await buildCommandLine(() => true));
 await addSettings(report);
 await addRoutes(report);

@@ -13,10 +13,13 @@ export function listMetrics(): { name: string; type: string; help: string }[] {
   const samples = Object.keys(serverMetricHelp).map((name): MetricSample => [name as MetricSample[0], {}, 0]);
   const page =
     formatSamples(samples) + formatGatewayMetrics({ connections: 0, connectionsTotal: 0, refused: {} } as never);
-const ofServers = page.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$/gm);
-return [...definedMetrics.values(), ...ofServers.map(([, name = "", help = "", type = ""]) => ({ name, type, help }))];
+  const ofServers = page.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$/gm);
+  return [
+    ...definedMetrics.values(),
+    ...ofServers.map(([, name = "", help = "", type = ""]) => ({ name, type, help })),
+  ];
 }
 
 export function addMetrics(report: Report): void {
-for (const { name, type } of listMetrics()) report.add(`metric ${name}`, type);
+  for (const { name, type } of listMetrics()) report.add(`metric ${name}`, type);
 }

@@ -8,10 +8,10 @@ import { input, neverMissing, type Report, required } from "./report.ts";
 // biome-ignore lint/suspicious/noExplicitAny: the parser has no types that fit its trees of types
 export type Tree = any;
 
-export  const declarationsIn = (statement: Tree): Tree[] => {
-    const declaration = statement.declaration ?? statement;
-    return declaration.declarations ?? (declaration.id ? [declaration] : []);
-  };
+export const declarationsIn = (statement: Tree): Tree[] => {
+  const declaration = statement.declaration ?? statement;
+  return declaration.declarations ?? (declaration.id ? [declaration] : []);
+};
 
 /** Only Samsa creates these objects and users pass them on, so they may get further members. */
 const passedOn = /^(World|Clock|FileSystem|(Connector|Source|Sink)Context)$/;

@@ -1,5 +1,6 @@
 /** The reference of SQL's built-in functions. */
-import { createRealWorld } from "../../packages/env/src/index.ts";
+import { realClock } from "../../packages/env/src/real/clock.ts";
+import { realRandom } from "../../packages/env/src/real/random.ts";
 import { builtInFunctions } from "../../packages/sql/src/functions/built-in.ts";
 import type { SqlFunction } from "../../packages/sql/src/functions/sql-function.ts";
 import { code, description, page, table } from "./markdown.ts";
@@ -15,16 +16,22 @@ function signatureOf({ parameters, result }: SqlFunction): string {
 }
 
 function rowOf([name, overloads]: [string, SqlFunction[]]): string[] {
-  const texts = new Set(overloads.map((each) => each.description));
+  // Overloads often share sentences.
+  const texts = new Set(overloads.flatMap((each) => each.description.split(/(?<=\.) /)));
   return [code(name), overloads.map(signatureOf).join("<br>"), description(name, [...texts].join(" ").trim())];
 }
 
 export function functionsPage(): string {
-  const functions = builtInFunctions(createRealWorld()).toSorted((one, other) => one.name.localeCompare(other.name, "en"));
+  const functions = builtInFunctions({ clock: realClock, random: realRandom }).toSorted((one, other) =>
+    one.name.localeCompare(other.name, "en"),
+  );
   return page("SQL functions", [
     "A single capital letter stands for any type, `...` for any number of arguments, `(T) => R` for a lambda, and `UNIT` for a word such as `DAYS`. Where no result is shown, its type depends on the arguments. See also [the syntax](sql-syntax.md), and [your own functions](../develop/sql-programs.md).",
     ...Object.entries(sections).flatMap(([kind, heading]) => {
-      const byName = Map.groupBy(functions.filter((each) => each.kind === kind), ({ name }) => name);
+      const byName = Map.groupBy(
+        functions.filter((each) => each.kind === kind),
+        ({ name }) => name,
+      );
       return [heading, table(["function", "types", "description"], Array.from(byName, rowOf))];
     }),
   ]);

@@ -32,13 +32,19 @@ export function libraryPage(entry: string, source: string): string {
 
   function commentOf({ start }: Tree): string {
     const text = (commentsByTarget.get(start) ?? "").replaceAll(/^\s*\*/gm, "").replace("@deprecated", "Deprecated:");
-    const prose = text.replaceAll(/```.*?```/gs, "").replaceAll(/\s+/g, " ").trim();
+    const prose = text
+      .replaceAll(/```.*?```/gs, "")
+      .replaceAll(/\s+/g, " ")
+      .trim();
     return prose && description(entry, prose);
   }
 
   function signatureOf({ start, end }: Tree): string {
     const text = unnumbered(source.slice(start, end)).replaceAll(/\/\*.*?\*\/|\b(?:declare|readonly|function) /gs, "");
-    const line = text.replaceAll(/\s+/g, " ").replaceAll("; }", " }").replace(/[; ]+$/, "");
+    const line = text
+      .replaceAll(/\s+/g, " ")
+      .replaceAll("; }", " }")
+      .replace(/[; ]+$/, "");
     return code(line.includes("`") ? `\` ${line} \`` : line);
   }
 
@@ -51,8 +57,25 @@ export function libraryPage(entry: string, source: string): string {
   const isExported = ({ id }: Tree): boolean => exports.some(({ local }) => local.name === id.name);
 
   function sectionOf(tree: Tree): string[] {
+    if (tree.type === "VariableDeclarator" && membersOf(tree.id).length > 0)
+      return [
+        `### ${nameOf(tree)}`,
+        tree.comment,
+        table(
+          ["constant"],
+          membersOf(tree.id).map((member) => [signatureOf(member)]),
+        ),
+      ];
     const head = signatureOf({ start: tree.start, end: tree.body?.start ?? tree.end });
-    const rows = membersOf(tree).filter(isPublic).map((member) => [signatureOf(member), commentOf(member)]);
+    const members = membersOf(tree).filter(isPublic);
+    // An overload without a comment has that of the previous one.
+    const rows = members.map((member, index) => {
+      const overloads = members.slice(0, index + 1).filter(({ key }) => key?.name === member.key?.name);
+      return [
+        signatureOf(member),
+        commentOf(member) || (member.key?.name && overloads.map(commentOf).findLast(Boolean)) || "",
+      ];
+    });
     return [
       `### ${nameOf(tree)}`,
       isExported(tree) ? head : `${head} (not exported)`,
@@ -73,9 +96,21 @@ export function libraryPage(entry: string, source: string): string {
   const links = (matches: (tree: Tree) => boolean): string => types.filter(matches).map(linkTo).join(", ");
   return page(code(entry === "index" ? "samsa" : `samsa/${entry}`), [
     `All exports, and the types that they use. [The guide](../../develop/${guides[entry] ?? entry}.md) has examples.`,
-    titled("Index of classes", links(({ type }) => type === "ClassDeclaration")),
-    titled("Index of options", links((tree) => nameOf(tree).endsWith("Options"))),
-    titled("Functions and constants", table(["export", "description"], values.map((tree) => [signatureOf(tree), tree.comment || description(nameOf(tree), undefined)]))),
+    titled(
+      "Index of classes",
+      links(({ type }) => type === "ClassDeclaration"),
+    ),
+    titled(
+      "Index of options",
+      links((tree) => nameOf(tree).endsWith("Options")),
+    ),
+    titled(
+      "Functions and constants",
+      table(
+        ["export", "description"],
+        values.map((tree) => [signatureOf(tree), tree.comment || description(nameOf(tree), undefined)]),
+      ),
+    ),
     titled("Re-exports", table(["export", "is"], aliases)),
     titled("Classes and types", types.flatMap(sectionOf).filter(Boolean).join("\n\n")),
   ]);

@@ -24,6 +24,8 @@ export function codeList(values: readonly string[]): string {
 /** Escapes a description outside its code spans and links. Throws if there is none, so that every definition gets one. */
 export function description(name: string, text: string | undefined): string {
   if (!text) throw new Error(`${name} has no description in its definition.`);
-  const escaped = text.replace(/`[^`]*`|\[[^\]]+\]\([^)]+\.md[^)]*\)|[\\*<$[]/g, (match) => (match.length > 1 ? match : `\\${match}`));
+  const escaped = text.replace(/`[^`]*`|\[[^\]]+\]\([^)]+\.md[^)]*\)|[\\*<$[]/g, (match) =>
+    match.length > 1 ? match : `\\${match}`,
+  );
   return escaped.endsWith(".") ? escaped : `${escaped}.`;
 }

@@ -84,10 +84,7 @@ stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {
   write("index.js", `module.exports = require("./${inner}/index.js");`);
   write("types/index.d.ts", `/// <reference types="node" />\n${declarations}`);
   // Links to other pages would not work there.
-  write(
-    "README.md",
-    manual.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1"),
-  );
+  write("README.md", manual.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1"));
   write(`${inner}/package.json`, JSON.stringify({ name: "kafkajs", version, main: "index.js" }));
   for (const [path, code] of Object.entries(entries)) write(`${inner}/${path}`, `"use strict";\n${code}`);
   buildSync({

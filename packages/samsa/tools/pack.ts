@@ -12,7 +12,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve, posix } from "node:path";
+import { join, posix, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { buildSync } from "esbuild";
 import { bundling, root } from "./bundling.mjs";
@@ -58,17 +58,28 @@ const client = {
 };
 
 const clientPages: ReadonlyMap<string, string> = new Map([
-["develop/client.md", "README.md"],["reference/api/client.md", "api.md"],["develop/consumers.md", "consumers.md"],["develop/client-in-pages.md", "client-in-pages.md"],["develop/moving.md", "moving.md"],["develop/other-clients.md", "other-clients.md"],["reference/client-calls.md", "client-calls.md"],["reference/client-monitoring.md", "client-monitoring.md"],]);
+  ["develop/client.md", "README.md"],
+  ["reference/api/client.md", "api.md"],
+  ["develop/consumers.md", "consumers.md"],
+  ["develop/client-in-pages.md", "client-in-pages.md"],
+  ["develop/moving.md", "moving.md"],
+  ["develop/other-clients.md", "other-clients.md"],
+  ["reference/client-calls.md", "client-calls.md"],
+  ["reference/client-monitoring.md", "client-monitoring.md"],
+]);
 
 stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {
   for (const name of ["client.d.ts", "client.d.cts", "page"])
     cpSync(join(dist, name), join(staged, name), { recursive: true });
   for (const [page, name] of clientPages) {
     // Links to pages that the package lacks become text.
-    const text = readFileSync(join(root, "docs", page), "utf8").replaceAll(/\[([^[\]]+)\]\(([\w./-]+\.md)([^)]*)\)/g, (_, label, path, anchor) => {
-      const target = clientPages.get(posix.join(page, "..", path));
-      return target === undefined ? label : `[${label}](${target}${anchor})`;
-    });
+    const text = readFileSync(join(root, "docs", page), "utf8").replaceAll(
+      /\[([^[\]]+)\]\(([\w./-]+\.md)([^)]*)\)/g,
+      (_, label, path, anchor) => {
+        const target = clientPages.get(posix.join(page, "..", path));
+        return target === undefined ? label : `[${label}](${target}${anchor})`;
+      },
+    );
     writeFileSync(join(staged, name), text.replaceAll('"samsa/client"', '"@samsa/client"'));
   }
   // Bundled separately, without chunks that it would share with the broker.

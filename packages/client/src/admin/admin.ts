@@ -38,18 +38,31 @@ export interface AdminOptions {
 
 /** Manages a cluster, with one object for each subject. `kafka.admin()` creates it. */
 export class Admin {
+  /** Topics and their numbers of partitions. */
   readonly topics: TopicsAdmin;
+  /** Reassignments and leader elections. */
   readonly partitions: PartitionsAdmin;
+  /** The settings of topics, brokers, groups and client metrics. */
   readonly configs: ConfigsAdmin;
+  /** Consumer groups and their offsets. */
   readonly groups: GroupsAdmin;
+  /** Share groups and their offsets. */
   readonly shareGroups: ShareGroupsAdmin;
+  /** Transactions and their producers. */
   readonly transactions: TransactionsAdmin;
+  /** Brokers, features and the quorum of controllers. */
   readonly cluster: ClusterAdmin;
+  /** The offsets of partitions, and the deletion of records. */
   readonly records: RecordsAdmin;
+  /** The log directories of brokers. */
   readonly logDirs: LogDirsAdmin;
+  /** The quotas of users, clients and IP addresses. */
   readonly quotas: QuotasAdmin;
+  /** SCRAM credentials. */
   readonly users: UsersAdmin;
+  /** Delegation tokens. */
   readonly tokens: TokensAdmin;
+  /** Permissions. */
   readonly acls: AclsAdmin;
 
   /** @internal */

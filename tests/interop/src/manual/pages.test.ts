@@ -31,13 +31,16 @@ test("paragraphs, list items and table cells have fewer than 100 words", () => {
 
 test("the index links to every page", () => {
   const index = read("docs/README.md");
-  for (const page of docs.filter((each) => each !== "docs/README.md")) assert(index.includes(`(${page.slice("docs/".length)})`), page);
+  for (const page of docs.filter((each) => each !== "docs/README.md"))
+    assert(index.includes(`(${page.slice("docs/".length)})`), page);
 });
 
 test("each guide has tested steps, unless it is listed here", () => {
   const examplesInOtherTests = [
     "client",
-"client-in-pages","consumers",    "event-sourcing",
+    "client-in-pages",
+    "consumers",
+    "event-sourcing",
     "moving",
     "streams",
     "streams-examples",
@@ -45,8 +48,8 @@ test("each guide has tested steps, unless it is listed here", () => {
     "testing",
     "topic-tables",
   ];
-  const needOtherSystems = ["docker", "platforms", "production", "apache-kafka", "copies"];
-  const withoutSteps = ["concepts", "health", "other-clients", "server-access", "streams-running"];
+  const needOtherSystems = ["compose", "docker", "platforms", "production", "apache-kafka", "copies"];
+  const withoutSteps = ["capacity", "concepts", "health", "other-clients", "server-access", "streams-running"];
   const runAsDrills = ["standby"];
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))

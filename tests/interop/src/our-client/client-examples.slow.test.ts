@@ -14,7 +14,13 @@ after(() => rmSync(directory, { recursive: true, force: true }));
 test("each example of the client manual compiles and runs", async (context) => {
   await using node = await startNode();
   const { bootstrapServers } = node;
-  const page = ["docs/develop/client.md", "docs/develop/consumers.md", "docs/reference/client-monitoring.md", "docs/reference/client-calls.md", "docs/develop/topic-tables.md"];
+  const page = [
+    "docs/develop/client.md",
+    "docs/develop/consumers.md",
+    "docs/reference/client-monitoring.md",
+    "docs/reference/client-calls.md",
+    "docs/develop/topic-tables.md",
+  ];
   const files = await compileExamples({ page, entry: "client", bootstrapServers, directory });
   assert(files.length >= 7);
   for (const [index, file] of files.entries()) {

@@ -42,7 +42,14 @@ export const packageSuites: readonly Suite[] = [
     [{ name: "readme", needs: ["ip"], file: "manual", environment: { SAMSA_PAGE: "README" }, core: true }],
   ),
   ...covering(
-    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md", "docs/reference/sql-syntax.md", "examples/orders"],
+    [
+      "docs/start",
+      "docs/develop",
+      "docs/operate",
+      "docs/reference/command-line.md",
+      "docs/reference/sql-syntax.md",
+      "examples/orders",
+    ],
     [
       {
         name: "manual",
