@@ -16,7 +16,7 @@ export function listMetrics(): { name: string; type: string; help: string }[] {
   const ofServers = page.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$/gm);
   return [
     ...definedMetrics.values(),
-    ...ofServers.map(([, name = "", help = "", type = ""]) => ({ name, type, help })),
+    ...Array.from(ofServers, ([, name = "", help = "", type = ""]) => ({ name, type, help })),
   ];
 }
 
