@@ -12,3 +12,6 @@ export interface DiskLatency {
   readonly isDelayed: boolean;
   readonly isHanging: boolean;
 }
+
+/** An append or a small sync that takes this long is slow. */
+export const slowDiskCallMs = 200;

@@ -13,7 +13,7 @@ export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
 export { compatibilityKey, isReleaseUpTo, parseRelease, type Release, releases } from "./compat/release.ts";
 export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";
-export type { DiskLatency } from "./disk-latency.ts";
+export { type DiskLatency, slowDiskCallMs } from "./disk-latency.ts";
 export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";
 export {
   completed,

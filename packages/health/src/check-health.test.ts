@@ -152,16 +152,27 @@ test("a full disk with partitions below two segments gets a retention that frees
   assert.match(findingFor(900)?.advice ?? "", /only whole segments.*samsa delete-records/);
 });
 
-test("a slow disk is one finding with its node, directory and latency, which explains the missing in-sync replica", () => {
-  const disk = { path: "/d", writeMs: 900, syncMs: 1, unsyncedBytes: 0, isDelayed: true, isHanging: false };
-  const findingsWith = (slowMs: number | null) => {
-    const state = withPartition([1, 2, 3], [1, 2], 2);
-    const health = { disks: [], certificates: [], remoteStorage: null, diskLatencies: [{ ...disk, slowMs }] };
-    const brokers = state.brokers.map((broker) => (broker.id === 3 ? { ...broker, health } : broker));
-    return checkHealth({ ...state, brokers })
-      .map(({ code, cause }) => `${code}: ${cause}`)
-      .join("\n");
-  };
-  assert.match(findingsWith(900), /^disk-slow: The disk of \/d on node 3 is slow.* 900 ms.*1 of its 1 partitions.$/);
-  assert.match(findingsWith(null), /^replicas-out-of-sync: .*$/);
+function findingsWithSlowDisk(writeMs: number, inSyncReplicas: number[]): string {
+  const disk = { path: "/d", writeMs, syncMs: 900, slowMs: 900, unsyncedBytes: 0, isDelayed: true, isHanging: false };
+  const state = withPartition([1, 2, 3], inSyncReplicas, 2);
+  const health = { disks: [], certificates: [], remoteStorage: null, diskLatencies: [disk] };
+  const brokers = state.brokers.map((broker) => (broker.id === 3 ? { ...broker, health } : broker));
+  return checkHealth({ ...state, brokers })
+    .map(({ severity, code, cause }) => `${severity} ${code}: ${cause}`)
+    .join("\n");
+}
+
+test("a slow disk is a warning with its node, directory and latency, and a notice if only its syncs are slow", () => {
+  assert.match(
+    findingsWithSlowDisk(900, [1, 2, 3]),
+    /^warning disk-slow: The disk of \/d on node 3 is slow.* 900 ms.$/,
+  );
+  assert.match(findingsWithSlowDisk(1, [1, 2, 3]), /^notice disk-slow: .*$/);
+});
+
+test("a slow disk does not hide that its replica is out of sync", () => {
+  assert.match(
+    findingsWithSlowDisk(900, [1]),
+    /critical replicas-out-of-sync: Node 3.*disk-slow.*1 of its 1 partitions/s,
+  );
 });

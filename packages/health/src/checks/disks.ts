@@ -1,6 +1,6 @@
 /** Log directories that have failed, are slow or full, or will be full soon. */
 import type { DiskHealth } from "@samsa/client/connections";
-import { type DiskLatency, isDiskSpaceLow, readableDuration, readableSize } from "@samsa/env";
+import { type DiskLatency, isDiskSpaceLow, readableDuration, readableSize, slowDiskCallMs } from "@samsa/env";
 import type { ClusterState, LogDirectoryDescription } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { topicNamesOfPartitions } from "./formatting.ts";
@@ -30,13 +30,6 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
         health?.disks.some(({ state }) => state === "full") === true ||
         logDirectories.get(id)?.some(({ error }) => error !== undefined) === true,
     )
-    .map(({ id }) => id);
-}
-
-/** A slow disk explains lagging replicas, too. */
-export function brokersWithSlowDisks({ brokers }: ClusterState): number[] {
-  return brokers
-    .filter(({ health }) => health?.diskLatencies?.some(({ slowMs }) => slowMs !== null))
     .map(({ id }) => id);
 }
 
@@ -78,8 +71,10 @@ function slowDisk(state: ClusterState, id: number, disk: DiskLatency, replicas: 
   const condition = disk.isDelayed
     ? "is slow: a write or sync takes"
     : "was slow within the last minute: a write or sync took";
+  // Producers do not wait for syncs, which any other program on the machine can delay.
+  const severity = disk.writeMs >= slowDiskCallMs ? "warning" : "notice";
   return [
-    createFinding("disk-slow", "warning", {
+    createFinding("disk-slow", severity, {
       cause: `The disk of ${disk.path} on node ${id} ${condition} ${disk.slowMs} ms.${effect}`,
       advice:
         "Check the disk, its limits of IOPS and throughput, and other programs that use it. The node recovers by itself when the disk has been fast for a minute.",

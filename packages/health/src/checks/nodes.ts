@@ -3,7 +3,6 @@
 import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
 import type { BrokerState, ClusterState, QuorumDescription, QuorumReplica } from "../state/cluster-state.ts";
-import { brokersWithSlowDisks } from "./disks.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, topicNamesOfPartitions } from "./formatting.ts";
 import { brokerReplacementObstacles } from "./replacement.ts";
@@ -16,8 +15,7 @@ export function checkNodesAndQuorum(state: ClusterState): HealthFinding[] {
   const { quorum } = state;
   const down = state.brokers.filter(({ status }) => status !== "up").map((broker) => nodeDown(state, broker));
   if (KafkaError.is(quorum)) return quorum.retriable ? [noQuorum(state), ...down] : down;
-  const explained = [...downBrokerIds(state), ...brokersWithSlowDisks(state)];
-  const running = quorum.voters.filter(({ id }) => !explained.includes(id));
+  const running = quorum.voters.filter(({ id }) => !downBrokerIds(state).includes(id));
   const behind = running.filter((voter) => quorumLagMs(quorum, voter) > voterLagMsMax);
   return [...down, ...behind.map((voter) => voterBehind(quorum, voter))];
 }

@@ -1,6 +1,6 @@
 /** Partitions whose replicas are offline or out of sync on running brokers, and topics with too few replicas. */
 import type { ClusterState, PartitionState } from "../state/cluster-state.ts";
-import { brokersWithFailedDisks, brokersWithSlowDisks } from "./disks.ts";
+import { brokersWithFailedDisks } from "./disks.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNameList, formatPartitionSummary, topicNamesOfPartitions } from "./formatting.ts";
 import { describeReplicaLossImpact, downBrokerIds } from "./replicas.ts";
@@ -31,7 +31,7 @@ function offline(state: ClusterState): HealthFinding[] {
 
 function outOfSync(state: ClusterState): HealthFinding[] {
   const down = downBrokerIds(state);
-  const explained = [...down, ...brokersWithFailedDisks(state), ...brokersWithSlowDisks(state)];
+  const explained = [...down, ...brokersWithFailedDisks(state)];
   const adding = new Map(state.reassignments?.map((each) => [`${each.topic}-${each.partition}`, each.adding]));
   const isBehind = (id: number, { topic, partition, leader, replicas, inSyncReplicas }: PartitionState) =>
     leader >= 0 &&
