@@ -38,3 +38,12 @@ test("a late event loop or a bulk load does not make a disk slow", () => {
   assert.strictEqual(monitoredDisk()(100, 500, { lateMs: 100 }), null);
   assert.strictEqual(monitoredDisk()(100, 500, { bytes: 150e6 }), null);
 });
+
+test("a slow disk becomes fast again although a bulk load delays some calls", () => {
+  const pass = monitoredDisk();
+  const bulk = { bytes: 150e6 };
+  assert.deepStrictEqual(
+    [pass(20, 300), pass(40, 5, bulk), pass(5, 300, bulk), pass(20, 5, bulk)],
+    [300, 300, 300, null],
+  );
+});

@@ -4,11 +4,10 @@
  *
  * Invariant: a second does not count as slow if the node's own load or a late event loop explains its latency.
  */
-import type { DiskLatency, World } from "@samsa/env";
+import { type DiskLatency, slowDiskCallMs, type World } from "@samsa/env";
 import type { DirectoryPacing } from "./directory-pacing.ts";
 
 export const latencyCheckIntervalMs = 1000;
-const slowCallMs = 200;
 const slowChecksMin = 20;
 const fastChecksMin = 60;
 /** A disk that takes this much is loaded, not slow. The rate is averaged over `rateChecks`. */
@@ -52,11 +51,12 @@ export class DiskLatencyMonitor {
     const writeMs = this.#latencyMs("writes");
     const syncMs = this.#latencyMs("checkpoints") / syncsPerCheckpoint;
     const latencyMs = Math.max(writeMs, syncMs);
-    const isDelayed = latencyMs >= slowCallMs;
+    const isDelayed = latencyMs >= slowDiskCallMs;
     if (isDelayed) pace.busyFor(2 * latencyCheckIntervalMs);
-    const isExplained = latencyMs - loopDelayMs < slowCallMs || this.#bytesPerSecond >= loadedBytesPerSecond;
+    const isExplained = latencyMs - loopDelayMs < slowDiskCallMs || this.#bytesPerSecond >= loadedBytesPerSecond;
     this.#slowChecks = isDelayed ? Math.max(0, this.#slowChecks + (isExplained ? -1 : 1)) : 0;
-    this.#fastChecks = isDelayed ? 0 : this.#fastChecks + 1;
+    if (!isDelayed) this.#fastChecks++;
+    else if (!isExplained) this.#fastChecks = 0;
     const { path } = this.current;
     const { unsyncedBytes } = writeback;
     const isHanging = pace.writes.stalledMs - (this.current.isHanging ? 0 : loopDelayMs) >= hangingMs;
