@@ -331,8 +331,13 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
   }
 
   handOverLeadership(): void {
-    const { role, history } = this.#state;
-    if (role.name !== "leader" || this.isStopping || latestVoterSet(history).length < 3) return;
+    const quorum = this.describeQuorum();
+    if (quorum === undefined || this.isStopping) return;
+    const sinceMs = this.#now() - this.#state.timings.fetchTimeoutMs;
+    const others = quorum.voters.filter(
+      ({ replicaId, lastFetchTimestampMs }) => replicaId !== quorum.leaderId && lastFetchTimestampMs >= sinceMs,
+    );
+    if (2 * others.length <= quorum.voters.length) return;
     void this.inTurn(() => this.apply({ type: "resign" })).catch(() => {});
   }
 

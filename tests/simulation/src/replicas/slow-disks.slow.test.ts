@@ -10,6 +10,7 @@ interface Stage {
   readonly cluster: SimulatedCluster;
   /** The active controller comes first. */
   readonly ids: readonly [number, number, number];
+  controllerEpoch(): Promise<number>;
   setLatency(id: number, latencyMs: number): void;
   /** Writes to all partitions each second. Resolves with the duration of the last write. */
   load(seconds: number): Promise<number>;
@@ -17,7 +18,7 @@ interface Stage {
   inSync(topic?: string, observer?: number): Set<number>;
 }
 
-function withCluster(work: (stage: Stage) => Promise<void>, { hasBalancer = true } = {}): Promise<void> {
+function withCluster(work: (stage: Stage) => Promise<void>, { hasBalancer = true, replicas = 3 } = {}): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
   const cluster = new SimulatedCluster(simulation, { nodes: 3, settings: { "samsa.disk.reserve.bytes": "0" } });
   const world = simulation.world("client");
@@ -44,7 +45,7 @@ function withCluster(work: (stage: Stage) => Promise<void>, { hasBalancer = true
     const admin = kafka.admin();
     await admin.configs.alter([{ type: "broker", name: "", set: { "samsa.balancer.enable": String(hasBalancer) } }]);
     await admin.topics.create([
-      { name: "t", partitions: 3, replicationFactor: 3, configs: { "min.insync.replicas": "2" } },
+      { name: "t", partitions: 3, replicationFactor: replicas, configs: { "min.insync.replicas": `${replicas - 1}` } },
       { name: "strict", partitions: 1, replicationFactor: 3, configs: { "min.insync.replicas": "3" } },
     ]);
     await load(2);
@@ -54,7 +55,8 @@ function withCluster(work: (stage: Stage) => Promise<void>, { hasBalancer = true
       const partitions = cluster.inspect(observer)?.image.topics.topic(topic)?.partitions.values() ?? [];
       return new Set([...partitions].flatMap(({ isr }) => isr));
     };
-    await work({ cluster, ids, setLatency, load, inSync });
+    const controllerEpoch = async (): Promise<number> => (await admin.cluster.quorum()).leaderEpoch;
+    await work({ cluster, ids, controllerEpoch, setLatency, load, inSync });
     for await (const { value } of kafka.consumer({ topics: "t", from: "earliest", until: "end", value: text }))
       unread.delete(value ?? "");
     assert.deepEqual(unread, new Set());
@@ -102,6 +104,28 @@ test("a node that has stepped aside returns when another replica fails", () =>
     cluster.kill(ids[2]);
     await load(30);
     assert.deepEqual(inSync("t", ids[0]), new Set(ids.slice(0, 2)));
+  }));
+
+test("a slow replica of two stays in sync, so a power failure of the other loses no record", () =>
+  withCluster(
+    async ({ cluster, ids, setLatency, load }) => {
+      setLatency(ids[1], 250);
+      await load(40);
+      setLatency(ids[1], 1);
+      cluster.losePower(ids[2]);
+      await cluster.start([ids[2]]);
+      await load(5);
+    },
+    { replicas: 2 },
+  ));
+
+test("an active controller with a slow disk keeps leading while another voter is down", () =>
+  withCluster(async ({ cluster, ids, setLatency, load, controllerEpoch }) => {
+    await cluster.stop(ids[1]);
+    const before = await controllerEpoch();
+    setLatency(ids[0], 400);
+    await load(45);
+    assert.equal(await controllerEpoch(), before);
   }));
 
 test("a node that restarts while it is aside returns", () =>

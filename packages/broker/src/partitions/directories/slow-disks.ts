@@ -21,6 +21,8 @@ import type { HostedPartitions } from "../partitions.ts";
 import type { ReplicaDirectory, ReplicaDirectoryReporter } from "./replica-directories.ts";
 
 const healthApi = { request: describeServersRequest, response: describeServersResponse, highestVersion: 0 };
+/** A single in-sync replica would lose acknowledged records in a power failure, and be offline in a restart. */
+const remainingReplicasMin = 2;
 
 export interface SlowDiskFailoverOptions {
   readonly config: NodeConfig;
@@ -143,6 +145,8 @@ export class SlowDiskFailover {
   #isSpare({ topic, index, log }: HostedPartition, { isr, addingReplicas }: PartitionImage): boolean {
     const { partitions, config } = this.#options;
     if (partitions.store.targetOf(topic, index) !== undefined || addingReplicas.includes(config.nodeId)) return false;
-    return isr.filter((id) => id !== config.nodeId).length >= log.config.minInSyncReplicas;
+    return (
+      isr.filter((id) => id !== config.nodeId).length >= Math.max(remainingReplicasMin, log.config.minInSyncReplicas)
+    );
   }
 }
