@@ -17,6 +17,7 @@ const throwing: ReadonlySet<string> = new Set([
   "fencedWriter",
   "limitedProducer",
   "consumerContext",
+  "closeAfterHandlers",
   "groupMember",
   "statistics",
   "batches",
