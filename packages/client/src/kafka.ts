@@ -87,6 +87,7 @@ export class Kafka {
   #deadLetters: DeadLetterWriter | undefined;
   /** Resolves when the producers that earlier calls of `close` have closed are flushed. */
   #flushing: Promise<unknown> | undefined;
+  #isStoppingConsumers = false;
 
   /** Does not connect yet. Throws KafkaError if an option or an address is invalid. */
   constructor(options: KafkaOptions) {
@@ -190,6 +191,7 @@ export class Kafka {
       settings,
       timeoutMs,
       deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record, settings.group),
+      isClosingOthers: () => this.#isStoppingConsumers && this.#parts.size > 0,
       closed: (part: Part) => {
         this.#consumers.delete(part);
         this.#parts.delete(part);
@@ -372,7 +374,9 @@ export class Kafka {
     };
     // A running job may read from a consumer.
     if (this.#workers.size > 0) await this.#stopWorkers(deadline);
+    this.#isStoppingConsumers = true;
     const closed = this.#consumers.size > 0 ? await closeAll(this.#consumers) : [];
+    this.#isStoppingConsumers = false;
     // Queues add their own grace period.
     if (this.#queues.size > 0) closed.push(...(await closeAll(this.#queues, 0)));
     const earlier = this.#flushing;

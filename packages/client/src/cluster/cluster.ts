@@ -76,9 +76,9 @@ export class Cluster {
   readonly activity: ClientActivityRecorder;
   readonly #options: ClusterOptions;
   readonly #source: MetadataSource;
-  /** The addresses for which a warning was already logged. */
   /** Topics that brokers must not create with their defaults. The function is called if a record waits for a missing one. */
   readonly topicCreators: Map<string, () => void> = new Map();
+  /** The addresses for which a warning was already logged. */
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;

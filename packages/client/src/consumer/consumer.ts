@@ -70,6 +70,8 @@ export interface ConsumerContext {
   readonly timeoutMs: number;
   /** Writes a record that cannot be processed to the topic, unchanged except for headers with the reason. */
   readonly deadLetter: (topic: string, record: BadRecord) => Promise<void>;
+  /** Whether the client is closing, and has producers or tables that a handler may still use. */
+  readonly isClosingOthers: () => boolean;
   readonly closed: (consumer: Consumer<never, never>) => void;
 }
 
@@ -79,6 +81,8 @@ export interface PartitionLag extends TopicPartition {
 }
 
 const closeTimeoutMs = 30_000;
+/** A consumer without a group has nothing to commit, and programs rely on its quick close. */
+const closeWithoutGroupMsMax = 1000;
 
 /** Reads records with `for await`, `run` or `batches`. `kafka.consumer()` creates it. */
 export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, Value>> {
@@ -698,6 +702,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#commits.stop();
     this.#ready.end();
     if (this.#isStarted) await this.#membership.leave(deadline);
+    if (this.#context.settings.group === undefined && this.#context.isClosingOthers()) {
+      const finishing = this.#assigned.inTurn.map(({ progress }) => progress.idle());
+      await deadline.wait(Promise.all(finishing), closeWithoutGroupMsMax);
+    }
     this.#assigned.close();
     this.#callbacks.release();
     this.#positions.close();

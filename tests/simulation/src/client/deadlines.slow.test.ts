@@ -42,6 +42,41 @@ test("kafka.close() lets handlers use queues, tables and transactions, so deploy
     assert.equal((await scene.kafka.queue("deploys").counts()).pending, 100);
   }));
 
+test("kafka.close() lets the handlers and loops of consumers without a group write their results", () =>
+  scene.play(async () => {
+    const kafka = scene.connect({ logger: silentLogger });
+    const mails = kafka.queue("no-group");
+    await mails.add("first");
+    const options = { topics: "orders", from: "earliest" } as const;
+    const started: string[] = [];
+    const closing = Promise.withResolvers<void>();
+    const handle = async (name: string): Promise<void> => {
+      started.push(name);
+      await closing.promise;
+      await sleep(500);
+      await mails.add(name);
+    };
+    const running = kafka.consumer(options).run(() => handle("run"));
+    const looping = Array.fromAsync(kafka.consumer(options), () => handle("loop"));
+    await until("both have a record", () => new Set(started).size === 2);
+    closing.resolve();
+    await Promise.all([kafka.close(), running, looping]);
+    assert.equal((await scene.kafka.queue("no-group").counts()).pending, 1 + started.length);
+  }));
+
+test("a hanging loop without a group delays kafka.close() by a second, and only if the client can write", () =>
+  scene.play(async () => {
+    for (const canWrite of [false, true]) {
+      const kafka = scene.connect({ logger: silentLogger });
+      if (canWrite) kafka.producer();
+      await kafka.consumer({ topics: "orders", from: "earliest" })[Symbol.asyncIterator]().next();
+      const { clock } = kafka.cluster.world;
+      const startMs = clock.monotonicMs();
+      await kafka.close();
+      assert.equal(Math.round((clock.monotonicMs() - startMs) / 1000), canWrite ? 1 : 0);
+    }
+  }));
+
 test("a record whose handler outlasts the timeout of kafka.close() is not skipped", () =>
   scene.play(async () => {
     const kafka = scene.connect({ logger: silentLogger });
