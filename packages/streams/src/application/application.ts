@@ -357,7 +357,9 @@ export class Application implements AsyncDisposable {
     const following = followGlobalTables(kafka, this.#followers, this.#globalTables, this.#addedPartitions, (error) =>
       handleBadRecord(error, settings.onBadRecord, { logger, send: undefined }),
     );
-    await Promise.race([failing.promise, following]);
+    const loading = Promise.race([failing.promise, following]);
+    const deadline = new Deadline(kafka.cluster.world.clock, Number.POSITIVE_INFINITY, settings.signal);
+    await deadline.within(loading, "the global tables did not load");
     this.#failStart = undefined;
     this.#instance.start(this.#group);
   }

@@ -46,6 +46,8 @@ export interface RunOptions extends KafkaOptions {
   readonly movedStores?: "refuse" | "reset" | "begin-anew";
   /** How long `run` waits for the topics that the application reads; 30 seconds by default. */
   readonly startTimeoutMs?: number;
+  /** Aborts the start: `run` closes what it has opened, and rejects. It has no effect once `run` has resolved. */
+  readonly signal?: AbortSignal;
 }
 
 export interface InternalRunOptions extends RunOptions {

@@ -431,6 +431,28 @@ test("a streams application with an invalid configuration is rejected at the sta
   await assert.rejects(start("no id", counting("a")), /"no id" is not valid in a topic name/);
 });
 
+test("a signal ends the start of a streams application, but not a started one", async () => {
+  const aborted = { code: "ABORTED" };
+  await assert.rejects(start("signal", counting("signal"), { signal: AbortSignal.timeout(100) }), aborted);
+  await createTopics("signal", 1);
+  await assert.rejects(start("signal", counting("signal"), { signal: AbortSignal.abort() }), aborted);
+
+  await send("signal-in", "a");
+  const loading = new AbortController();
+  const builder = counting("signal");
+  const prepare = (): Promise<void> => new Promise(() => loading.abort());
+  await createTopics("signal-global", 1);
+  await kafka.producer().send("signal-global-in", { key: "a", value: "1" });
+  builder.globalTable("signal-global-in", { key: text, value: { ...text, prepare } });
+  await assert.rejects(start("signal", builder, { signal: loading.signal }), aborted);
+
+  const late = new AbortController();
+  await using application = await start("signal", counting("signal"), { signal: late.signal });
+  late.abort();
+  await application.running();
+  await kafka.admin().groups.caughtUp("signal");
+});
+
 test("a streams application can skip the existing input records at its first start", async () => {
   await createTopics("late", 1);
   await send("late-in", "old");

@@ -48,14 +48,15 @@ export async function runWithStateStorage(
       "BAD_OPTION",
       `the step ${decider.name} processes commands, which requires { guarantee: "exactly-once" }`,
     );
-  const { applicationId, stateDirectory, startTimeoutMs } = settings;
+  const { applicationId, stateDirectory, startTimeoutMs, signal } = settings;
   const logger = loggerFromOptions(settings);
   const kafka = new Kafka({ clientId: applicationId, ...pickKafkaOptions(settings) });
   const directory = `${stateDirectory}/${applicationId}`;
   try {
     const { world } = kafka.cluster;
-    const deadline = new Deadline(world.clock, startTimeoutMs);
-    await createTopics(kafka, topology, startTimeoutMs);
+    const deadline = new Deadline(world.clock, startTimeoutMs, signal);
+    deadline.check();
+    await createTopics(kafka, topology, deadline);
     const topics = await checkTopics(kafka, topology, settings, deadline);
     if (kept === undefined)
       await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
@@ -84,9 +85,9 @@ export async function runWithStateStorage(
   }
 }
 
-async function createTopics(kafka: Kafka, { topicsToCreate }: Topology, timeoutMs: number): Promise<void> {
+async function createTopics(kafka: Kafka, { topicsToCreate }: Topology, deadline: Deadline): Promise<void> {
   if (topicsToCreate.length === 0) return;
-  for (const { error } of await kafka.admin().topics.create(topicsToCreate, { timeoutMs }))
+  for (const { error } of await kafka.admin().topics.create(topicsToCreate, deadline.remaining))
     if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
 }
 

@@ -131,6 +131,24 @@ test("another applicationId is refused if it would repeat commands or start with
   assert.equal(await sumAfter("moved", { options, version: 1 }, [1]), 6);
 });
 
+test("a decider whose first transaction was aborted starts again, and executes its command", async (t) => {
+  const partitions = [{ topic: "aborted-events", partition: 0 }];
+  const isWritten = async (): Promise<void> =>
+    assert.ok((await kafka.admin().records.offsets(partitions, "latest"))[0]?.offset);
+  const release = (hasBug: boolean): Release => ({
+    project: ({ states }) =>
+      states.toStream().forEach(async () => {
+        await t.waitFor(isWritten, { timeout: 30_000 });
+        if (hasBug) throw new Error("a bug");
+      }),
+  });
+  await createTopics({ "aborted-commands": 1 });
+  await kafka.producer().send("aborted-commands", { key: "a", value: "[5]" });
+  const failing = deploy("aborted", release(true)).then(({ application }) => application.ended);
+  await assert.rejects(failing, /a bug/);
+  assert.equal(await sumAfter("aborted", release(false), [1]), 6);
+});
+
 test("a decider whose offsets and commands have expired executes the commands that came later", async () => {
   await sumAfter("expired", {}, [5]);
   await deleteRecords("expired-commands");
