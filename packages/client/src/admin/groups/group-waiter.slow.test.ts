@@ -64,3 +64,16 @@ test("caughtUp waits for the jobs of a queue", async () => {
   await kafka.admin().groups.caughtUp("mails", { onProgress: () => release.resolve() });
   assert.equal(count, 1);
 });
+
+test("a timeout of caughtUp during a rebalance names it as the cause", async (t) => {
+  const { groups } = kafka.admin();
+  const options = { group: "moving", topics: "orders", from: "earliest", assignors: ["range"] } as const;
+  await using first = kafka.consumer(options);
+  await using second = kafka.consumer(options);
+  for await (const _unfinished of first) {
+    void second.run(() => {});
+    const waiting = (): Promise<void> => groups.caughtUp("moving", { timeoutMs: 500 });
+    await t.waitFor(() => assert.rejects(waiting, /the group is rebalancing/), { timeout: 15_000 });
+    break;
+  }
+});

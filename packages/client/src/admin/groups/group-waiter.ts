@@ -79,6 +79,9 @@ export class GroupWaiter {
     this.#reason = group === undefined ? "the group does not exist" : "the group reads no topic";
     if (group === undefined) return [];
     this.#type = group.type;
+    // A classic group shows no subscriptions until all members have joined, or their sessions have expired.
+    if ("state" in group && group.state.endsWith("Rebalance"))
+      this.#reason = "the group is rebalancing, which waits for members that are busy or were killed";
     const isIdle = group.members.length === 0 && group.topics.length === 0;
     const topics = isIdle ? (await this.#committed()).map(({ topic }) => topic) : group.topics;
     if (topics.length > 0) this.#reason = undefined;
