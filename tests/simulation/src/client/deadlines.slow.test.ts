@@ -57,7 +57,9 @@ test("kafka.close() lets the handlers and loops of consumers without a group wri
       await mails.add(name);
     };
     const running = kafka.consumer(options).run(() => handle("run"));
-    const looping = Array.fromAsync(kafka.consumer(options), () => handle("loop"));
+    const looping = (async (): Promise<void> => {
+      for await (const _record of kafka.consumer(options)) await handle("loop");
+    })();
     await until("both have a record", () => new Set(started).size === 2);
     closing.resolve();
     await Promise.all([kafka.close(), running, looping]);

@@ -72,8 +72,10 @@ test("a timeout of caughtUp during a rebalance names it as the cause", async (t)
   await using second = kafka.consumer(options);
   for await (const _unfinished of first) {
     void second.run(() => {});
-    const waiting = (): Promise<void> => groups.caughtUp("moving", { timeoutMs: 500 });
-    await t.waitFor(() => assert.rejects(waiting, /the group is rebalancing/), { timeout: 15_000 });
+    await t.waitFor(async () => assert.equal((await groups.describe(["moving"]))[0]?.state, "PreparingRebalance"), {
+      timeout: 30_000,
+    });
+    await assert.rejects(groups.caughtUp("moving", { timeoutMs: 2000 }), /the group is rebalancing/);
     break;
   }
 });
