@@ -80,6 +80,7 @@ const consoleInputs: Readonly<Record<string, object>> = {
   produceRecord: { value: "" },
   readNewestRows: { isLatest: false },
   changeSetting: { value: "123456789" },
+  removeDeadJob: { id: "0-0", action: "discard" },
 };
 const statements = [
   ...["SHOW STREAMS EXTENDED", "SHOW CONNECTORS", "DESCRIBE CONNECTOR `out`", "DROP CONNECTOR `out`"],
