@@ -42,6 +42,26 @@ export interface AclOptions extends AclResourceOptions {
 export type AclEntry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
 export type AclBinding = AclResource & AclEntry;
 
+export interface OwnerOptions extends AclOptions {
+  readonly owner?: readonly string[];
+  readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
+}
+
+/** Replaces `--owner` with all operations on the topics, groups and transactional ids that have its prefixes. */
+export function expandOwnerOption<Options extends OwnerOptions>(options: Options): Options {
+  const { owner, resourcePatternType = "prefixed" } = options;
+  if (owner === undefined) return options;
+  const hasOperations = (options.operation ?? options.producer ?? options.consumer) !== undefined;
+  if (hasOperations || aclResourcesFromOptions(options).length > 0 || resourcePatternType !== "prefixed")
+    throw new StartError("--owner implies the resources and the operations. Use a second command for other ACLs.");
+  if (options.allowPrincipal === undefined || options.denyPrincipal !== undefined)
+    throw new StartError("--owner requires --allow User:name, and cannot be combined with --deny.");
+  const invalid = owner.find((prefix) => !/^[\w.-]+$/.test(prefix.trim()));
+  if (invalid !== undefined)
+    throw new StartError(`--owner needs the start of topic names, such as "shop.", but got "${invalid}".`);
+  return { ...options, topic: owner, group: owner, transactionalId: owner, resourcePatternType };
+}
+
 export function aclResourcesFromOptions(options: AclResourceOptions): AclResource[] {
   const named = (resourceType: ResourceType, names: readonly string[] = []) =>
     names.map((name) => ({ resourceType, resourceName: name.trim() }));

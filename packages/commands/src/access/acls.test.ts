@@ -127,3 +127,25 @@ test("samsa acls rejects invalid arguments with a one-line error", async () => {
     assert(stderr.includes(sentence), `${line}: ${stderr}`);
   }
 });
+
+test("samsa acls add and remove with --owner change three prefixed ACLs", async () => {
+  const owner = ["--allow", "User:team", "--owner", "team."];
+  assert.equal((await acls("add", ...owner)).code, 0);
+  assert.deepEqual(await rules("--principal", "User:team", "--resource-pattern-type", "prefixed"), [
+    "ALLOW User:team ALL GROUP team.",
+    "ALLOW User:team ALL TOPIC team.",
+    "ALLOW User:team ALL TRANSACTIONAL_ID team.",
+  ]);
+  assert.equal((await acls("remove", "--force", ...owner)).output, "Removed 3 rules.\n");
+});
+
+test("--owner refuses wildcards, other resources and a missing user", async () => {
+  await assertOutput("add --allow User:team --owner team.*", "needs the start of topic names");
+  await assertOutput("add --allow User:team --owner team. --topic other", "implies the resources");
+  await assertOutput("remove --force --owner team.", "requires --allow");
+});
+
+test("samsa acls add warns of a principal that is no user", async () => {
+  await assertOutput("add --dry-run --allow Group:team --topic a", "Group:team matches nobody");
+  await assertOutput("add --dry-run --allow user:team --topic a", "user:team matches nobody");
+});

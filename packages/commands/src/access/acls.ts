@@ -17,16 +17,16 @@ import type { Terminal } from "../terminal/terminal.ts";
 import {
   type Acl,
   type AclBinding,
-  type AclOptions,
   aclBindingsFromOptions,
   aclResourcesFromOptions,
+  expandOwnerOption,
+  type OwnerOptions,
   parsePrincipal,
 } from "./acl-options.ts";
 import { explainAcls } from "./acls-explain.ts";
 import { formatAclTable } from "./acls-table.ts";
 
-interface AclsOptions extends ClusterOptions, AclOptions, DryRunOptions {
-  readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
+interface AclsOptions extends ClusterOptions, OwnerOptions, DryRunOptions {
   readonly principal?: readonly string[];
   readonly host?: string;
   readonly force?: true;
@@ -57,6 +57,11 @@ const entryOptions = (): Option[] => [
   option("--operation <name>", "Read, Write, Describe …; all by default", collectRepeatedOption),
   option("--producer", "the operations of a producer on its --topic and --transactional-id"),
   option("--consumer", "the operations of a consumer on its --topic and --group"),
+  option(
+    "--owner <prefix>",
+    "all operations on the topics, groups and transactional ids with this prefix",
+    collectRepeatedOption,
+  ),
   option("--idempotent", "with --producer: required by brokers before Kafka 2.8"),
 ];
 
@@ -64,7 +69,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   const onAcls =
     (work: typeof list) =>
     (_: unknown, options: AclsOptions): Promise<void> =>
-      withAdmin(options, ({ acls }) => work(terminal, acls, options));
+      withAdmin(options, ({ acls }) => work(terminal, acls, expandOwnerOption(options)));
   const listing = {
     options: [...resourceOptions(), option("--principal <user>", "only ACLs of this principal", collectRepeatedOption)],
     run: onAcls(list),
@@ -149,6 +154,11 @@ async function add(terminal: Terminal, acls: Admin["acls"], options: AclsOptions
     throw new StartError(`--resource-pattern-type ${type} only works for searching; a new ACL is literal or prefixed.`);
   const rules = requestedRules(terminal, options);
   if (rules.length === 0) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
+  for (const principal of new Set(rules.map((rule) => rule.principal)))
+    if (!principal.startsWith("User:"))
+      terminal.writeMessage(
+        `Warning: ${principal} matches nobody in Samsa, where each principal starts with "User:". Add the ACLs for each user.`,
+      );
   const patternType = type === "literal" ? "LITERAL" : "PREFIXED";
   const added = rules.map(
     (rule): Acl => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType }),
