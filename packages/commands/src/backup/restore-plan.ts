@@ -45,6 +45,8 @@ export const schemasTopic = "_schemas";
 const pinnedKeys = [
   ...["cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms"],
   ...["max.message.bytes", "message.timestamp.type", "min.insync.replicas"],
+  ...["message.timestamp.before.max.ms", "message.timestamp.after.max.ms", "max.compaction.lag.ms"],
+  ...["compression.type", "compression.gzip.level", "compression.lz4.level", "compression.zstd.level"],
 ];
 export const remoteStorageKey = /^(?:remote|local\.retention)\./;
 

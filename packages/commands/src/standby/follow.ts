@@ -9,12 +9,16 @@ import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { Follower, type Round, takenNamesProblem } from "./follower.ts";
 import { type Link, problemOf, type StandbyOptions, storeStates } from "./link.ts";
+import { findGrownTopics } from "./source-producers.ts";
+import { compareBrokerSettings, differingSettingsNote } from "./source-settings.ts";
 
 const roundMs = 1000;
 /** The interval of reports, and of copying settings. */
 const reportMs = 10_000;
 const reportedProblemsMax = 5;
 const problemLengthMax = 1000;
+/** A report is the value of a setting, which has at most 32 KB. */
+const reportedTopicsMax = 50;
 
 /** Resolves when `stopped` does. It may be stopped at any point, because all its state is in the standby. */
 export async function follow(
@@ -45,10 +49,12 @@ export async function follow(
     });
     const settings = repeat(reportMs, async () => {
       // The rounds report a cluster that cannot be reached.
-      const problems = await follower
-        .copySettings()
-        .catch((error: unknown) => (KafkaError.is(error) ? [] : [problemOf(error)]));
-      if (!signal.aborted) problems.forEach(link.warnOnce);
+      const steps = [() => follower.copySettings(), () => compareBrokerSettings(link).then(differingSettingsNote)];
+      for (const step of steps) {
+        const problems = await step().catch((error: unknown) => (KafkaError.is(error) ? [] : [problemOf(error)]));
+        if (signal.aborted) break;
+        problems.forEach(link.warnOnce);
+      }
       return false;
     });
     await Promise.all([rounds, settings]);
@@ -68,6 +74,7 @@ class Progress {
   readonly #id: string;
   #lastComplete: Round | undefined;
   #last: Round | undefined;
+  #grownTopics: readonly string[] = [];
   #bytes = 0;
   #reportedMs = Number.NEGATIVE_INFINITY;
   #storedMs: number | undefined;
@@ -76,7 +83,8 @@ class Progress {
     this.#terminal = terminal;
     this.#link = link;
     this.#options = options;
-    this.#id = crc32c(Buffer.from(JSON.stringify([options.from, link.selection.toSorted()]))).toString(16);
+    const { from, topics = [], exclude = [] } = link.options;
+    this.#id = crc32c(Buffer.from(JSON.stringify([from, topics.toSorted(), ...exclude.toSorted()]))).toString(16);
   }
 
   /** `round` is the reason if the round has failed. */
@@ -91,7 +99,10 @@ class Progress {
       if (round.isComplete) this.#lastComplete = round;
       for (const stop of stopped.values())
         link.warnOnce(`${stop.stopped} Its copy is kept, but not continued. Deleting the copy starts it again.`);
-      if (followed.length === 0 && hasPromoted) link.warnOnce("All topics are promoted. The follower can be stopped.");
+      if (round.isComplete && followed.length === 0 && hasPromoted)
+        link.warnOnce(
+          "All topics are promoted. The follower can be stopped. Until then it reports records that arrive in the source.",
+        );
       problems.push(...takenNamesProblem(round.topics));
       if (round.activeGroups.length > 0)
         problems.push(
@@ -104,6 +115,13 @@ class Progress {
     const elapsedMs = link.clock.monotonicMs() - this.#reportedMs;
     if (!isUrgent && elapsedMs < reportMs) return;
     this.#reportedMs = link.clock.monotonicMs();
+    const before = this.#grownTopics;
+    if (typeof round !== "string" && round.topics.unavailable.length === 0)
+      this.#grownTopics = await findGrownTopics(link, round.topics.promoted, before).catch(() => before);
+    if (this.#grownTopics.length > 0)
+      problems.unshift(
+        `These promoted topics have newer records in the source, which are not copied: ${formatTruncatedList(this.#grownTopics)}. Move their producers.`,
+      );
     const shown = [...new Set(problems)].slice(0, reportedProblemsMax).map((text) => text.slice(0, problemLengthMax));
     await this.#store(shown).catch((error: unknown) =>
       shown.push(`The progress cannot be stored. ${problemOf(error)}`),
@@ -114,7 +132,9 @@ class Progress {
   async #store(problems: readonly string[]): Promise<void> {
     const link = this.#link;
     const { standbyTopics, followerReports, topics } = await link.standby.exportMetadata("any");
-    if (![...standbyTopics.values()].some(({ source }) => source !== undefined)) return;
+    const stored = followerReports.find(({ id }) => id === this.#id);
+    const isFollowing = [...standbyTopics.values()].some(({ source }) => source !== undefined);
+    if (!isFollowing && this.#grownTopics.length === 0 && !stored?.grownTopics.length) return;
     const ids = new Set(topics.map(({ id }) => id));
     const complete = this.#lastComplete?.topics.followed.filter(({ copy }) => ids.has(copy.id)) ?? [];
     const completeNames = new Set(complete.map(({ name }) => name));
@@ -129,14 +149,15 @@ class Progress {
     }
     // In this order, so that no topic ever names a time that it has not reached.
     requireAllSucceeded(await storeStates(link.standby, stops));
-    const storedMs = followerReports.find(({ id }) => id === this.#id)?.completeMs;
-    this.#storedMs = Math.max(storedMs ?? 0, this.#lastComplete?.startedMs ?? 0) || undefined;
+    this.#storedMs = Math.max(stored?.completeMs ?? 0, this.#lastComplete?.startedMs ?? 0) || undefined;
     const report: Omit<FollowerReport, "id"> = {
       from: this.#options.from ?? "",
       reportedMs: link.nowMs(),
       completeMs: this.#storedMs,
       recordsBehind: this.#last?.recordsBehind ?? 0,
       problems,
+      grownTopics: this.#grownTopics.slice(0, reportedTopicsMax),
+      excluded: this.#options.exclude ?? [],
     };
     const set = { [followerReportKeyPrefix + this.#id]: JSON.stringify(report) };
     requireAllSucceeded(await link.standby.admin.configs.alter([{ type: "broker", name: "", set }]));

@@ -6,12 +6,12 @@
  */
 import { formatTopicPartition } from "@samsa/client/internals";
 import { formatTruncatedList } from "../backup/restore-plan.ts";
-import { AccessCopier } from "./copy-access.ts";
-import { type GroupOffsets, readSourceGroups, writeGroups } from "./copy-groups.ts";
-import { RecordCopier } from "./copy-records.ts";
-import { copyTopicSettings, createCopies, type PairedTopics, pairTopics } from "./copy-topics.ts";
+import { AccessCopier } from "./copying/copy-access.ts";
+import { type GroupOffsets, readSourceGroups, writeGroups } from "./copying/copy-groups.ts";
+import { RecordCopier } from "./copying/copy-records.ts";
+import { copyTopicSettings, createCopies, type PairedTopics, pairTopics } from "./copying/copy-topics.ts";
+import type { PartitionCopy } from "./copying/partition-copy.ts";
 import type { Link } from "./link.ts";
-import type { PartitionCopy } from "./partition-copy.ts";
 
 export interface Round {
   readonly startedMs: number;
@@ -56,6 +56,8 @@ export class Follower {
     }
     if (paired.missing.length > 0)
       problems.push(`These topics have no copy yet: ${formatTruncatedList(paired.missing.map(({ name }) => name))}.`);
+    if (paired.unavailable.length > 0)
+      problems.push(`The source does not list these topics now: ${formatTruncatedList(paired.unavailable)}.`);
     if (paired.isCoordinatorOffline) problems.push("A partition of __consumer_offsets has no leader in the source.");
     const copied = await this.#records.copy(paired.followed);
     const stopped = new Map([...paired.stopped, ...copied.stopped]);
@@ -74,7 +76,8 @@ export class Follower {
         }),
       }))
       .filter(({ offsets }) => offsets.length > 0);
-    const hasAllRecords = recordsBehind === 0 && copied.problems.length === 0 && paired.missing.length === 0;
+    const hasAllRecords =
+      recordsBehind === 0 && copied.problems.length === 0 && paired.missing.length + paired.unavailable.length === 0;
     const written = await writeGroups(link, hasAllRecords ? groups : []);
     const all = [...problems, ...copied.problems, ...written.problems];
     return {

@@ -10,6 +10,9 @@ export interface StandbyOptions extends ClusterOptions {
   readonly from?: string;
   readonly fromConfig?: string;
   readonly topics?: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly followed?: true;
+  readonly isPromotion?: true;
   readonly force?: true;
   readonly dryRun?: true;
 }
@@ -29,8 +32,9 @@ export class Link {
   readonly sourceAdmin: Admin;
   readonly standbyAdmin: Admin;
   readonly clock: Clock;
-  /** The names and patterns of --topics; empty for all topics. */
-  readonly selection: readonly string[];
+  readonly options: StandbyOptions;
+  /** When the source first omitted each topic that it still omits, by the monotonic clock. */
+  absentSinceMs: ReadonlyMap<string, number> = new Map();
   readonly #write: (text: string) => void;
   readonly #written = new Set<string>();
 
@@ -42,7 +46,7 @@ export class Link {
     this.sourceAdmin = source.admin(patience);
     this.standbyAdmin = standby.admin(patience);
     this.clock = standby.cluster.world.clock;
-    this.selection = options.topics ?? [];
+    this.options = options;
     this.#write = write;
   }
 

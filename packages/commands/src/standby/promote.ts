@@ -3,8 +3,9 @@
  *
  * Invariant: it can be repeated. A topic gets `promotedMs` last, and is finished only once.
  */
-import { fetchOnce } from "@samsa/client/internals";
-import { readableDuration, sleep } from "@samsa/env";
+import type { TopicPartition } from "@samsa/client";
+import { fetchOnce, formatTopicPartition } from "@samsa/client/internals";
+import { readableDuration } from "@samsa/env";
 import { completeMsOfAll, remappedProducerIdBase } from "@samsa/metadata/configuration";
 import { iterateStoredBatches } from "@samsa/protocol/records";
 import { type BackupClient, requireAllSucceeded } from "../backup/backup-client.ts";
@@ -16,17 +17,18 @@ import { retentionPauseOf, untilAllBrokersHave } from "../backup/restore-topics.
 import { runningConnectorNames } from "../backup/saved-records.ts";
 import { StartError } from "../calling/start-error.ts";
 import { printDryRun } from "../cluster-command/dry-run.ts";
-import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTimestamp } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { writeGroups } from "./copy-groups.ts";
-import { Follower, type Round, takenNamesProblem } from "./follower.ts";
+import { writeGroups } from "./copying/copy-groups.ts";
+import { pairTopics } from "./copying/copy-topics.ts";
+import { lastRounds, refuseOtherSource } from "./last-rounds.ts";
 import { type Link, problemOf, type StandbyOptions, storeStates } from "./link.ts";
+import { matchesAny, monitoringTopics } from "./selection.ts";
+import { endOffsetSums, findRecentProducers, partitionsOf, recentProducersNote } from "./source-producers.ts";
+import { compareBrokerSettings, differingSettingsNote } from "./source-settings.ts";
 
-/** The source must not change for this long. */
-const quietMs = 2000;
-const retryMs = 500;
 const fetchBytes = 1024 * 1024;
 
 /** Without `link`, the promotion is forced. */
@@ -50,15 +52,31 @@ export async function promote(
   const stateOf = ({ name }: TopicMetadata) => target.standbyTopics.get(name) ?? { source: undefined };
   const checked = new Set(last?.topics.followed.map(({ name }) => name));
   const topics = selectRequestedTopics(copies, options.topics ?? []).filter((topic) => {
+    if (matchesAny(options.exclude, topic.name)) return false;
     const { source, promotedMs } = stateOf(topic);
     return source === undefined ? promotedMs === undefined : last === undefined || checked.has(topic.name);
   });
-  if (options.dryRun) {
-    const names = topics.map(({ name }) => name);
-    const changes = names.map((name) => `promote ${name}${link ? ", if its clients in the source have stopped" : ""}`);
-    return printDryRun(terminal, options, { topics: names, isForced: link === undefined }, changes);
-  }
+  const risks = {
+    recentProducers: link ? await findRecentProducers(link, topics).catch(refuse) : [],
+    differingSettings: link ? await compareBrokerSettings(link).catch(refuse) : [],
+  };
   const nowMs = Math.floor(client.cluster.world.clock.nowMs());
+  const warnings = [
+    ...recentProducersNote(risks.recentProducers, nowMs),
+    ...differingSettingsNote(risks.differingSettings),
+  ];
+  if (options.dryRun) {
+    const missing = link ? (await pairTopics(link)).missing : [];
+    const changes = [
+      ...topics.map(({ name }) => `promote ${name}${link ? ", if its clients in the source have stopped" : ""}`),
+      ...missing.map(({ name }) => `copy and promote ${name}, which --followed leaves out`),
+    ];
+    for (const warning of warnings) terminal.writeMessage(warning);
+    const names = [...topics, ...missing].map(({ name }) => name);
+    return printDryRun(terminal, options, { topics: names, isForced: link === undefined, ...risks }, changes);
+  }
+  // An unavailable partition must not stop a forced promotion.
+  const ends = await endOffsetSums(client.admin, topics).catch(() => new Map<string, number>());
   const opened = topics.map(({ id: topicId, name, configs }) => {
     const { retentionMs, resumeMs } = retentionPauseOf({ ...target.topicDefaults, ...configs }, nowMs);
     return { name, topicId, retentionResumeMs: retentionMs < 0 ? 0 : resumeMs };
@@ -76,9 +94,19 @@ export async function promote(
     // A slow follower may have written older offsets before it was fenced.
     const [problem] = link && last ? (await writeGroups(link, last.groups, { evenIfPromoted: true })).problems : [];
     if (problem !== undefined) throw new StartError(problem);
-    abortedTransactions = await abortCopiedTransactions(client, topics);
+    const aborted = await abortCopiedTransactions(client, topics);
+    abortedTransactions = [...new Set(aborted.map(formatTopicPartition))];
     for (const topic of topics) pausedConnectors.push(...(await pauseConnectors(client, topic)));
-    const states = topics.map((topic) => [topic.name, { completeMs: completeMsOf(topic), promotedMs: nowMs }] as const);
+    const states = topics.map((topic) => {
+      const end = ends.get(topic.name);
+      // The source ends each open transaction with a marker, which takes an offset.
+      const sourceEndOffsetSum = end && end + aborted.filter((each) => each.topic === topic.name).length;
+      const promotedFrom = stateOf(topic).source;
+      return [
+        topic.name,
+        { completeMs: completeMsOf(topic), promotedMs: nowMs, promotedFrom, sourceEndOffsetSum },
+      ] as const;
+    });
     requireAllSucceeded(await storeStates(client, states));
   } catch (error) {
     throw new StartError(`${problemOf(error)}\nThe promotion is not finished. Repeat it before clients start.`);
@@ -95,6 +123,7 @@ export async function promote(
     groups: last?.groups.map(({ groupId }) => groupId) ?? null,
     abortedTransactions,
     pausedConnectors,
+    ...risks,
     pausedRetention: opened.filter(({ retentionResumeMs }) => retentionResumeMs > 0).map(({ name }) => name),
   };
   printResult(terminal, options, result, () => {
@@ -112,6 +141,7 @@ export async function promote(
       [result.incompleteTopics, "These topics were stopped or in their first copy, and may lack more"],
       [abortedTransactions, "Open transactions were aborted, so their producers must not commit them in the source"],
       [pausedConnectors, "These connectors are paused. Stop them in the source, then run samsa connect resume NAME"],
+      [namesOf(({ name }) => monitoringTopics.test(name)), "The source's monitoring may still write to these topics"],
       [result.pausedRetention, "Retention resumes within a day in"],
       [
         namesOf(({ name }) => last === undefined && name.endsWith("-changelog")),
@@ -119,7 +149,7 @@ export async function promote(
       ],
     ];
     for (const [names, text] of notes) if (names.length > 0) lines.push(`${text}: ${formatTruncatedList(names)}.`);
-    return `${lines.join("\n")}\n`;
+    return `${[...lines, ...warnings].join("\n")}\n`;
   });
 }
 
@@ -129,73 +159,12 @@ function refuse(error: unknown): never {
   );
 }
 
-async function lastRounds(terminal: Terminal, link: Link): Promise<Round> {
-  const follower = new Follower(link);
-  const first = await completeRound(terminal, link, follower);
-  const [problem] = await follower.copySettings();
-  if (problem !== undefined) throw new StartError(problem);
-  await sleep(link.clock, quietMs);
-  const second = await completeRound(terminal, link, follower);
-  const ends = new Map(first.partitions.map(({ name, source }) => [name, source.end]));
-  const written = second.partitions.filter(({ name, end }) => end !== ends.get(name)).map(({ name }) => name);
-  if (written.length > 0)
-    throw new StartError(`Stop the producers that still write to the source: ${formatTruncatedList(written)}.`);
-  // Consumers that assign their partitions themselves are not members.
-  const offsets = new Map(first.groups.map(({ groupId, offsets }) => [groupId, JSON.stringify(offsets)]));
-  const moved = second.groups.filter((group) => offsets.get(group.groupId) !== JSON.stringify(group.offsets));
-  if (moved.length > 0)
-    throw new StartError(
-      `Stop the groups that still commit offsets in the source: ${formatTruncatedList(moved.map(({ groupId }) => groupId))}.`,
-    );
-  return second;
-}
-
-/** A round would copy the topics of a mistaken cluster, and skip the standby's. */
-async function refuseOtherSource({ source, standby, selection }: Link): Promise<void> {
-  const { clusterId } = await source.cluster.uncachedMetadata([], source.deadline());
-  const names = [...(await standby.exportMetadata("any")).standbyTopics]
-    .filter(([, topic]) => topic.source?.startsWith(`${clusterId}/`) === false)
-    .map(([name]) => name)
-    .filter((name) => selection.length === 0 || selection.some((text) => compileAnchoredPattern(text).test(name)));
-  if (names.length > 0)
-    throw new StartError(
-      `These topics are not copies of the cluster at --from: ${formatTruncatedList(names)}. Correct it, or choose other topics with --topics.`,
-    );
-}
-
-/** Repeats rounds while they make progress. Rejects if something stands in the way of a promotion without loss. */
-async function completeRound(terminal: Terminal, link: Link, follower: Follower): Promise<Round> {
-  for (let deadline = link.source.deadline(); ; ) {
-    const round = await follower.round();
-    const reading = round.groups.filter(({ hasMembers }) => hasMembers).map(({ groupId }) => groupId);
-    const obstacles = [
-      ...takenNamesProblem(round.topics),
-      ...Array.from(
-        round.topics.stopped.values(),
-        ({ stopped }) => `${stopped} Delete its copy, or choose other topics with --topics.`,
-      ),
-      ...(reading.length > 0
-        ? [`Stop the groups that have members in the source: ${formatTruncatedList(reading)}.`]
-        : []),
-      ...(round.activeGroups.length > 0
-        ? [`Stop the groups that have members in the standby: ${formatTruncatedList(round.activeGroups)}.`]
-        : []),
-    ];
-    if (obstacles.length > 0) throw new StartError(obstacles.join("\n"));
-    if (round.isComplete) return round;
-    if (round.bytes > 0 && round.problems.length === 0) {
-      deadline = link.source.deadline();
-      terminal.writeMessage(`Copying. Records left: ${round.recordsBehind}.`);
-    } else if (deadline.isOver) throw new StartError(round.problems[0] ?? "The source returns no records.");
-    else await sleep(link.clock, retryMs);
-  }
-}
-
-/** Resolves with the partitions that had one. New producers have ids below the copied ones. */
-async function abortCopiedTransactions({ admin }: BackupClient, topics: readonly TopicMetadata[]): Promise<string[]> {
-  const partitions = topics.flatMap(({ name: topic, partitionCount }) =>
-    Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition })),
-  );
+/** Resolves with the partition of each. New producers have ids below the copied ones. */
+async function abortCopiedTransactions(
+  { admin }: BackupClient,
+  topics: readonly TopicMetadata[],
+): Promise<TopicPartition[]> {
+  const partitions = partitionsOf(topics);
   if (partitions.length === 0) return [];
   const open = requireAllSucceeded(await admin.transactions.producers(partitions)).flatMap(
     ({ topic, partition, producers }) =>
@@ -207,7 +176,7 @@ async function abortCopiedTransactions({ admin }: BackupClient, topics: readonly
         .map((producer) => ({ topic, partition, ...producer })),
   );
   for (const some of splitIntoChunks(open)) await Promise.all(some.map((each) => admin.transactions.abort(each)));
-  return [...new Set(open.map(({ topic, partition }) => `${topic}-${partition}`))];
+  return open;
 }
 
 /** Does nothing unless the topic has the configurations of Connect. */

@@ -65,7 +65,7 @@ test("two followers copy transactions through kills of leaders on both sides, an
     assert.equal((await read(to, "orders")).length, copied + 4);
     assert.deepEqual(await offsetsOf(to, "billing"), [9]);
     assert.match(await pair.promote(), /already promoted/);
-    await standby.findings("min-insync-replicas-1");
+    await standby.findings("standby-source-written", "min-insync-replicas-1");
     for (const stop of stops) await stop();
   }));
 

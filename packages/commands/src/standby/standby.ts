@@ -17,6 +17,7 @@ const client = { clientId: "samsa-standby" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   const topics = option("--topics <names>", "comma-separated names or patterns (default: all topics)", addNames);
+  const exclude = option("--exclude <names>", "comma-separated names or patterns of topics to leave out", addNames);
   const source = [
     option("--from <list>", "the broker addresses of the source"),
     option("--from-config <file>", "a configuration file for Kafka's clients, with the source's TLS and login"),
@@ -33,7 +34,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     actions: {
       follow: {
         description: "copy another cluster into this one, until Ctrl-C",
-        options: [...source, topics],
+        options: [...source, topics, exclude],
         example: "samsa standby follow --from primary:9092",
         changes: true,
         run: (_, options) => followUntilStopped(terminal, options),
@@ -48,6 +49,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         options: [
           ...source,
           topics,
+          exclude,
+          option("--followed", "only topics that have a copy; without it, the others are copied first"),
           option("--force", "without the source; what was not copied is lost"),
           dryRunOption(),
         ],
@@ -69,7 +72,7 @@ function promoteTopics(terminal: Terminal, options: StandbyOptions): Promise<voi
       client,
     );
   requireArgument(options.from, "samsa standby promote --from HOST:PORT, or --force if the source is lost");
-  return withLink(terminal, options, (link) =>
+  return withLink(terminal, { ...options, isPromotion: true }, (link) =>
     promote(terminal, new BackupClient(link.standby.kafka, options), link, options),
   );
 }
@@ -80,7 +83,7 @@ function addNames(text: string, previous: readonly string[] = []): string[] {
     .split(",")
     .map((name) => name.trim())
     .filter((name) => name !== "");
-  if (names.length === 0) throw new StartError("--topics needs at least one name.");
+  if (names.length === 0) throw new StartError("--topics and --exclude need at least one name.");
   for (const name of names) compileAnchoredPattern(name);
   return [...previous, ...names];
 }

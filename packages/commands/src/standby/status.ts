@@ -3,6 +3,7 @@ import { readableDuration } from "@samsa/env";
 import {
   completeMsOfAll,
   followerReportsOf,
+  isFollowerRunning,
   type StandbyTopic,
   standbySourceKey,
   standbyStateKey,
@@ -34,7 +35,11 @@ export async function showStatus(
     return topic === undefined ? [] : [{ name, ...topic, state: stateOf(topic) }];
   });
   const followed = copies.filter(({ state }) => state === "following" || state === "copying");
-  const followers = reports.filter(({ id }) => followed.some(({ follower }) => (follower ?? id) === id));
+  const followers = reports.filter(
+    (report) =>
+      followed.some(({ follower }) => (follower ?? report.id) === report.id) ||
+      (report.grownTopics.length > 0 && isFollowerRunning(report, cluster.world.clock.nowMs())),
+  );
   const result = {
     completeTimestamp: completeMsOfAll(followed) ?? null,
     topics: copies.map(({ name, state, completeMs, stopped }) => ({

@@ -86,7 +86,12 @@ export class Pair {
   }
 }
 
-export function withPair(nodes: number, work: (pair: Pair) => Promise<void>, more: Settings = {}): Promise<void> {
+export function withPair(
+  nodes: number,
+  work: (pair: Pair) => Promise<void>,
+  more: Settings = {},
+  ofSource: Settings = {},
+): Promise<void> {
   const settings: Record<string, string> = { "group.initial.rebalance.delay.ms": "0", ...more };
   for (const topic of ["offsets.topic", "transaction.state.log", "share.coordinator.state.topic"]) {
     settings[`${topic}.num.partitions`] = "1";
@@ -95,7 +100,7 @@ export function withPair(nodes: number, work: (pair: Pair) => Promise<void>, mor
   }
   return SimulatedCommands.run({ nodes, settings }, async (standby) => {
     const roles = Object.fromEntries(standby.ids.map((id) => [id + 10, ["broker", "controller"] as const]));
-    const source = new SimulatedCluster(standby.simulation, { nodes: roles, settings });
+    const source = new SimulatedCluster(standby.simulation, { nodes: roles, settings: { ...settings, ...ofSource } });
     await source.start();
     await work(new Pair(standby, source));
   });

@@ -33,6 +33,7 @@ const clusterFindingCodes = [
   "standby-following",
   "standby-behind",
   "standby-stopped",
+  "standby-source-written",
   "check-failed",
 ] as const;
 

@@ -1,12 +1,15 @@
 /** How far the standby topics are behind their source. A cluster without any has no finding. */
 import { readableDuration } from "@samsa/env";
-import { completeMsOfAll, followerReportsOf, standbyTopicOf } from "@samsa/metadata/configuration";
+import {
+  completeMsOfAll,
+  followerReportsOf,
+  followerSilenceMsMax,
+  isFollowerRunning,
+  standbyTopicOf,
+} from "@samsa/metadata/configuration";
 import type { ClusterState } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNameList } from "./formatting.ts";
-
-/** A follower reports every ten seconds, and a leader election can take as long. */
-const behindMsMax = 60_000;
 
 export function checkStandby({ topicConfigs, clusterConfigs, nowMs }: ClusterState): HealthFinding[] {
   const reports = followerReportsOf(clusterConfigs);
@@ -27,11 +30,22 @@ export function checkStandby({ topicConfigs, clusterConfigs, nowMs }: ClusterSta
       }),
     );
   }
+  const running = reports.filter((report) => isFollowerRunning(report, nowMs));
+  const grown = [...new Set(running.flatMap(({ grownTopics }) => grownTopics))];
+  if (grown.length > 0)
+    findings.push(
+      createFinding("standby-source-written", "warning", {
+        cause: `These promoted topics have newer records in the source, which are not copied: ${formatNameList(grown)}.`,
+        advice:
+          "Move their producers, and send these records again. Then delete the topics in the source, or add them to the follower's --exclude. This shows up to when each is complete:",
+        command: "samsa standby",
+        topics: grown,
+      }),
+    );
   const followed = copies.filter((topic) => topic.stopped === undefined);
   if (followed.length === 0) return findings;
   const completeMs = completeMsOfAll(followed);
-  const late = followed.filter((topic) => nowMs - (topic.completeMs ?? topic.createdMs ?? 0) > behindMsMax);
-  const running = reports.filter(({ reportedMs }) => nowMs - reportedMs <= behindMsMax);
+  const late = followed.filter((topic) => nowMs - (topic.completeMs ?? topic.createdMs ?? 0) > followerSilenceMsMax);
   const progress =
     completeMs === undefined
       ? "The first copy of the standby topics has not finished."

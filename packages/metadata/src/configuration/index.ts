@@ -39,6 +39,7 @@ export {
   dynamicConfigErrorsByKey,
 } from "./dynamic-broker-config.ts";
 export { lastBackupKey, remappedProducerIdBase, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
+export { isNoticedByClients } from "./keys/client-facing-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { parseDurationMs } from "./keys/duration.ts";
@@ -53,6 +54,8 @@ export {
   type FollowerReport,
   followerReportKeyPrefix,
   followerReportsOf,
+  followerSilenceMsMax,
+  isFollowerRunning,
   type StandbyTopic,
   type StandbyTopicState,
   standbySourceKey,

@@ -1,27 +1,11 @@
 /** The settings that a joining node must share with its cluster, because clients notice them. */
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { timeUnitSynonyms, topicConfigSynonyms } from "@samsa/metadata/configuration";
+import { isNoticedByClients, timeUnitSynonyms } from "@samsa/metadata/configuration";
 import { tablesLocationKey, tablesRegistryKey } from "@samsa/servers";
 
 type Settings = ReadonlyMap<string, string>;
 
-const sharedKeys: readonly string[] = [
-  ...[...topicConfigSynonyms.values()].flat().map(({ name }) => name),
-  "offsets.retention.minutes",
-  "transactional.id.expiration.ms",
-  "producer.id.expiration.ms",
-  "auto.create.topics.enable",
-  "num.partitions",
-  "delete.topic.enable",
-  "transaction.max.timeout.ms",
-  "offset.metadata.max.bytes",
-  "socket.request.max.bytes",
-  "fetch.max.bytes",
-  "replica.fetch.max.bytes",
-  "replica.selector.class",
-  "connections.max.idle.ms",
-];
 const tableNameKey = "samsa.table.name";
 
 /** Returns the broker's own values. Cluster-wide ones apply to a new node anyway. */
@@ -33,7 +17,7 @@ export async function fetchInheritedDefaults(admin: Admin, broker: number, overr
     const isOwn = source === "STATIC_BROKER_CONFIG" || source === "DYNAMIC_BROKER_CONFIG";
     // A copied key in milliseconds would take precedence over an override in hours.
     const isOverridden = timeUnitSynonyms(name).some((key) => key !== name && overrides.has(key));
-    const isShared = (sharedKeys.includes(name) || name.startsWith("group.")) && !namesPlugIn(name, value ?? "");
+    const isShared = isNoticedByClients(name) && !namesPlugIn(name, value ?? "");
     if (isOwn && value !== null && !isOverridden && isShared) defaults.set(name, value);
   }
   return defaults;

@@ -68,6 +68,34 @@ drill("standby", "a topic moves with its consumer while another topic keeps foll
 
 drill(
   "standby",
+  "a promoted topic returns through the mirror, with each record once and with its group",
+  async (drill) => {
+    const [old, next] = [await startCluster(drill, "old"), await startCluster(drill, "new")];
+    const stated = (command: string) =>
+      drill.stated(command, { "old:9092": old.brokers }).map((word) => word.replace("new:9092", next.brokers));
+    const consume = ["consume", "orders", "--from-beginning"];
+    await old.samsa(["produce", "orders"], { input: "before\n" });
+    await next.samsa(stated("samsa standby promote --from old:9092 --topics orders"));
+    await next.samsa(["produce", "orders"], { input: "after\n" });
+    await next.samsa([...consume, "--group", "billing", "--max-messages", "1"]);
+    await drill.samsa(stated("samsa topics delete orders --bootstrap-server old:9092"));
+    const [port] = await freePorts(1);
+    const worker = drill.spawn([...stated("samsa connect worker --bootstrap-server old:9092"), "--port", String(port)]);
+    await worker.printed(/worker is ready/);
+    const url = ["--url", `http://127.0.0.1:${port}`];
+    await drill.samsa([
+      ...stated("samsa connect add back mirror source.cluster.bootstrap.servers=new:9092 topics=orders"),
+      ...url,
+    ]);
+    await eventuallyEquals(async () => /billing/.test(await old.samsa(["groups"])), true);
+    await drill.samsa([...stated("samsa connect remove back"), ...url]);
+    assert.match(await old.samsa([...consume, "--until-end"]), /^before\nafter\n(?!before|after)/);
+    assert.match(await old.samsa([...consume, "--group", "billing", "--max-messages", "1"]), /^after/);
+  },
+);
+
+drill(
+  "standby",
   "after the loss of the source, a forced promotion has every record up to the time that it states",
   async (drill) => {
     const [old, next] = [await startCluster(drill, "old"), await startCluster(drill, "new")];

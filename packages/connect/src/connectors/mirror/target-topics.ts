@@ -10,8 +10,8 @@ import { hasCompressedBatches } from "./source-cluster.ts";
 
 const timestampSetting = "message.timestamp.type";
 const sizeSetting = "max.message.bytes";
-/** It closes a topic until `samsa restore` removes it, which would never happen to the copy. */
-const closingSettings = /^samsa\.(?:restore\.unfinished$|standby\.)/;
+/** The state of a restore or a standby. It would close the copy for good, and Apache Kafka refuses it. */
+const stateSettings = /^samsa\.(?:restore\.unfinished$|retention\.resume\.timestamp$|standby\.)/;
 /** More than the header of a batch and the fields of its only record. */
 const batchOverheadBytes = 100;
 /** Whether the source's value of a setting keeps records that the target's value deletes. */
@@ -301,7 +301,7 @@ export class MirrorTargetTopics {
         continue;
       }
       const copied = found.configs.filter(({ name, isReadOnly, isSensitive }) => {
-        return !isReadOnly && !isSensitive && !closingSettings.test(name) && this.#isCopied(name);
+        return !isReadOnly && !isSensitive && !stateSettings.test(name) && this.#isCopied(name);
       });
       const own = copied.filter(
         ({ source: from }) => from === "DYNAMIC_TOPIC_CONFIG" || (usesDefaults && from !== "STATIC_BROKER_CONFIG"),

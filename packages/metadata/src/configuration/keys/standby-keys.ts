@@ -23,6 +23,10 @@ export interface StandbyTopicState {
   /** The copy cannot continue, even if the source changes. */
   readonly isStoppedForGood?: boolean | undefined;
   readonly promotedMs?: number | undefined;
+  /** The value that `samsa.standby.source` had before the promotion. */
+  readonly promotedFrom?: string | undefined;
+  /** The sum of the end offsets that the source has as long as nobody writes to it after the promotion. */
+  readonly sourceEndOffsetSum?: number | undefined;
 }
 
 export interface FollowerReport {
@@ -35,6 +39,10 @@ export interface FollowerReport {
   readonly recordsBehind: number;
   /** What the last round could not copy, as sentences. */
   readonly problems: readonly string[];
+  /** The promoted topics that have got more records in the source. */
+  readonly grownTopics: readonly string[];
+  /** The names and patterns of --exclude. */
+  readonly excluded: readonly string[];
 }
 
 export interface StandbyTopic extends StandbyTopicState {
@@ -48,16 +56,25 @@ export function followerReportsOf(clusterConfigs: Properties): FollowerReport[] 
   return [...clusterConfigs]
     .filter(([key]) => key.startsWith(followerReportKeyPrefix))
     .map(([key, value]) => {
-      const { from, reportedMs, completeMs, recordsBehind, problems } = fieldsOf(value);
+      const { from, reportedMs, completeMs, recordsBehind, problems, grownTopics, excluded } = fieldsOf(value);
       return {
         id: key.slice(followerReportKeyPrefix.length),
         from: textOf(from) ?? "",
         reportedMs: numberOf(reportedMs) ?? 0,
         completeMs: numberOf(completeMs),
         recordsBehind: numberOf(recordsBehind) ?? 0,
-        problems: Array.isArray(problems) ? problems.map(String) : [],
+        problems: textsOf(problems),
+        grownTopics: textsOf(grownTopics),
+        excluded: textsOf(excluded),
       };
     });
+}
+
+/** A follower reports every ten seconds, and a leader election can take as long. */
+export const followerSilenceMsMax = 60_000;
+
+export function isFollowerRunning({ reportedMs }: FollowerReport, nowMs: number): boolean {
+  return nowMs - reportedMs <= followerSilenceMsMax;
 }
 
 /** Returns undefined if the topic has never been a standby topic. `completeMs` includes the follower's report. */
@@ -65,7 +82,8 @@ export function standbyTopicOf(topicConfigs: Properties, reports: readonly Follo
   const source = topicConfigs.get(standbySourceKey) || undefined;
   const state = topicConfigs.get(standbyStateKey) || undefined;
   if (source === undefined && state === undefined) return undefined;
-  const { createdMs, follower, completeMs, stopped, isStoppedForGood, promotedMs } = fieldsOf(state ?? "");
+  const { createdMs, follower, completeMs, stopped, isStoppedForGood, promotedMs, promotedFrom, sourceEndOffsetSum } =
+    fieldsOf(state ?? "");
   return {
     source,
     createdMs: numberOf(createdMs),
@@ -74,6 +92,8 @@ export function standbyTopicOf(topicConfigs: Properties, reports: readonly Follo
     stopped: textOf(stopped),
     isStoppedForGood: isStoppedForGood === true,
     promotedMs: numberOf(promotedMs),
+    promotedFrom: textOf(promotedFrom),
+    sourceEndOffsetSum: numberOf(sourceEndOffsetSum),
   };
 }
 
@@ -98,4 +118,8 @@ function numberOf(value: unknown): number | undefined {
 
 function textOf(value: unknown): string | undefined {
   return typeof value === "string" ? value : undefined;
+}
+
+function textsOf(value: unknown): string[] {
+  return Array.isArray(value) ? value.map(String) : [];
 }

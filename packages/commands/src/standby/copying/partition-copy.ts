@@ -8,11 +8,11 @@ import { KafkaError } from "@samsa/client";
 import { remappedProducerIdBase } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, iterateStoredBatches, recordBatch, type StoredBatch } from "@samsa/protocol/records";
-import { prepareBatch, restoreRecordsApi } from "../backup/restore-partition.ts";
-import { StartError } from "../calling/start-error.ts";
+import { prepareBatch, restoreRecordsApi } from "../../backup/restore-partition.ts";
+import { StartError } from "../../calling/start-error.ts";
+import type { Link } from "../link.ts";
 import type { FollowedTopic } from "./copy-topics.ts";
 import { type FetchedBatches, type FetchPosition, fetchBatches } from "./fetch-batches.ts";
-import type { Link } from "./link.ts";
 
 export interface LogRange {
   readonly leader: number;

@@ -4,13 +4,14 @@
  * Invariant: the standby loses only what this follower has seen in the source before, so it keeps its own users and ACLs.
  */
 import type { Acl, Quota } from "@samsa/client/internals";
-import { planClusterChanges } from "../apply/apply-plan.ts";
-import { type ClusterSpecFile, formatAcl, formatQuotaEntity } from "../apply/cluster-file.ts";
-import { type ExportedClusterMetadata, exportApi, requireAllSucceeded } from "../backup/backup-client.ts";
-import type { ScramCredential } from "../backup/manifest.ts";
-import { addCredentials, restoreSettings } from "../backup/restore-metadata.ts";
-import { formatTruncatedList } from "../backup/restore-plan.ts";
-import { isRefusal, type Link, problemOf } from "./link.ts";
+import { planClusterChanges } from "../../apply/apply-plan.ts";
+import { type ClusterSpecFile, formatAcl, formatQuotaEntity } from "../../apply/cluster-file.ts";
+import { type ExportedClusterMetadata, exportApi, requireAllSucceeded } from "../../backup/backup-client.ts";
+import type { ScramCredential } from "../../backup/manifest.ts";
+import { addCredentials, restoreSettings } from "../../backup/restore-metadata.ts";
+import { formatTruncatedList } from "../../backup/restore-plan.ts";
+import { isRefusal, type Link, problemOf } from "../link.ts";
+import { MovedClients } from "./moved-clients.ts";
 
 export class AccessCopier {
   readonly #link: Link;
@@ -43,6 +44,11 @@ export class AccessCopier {
     return problems;
   }
 
+  /** Call it after the source was read, because a promotion may have preceded what was read. */
+  async #movedClients(acls: readonly Acl[] | undefined): Promise<MovedClients> {
+    return new MovedClients(await this.#link.standby.exportMetadata("any"), acls);
+  }
+
   async #copyUsers(target: ExportedClusterMetadata): Promise<void> {
     const { source, standby, warnOnce } = this.#link;
     const isSamsa = (await source.cluster.connection("any", source.deadline())).offers(exportApi);
@@ -63,7 +69,8 @@ export class AccessCopier {
     const saltOf = ({ name, mechanism, salt }: ScramCredential) => `${name} ${mechanism} ${salt}`;
     const salts = new Set(exported.credentials.map(saltOf));
     const differing = target.credentials.filter((own) => !salts.has(saltOf(own)));
-    const outdated = differing.filter((own) => this.#salts.has(saltOf(own)));
+    const moved = await this.#movedClients(await standby.acls());
+    const outdated = differing.filter((own) => this.#salts.has(saltOf(own)) && !moved.has(`User:${own.name}`));
     // One request may change a user only once.
     for (const { name, mechanism } of outdated)
       requireAllSucceeded(
@@ -133,10 +140,21 @@ export class AccessCopier {
     }
     const names = new Set(acls.map(formatAcl));
     const removed = this.#acls.filter((acl) => !names.has(formatAcl(acl)));
-    await this.#apply({
-      acls: [...acls, ...removed].map((acl) => ({ acl, line: 0, isAbsent: !names.has(formatAcl(acl)) })),
-    });
-    const known = new Set([...names, ...removed.map(formatAcl)]);
+    const moved = await this.#movedClients(own);
+    const present = new Set(own.map(formatAcl));
+    const changes = [...acls, ...removed]
+      .map((acl) => ({ acl, line: 0, isAbsent: !names.has(formatAcl(acl)) }))
+      .filter(({ acl, isAbsent }) => isAbsent === present.has(formatAcl(acl)));
+    const { applied = [], skipped = [] } = Object.groupBy(changes, ({ acl, isAbsent }) =>
+      moved.follows(acl, isAbsent) ? "applied" : "skipped",
+    );
+    await this.#apply({ acls: applied });
+    const notAdded = skipped.filter(({ isAbsent }) => !isAbsent).map(({ acl }) => formatAcl(acl));
+    if (notAdded.length > 0)
+      warnOnce(
+        `These ACLs are not copied, because they concern promoted topics or their users: ${formatTruncatedList(notAdded)}.`,
+      );
+    const known = new Set([...names, ...applied.map(({ acl }) => formatAcl(acl))]);
     const extra = own.map(formatAcl).filter((name) => !known.has(name));
     if (extra.length > 0)
       warnOnce(`These ACLs of the standby are not in the source, and are kept: ${formatTruncatedList(extra)}.`);

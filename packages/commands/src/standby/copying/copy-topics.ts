@@ -7,18 +7,18 @@ import type { KafkaError } from "@samsa/client";
 import type { TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope, type StandbyTopic, standbySourceKey, standbyStateKey } from "@samsa/metadata/configuration";
 import { zeroUuid } from "@samsa/protocol";
-import { brokersOwnTopics, type ExportedClusterMetadata, notPortableKeys } from "../backup/backup-client.ts";
-import type { ConfigValues, TopicMetadata } from "../backup/manifest.ts";
+import { brokersOwnTopics, type ExportedClusterMetadata, notPortableKeys } from "../../backup/backup-client.ts";
+import type { ConfigValues, TopicMetadata } from "../../backup/manifest.ts";
 import {
   creationOf,
   formatTruncatedList,
   remoteStorageKey,
-  schemasTopic,
   splitIntoCreateTopicsRequests,
   type TopicRestorePlan,
-} from "../backup/restore-plan.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
-import { isRefusal, type Link, problemOf } from "./link.ts";
+} from "../../backup/restore-plan.ts";
+import { isRefusal, type Link, problemOf } from "../link.ts";
+import { selectTopics } from "../selection.ts";
+import { withCurrentNames } from "../source-settings.ts";
 
 export interface FollowedTopic {
   readonly name: string;
@@ -27,6 +27,12 @@ export interface FollowedTopic {
   readonly state: StandbyTopic;
   /** `delete.retention.ms`; infinite unless the topic is compacted. */
   readonly tombstoneMs: number;
+}
+
+export interface PromotedTopic {
+  readonly source: TopicInfo;
+  /** The source's end offsets add up to more only if it has got records since the promotion. */
+  readonly endOffsetSum: number;
 }
 
 export interface TopicStop {
@@ -42,35 +48,55 @@ export interface PairedTopics {
   readonly missing: TopicInfo[];
   /** The names that other topics have in the standby. */
   readonly taken: string[];
+  /** The followed topics that the source does not describe now, but may not have deleted. */
+  readonly unavailable: string[];
+  /** The promoted topics that the source still has. */
+  readonly promoted: PromotedTopic[];
   readonly hasPromoted: boolean;
   /** The source then hides some groups without an error. */
   readonly isCoordinatorOffline: boolean;
 }
 
+/** A broker that has just started may not know all topics yet. */
+const absentMsMin = 10_000;
+
 export async function pairTopics(link: Link): Promise<PairedTopics> {
   // The standby comes first, or a topic that another follower has just created would count as deleted.
   const target = await link.standby.exportMetadata("any");
-  const { clusterId, topics, errors } = await link.source.cluster.uncachedMetadata(null, link.source.deadline());
+  const { clusterId, brokers, topics, errors } = await link.source.cluster.uncachedMetadata(
+    null,
+    link.source.deadline(),
+  );
   const copies = new Map(target.topics.map((topic) => [topic.name, topic]));
   const isOfSource = (name: string) => target.standbyTopics.get(name)?.source?.startsWith(`${clusterId}/`) === true;
   const names = [...new Set([...topics.keys(), ...[...copies.keys()].filter(isOfSource)])].filter(
-    (name) => !brokersOwnTopics.test(name) && topics.get(name)?.isInternal !== true && !errors.has(name),
+    (name) => !brokersOwnTopics.test(name) && topics.get(name)?.isInternal !== true,
   );
-  const paired = { followed: [] as FollowedTopic[], missing: [] as TopicInfo[], taken: [] as string[] };
+  const paired = {
+    followed: [] as FollowedTopic[],
+    missing: [] as TopicInfo[],
+    taken: [] as string[],
+    unavailable: [] as string[],
+  };
+  const nowMs = link.clock.monotonicMs();
+  // A broker with ZooKeeper lists neither brokers nor topics until its controller has found it.
+  const absent = brokers.size === 0 ? [] : names.filter((name) => !topics.has(name) && !errors.has(name));
+  link.absentSinceMs = new Map(absent.map((name) => [name, link.absentSinceMs.get(name) ?? nowMs]));
+  const isDeleted = (name: string): boolean =>
+    target.standbyTopics.get(name)?.stopped !== undefined ||
+    nowMs - (link.absentSinceMs.get(name) ?? nowMs) >= absentMsMin;
   const stopped = new Map<string, TopicStop>();
   const stop = (name: string, text: string, isStoppedForGood = false) =>
     stopped.set(name, { stopped: text, isStoppedForGood });
-  let hasPromoted = false;
-  for (const name of select(link, names)) {
+  const selected = selectTopics(link, names, target);
+  for (const name of selected) {
     const [source, copy, state] = [topics.get(name), copies.get(name), target.standbyTopics.get(name)];
-    const sourceId = state?.source?.split("/").at(-1);
-    if (source === undefined) stop(name, `${name} was deleted in the source, or is hidden from the follower.`);
+    if (state !== undefined && state.source === undefined) continue;
+    if (source === undefined && !isDeleted(name)) paired.unavailable.push(name);
+    else if (source === undefined) stop(name, `${name} was deleted in the source, or is hidden from the follower.`);
     else if (copy === undefined) paired.missing.push(source);
-    else if (state !== undefined && state.source === undefined) hasPromoted = true;
     else if (state === undefined || !isOfSource(name)) paired.taken.push(name);
-    // Old clusters get topic ids with an upgrade.
-    else if (sourceId !== source.id && sourceId !== zeroUuid && source.id !== zeroUuid)
-      stop(name, `${name} was deleted and created again in the source.`);
+    else if (isRecreated(state.source, source)) stop(name, `${name} was deleted and created again in the source.`);
     else if (state.isStoppedForGood) stop(name, state.stopped ?? "", true);
     else {
       const retentionMs = Number(copy.configs["delete.retention.ms"] ?? target.topicDefaults["delete.retention.ms"]);
@@ -78,23 +104,22 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
     }
   }
   const isCoordinatorOffline = topics.get("__consumer_offsets")?.partitions.some(({ leader }) => leader < 0) === true;
-  return { ...paired, target, stopped, hasPromoted, isCoordinatorOffline };
+  const promoted = selected.flatMap((name): PromotedTopic[] => {
+    const source = topics.get(name);
+    const { promotedFrom, sourceEndOffsetSum } = target.standbyTopics.get(name) ?? {};
+    if (source === undefined || sourceEndOffsetSum === undefined || !promotedFrom?.startsWith(`${clusterId}/`))
+      return [];
+    // A forgotten producer creates a deleted topic again.
+    return [{ source, endOffsetSum: isRecreated(promotedFrom, source) ? 0 : sourceEndOffsetSum }];
+  });
+  const hasPromoted = [...target.standbyTopics.values()].some(({ source }) => source === undefined);
+  return { ...paired, target, stopped, promoted, hasPromoted, isCoordinatorOffline };
 }
 
-/** A name or pattern that matches nothing is no error, because its topics may be created later. */
-function select({ selection, warnOnce }: Link, names: readonly string[]): Iterable<string> {
-  if (selection.length === 0) return names;
-  const topics = names.map((name) => ({ name }));
-  return new Set(
-    selection.flatMap((text) => {
-      try {
-        return selectRequestedTopics(topics, [text]).map(({ name }) => name);
-      } catch (error) {
-        if (text !== schemasTopic) warnOnce(`In the source: ${problemOf(error)}`);
-        return [];
-      }
-    }),
-  );
+/** `origin` is the value of `samsa.standby.source`. Old clusters get topic ids with an upgrade. */
+function isRecreated(origin: string | undefined, { id }: TopicInfo): boolean {
+  const copiedId = origin?.split("/").at(-1);
+  return copiedId !== id && copiedId !== zeroUuid && id !== zeroUuid;
 }
 
 /** Resolves with the reasons why topics or partitions could not be created. */
@@ -158,7 +183,7 @@ async function creationsOf(
       hidden.push(name);
       own["retention.ms"] = "-1";
     }
-    for (const { name: key, value, source } of entries) {
+    for (const { name: key, value, source } of withCurrentNames(entries)) {
       if (value === null || notPortableKeys.has(key)) continue;
       const parsed = configKeysOfScope("topic").get(key)?.parse(value);
       const isOwn = source === "DYNAMIC_TOPIC_CONFIG";

@@ -1,9 +1,9 @@
 /** Reads the offsets of groups, and writes those that differ in the standby. */
 import { type Admin, KafkaError } from "@samsa/client";
 import { formatTopicPartition } from "@samsa/client/internals";
-import type { GroupBackup } from "../backup/manifest.ts";
-import { restoreGroup, splitIntoChunks } from "../backup/restore-metadata.ts";
-import { isRefusal, type Link, problemOf } from "./link.ts";
+import type { GroupBackup } from "../../backup/manifest.ts";
+import { restoreGroup, splitIntoChunks } from "../../backup/restore-metadata.ts";
+import { isRefusal, type Link, problemOf } from "../link.ts";
 
 export interface GroupOffsets extends GroupBackup {
   readonly hasMembers: boolean;

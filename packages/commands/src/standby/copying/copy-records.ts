@@ -5,9 +5,9 @@
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { formatTopicPartition, type TopicInfo } from "@samsa/client/internals";
+import { type Link, problemOf } from "../link.ts";
 import type { FollowedTopic, TopicStop } from "./copy-topics.ts";
 import { fetchBatches } from "./fetch-batches.ts";
-import { type Link, problemOf } from "./link.ts";
 import { BrokenCopyError, type LogRange, PartitionCopy, type PartitionMemory } from "./partition-copy.ts";
 
 export interface CopiedRecords {

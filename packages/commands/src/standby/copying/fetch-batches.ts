@@ -3,7 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { BackupClient } from "../backup/backup-client.ts";
+import type { BackupClient } from "../../backup/backup-client.ts";
 
 export interface FetchPosition {
   readonly topic: string;
