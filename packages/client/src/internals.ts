@@ -5,7 +5,14 @@
 
 export { murmur2PartitionForKey } from "@samsa/protocol";
 export type { Acl } from "./admin/access/acls.ts";
-export { findMissingPermission } from "./admin/access/missing-permission.ts";
+export {
+  findMissingPermission,
+  hasClusterPermission,
+  ownedNames,
+  ownerMarkerPrefix,
+  permittedTopics,
+  type TopicPermission,
+} from "./admin/access/permission-checks.ts";
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
 export type { TopicToCreate } from "./admin/topics.ts";

@@ -16,7 +16,7 @@ export function authorizedGroupOperations(connection: ClientConnection, name: st
 
 /** Zero if the client may not describe the cluster. */
 export function authorizedClusterOperations(connection: ClientConnection): number {
-  return connection.allows("DESCRIBE", clusterResource) ? allowed(connection, clusterResource) : 0;
+  return connection.allows("DESCRIBE", clusterResource, "choice") ? allowed(connection, clusterResource) : 0;
 }
 
 function allowed(connection: ClientConnection, resource: AuthorizedResource): number {

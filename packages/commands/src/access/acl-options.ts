@@ -1,5 +1,7 @@
 /** Converts the options of `samsa acls`, which are those of Kafka's tool, to ACLs. */
+
 import type { Admin } from "@samsa/client";
+import { ownerMarkerPrefix } from "@samsa/client/internals";
 import {
   type AclOperation,
   aclClusterResourceName,
@@ -36,6 +38,7 @@ export interface AclOptions extends AclResourceOptions {
   readonly producer?: true;
   readonly consumer?: true;
   readonly idempotent?: true;
+  readonly owner?: readonly string[];
 }
 
 /** An ACL without its resource. */
@@ -43,11 +46,10 @@ export type AclEntry = Pick<Acl, "principal" | "host" | "operation" | "permissio
 export type AclBinding = AclResource & AclEntry;
 
 export interface OwnerOptions extends AclOptions {
-  readonly owner?: readonly string[];
   readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
 }
 
-/** Replaces `--owner` with all operations on the topics, groups and transactional ids that have its prefixes. */
+/** Adds the resources of `--owner`: the topics, groups and transactional ids that have its prefixes. */
 export function expandOwnerOption<Options extends OwnerOptions>(options: Options): Options {
   const { owner, resourcePatternType = "prefixed" } = options;
   if (owner === undefined) return options;
@@ -84,7 +86,13 @@ export function aclBindingsFromOptions(options: AclOptions): AclBinding[] {
     );
   if (options.producer !== true && options.consumer !== true) {
     if (options.idempotent === true) throw new StartError("--idempotent requires --producer.");
-    return rules(resources, (options.operation ?? ["ALL"]).map(parseAclOperation), options);
+    const markers = aclResourcesFromOptions({
+      topic: (options.owner ?? []).map((prefix) => ownerMarkerPrefix + prefix.trim()),
+    });
+    return [
+      ...rules(resources, (options.operation ?? ["ALL"]).map(parseAclOperation), options),
+      ...rules(markers, ["ALTER"], options),
+    ];
   }
   checkOptions(options);
   const roles = [

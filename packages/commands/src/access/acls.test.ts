@@ -128,15 +128,16 @@ test("samsa acls rejects invalid arguments with a one-line error", async () => {
   }
 });
 
-test("samsa acls add and remove with --owner change three prefixed ACLs", async () => {
+test("samsa acls add and remove with --owner change four prefixed ACLs", async () => {
   const owner = ["--allow", "User:team", "--owner", "team."];
   assert.equal((await acls("add", ...owner)).code, 0);
   assert.deepEqual(await rules("--principal", "User:team", "--resource-pattern-type", "prefixed"), [
     "ALLOW User:team ALL GROUP team.",
     "ALLOW User:team ALL TOPIC team.",
     "ALLOW User:team ALL TRANSACTIONAL_ID team.",
+    "ALLOW User:team ALTER TOPIC _samsa-owner.team.",
   ]);
-  assert.equal((await acls("remove", "--force", ...owner)).output, "Removed 3 rules.\n");
+  assert.equal((await acls("remove", "--force", ...owner)).output, "Removed 4 rules.\n");
 });
 
 test("--owner refuses wildcards, other resources and a missing user", async () => {

@@ -59,7 +59,7 @@ const entryOptions = (): Option[] => [
   option("--consumer", "the operations of a consumer on its --topic and --group"),
   option(
     "--owner <prefix>",
-    "all operations on the topics, groups and transactional ids with this prefix",
+    "all topics, groups, transactional ids and subjects with this prefix, and operating their connectors",
     collectRepeatedOption,
   ),
   option("--idempotent", "with --producer: required by brokers before Kafka 2.8"),

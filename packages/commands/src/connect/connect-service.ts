@@ -67,14 +67,16 @@ const responseMsMax = 60_000;
 export class ConnectRestClient {
   readonly #url: URL;
   readonly #access: ServerAccess;
+  readonly #headers: Readonly<Record<string, string>>;
 
   /** Throws `StartError` if the address is invalid. */
-  constructor(address: string, access: ServerAccess = {}) {
+  constructor(address: string, access: ServerAccess = {}, headers: Readonly<Record<string, string>> = {}) {
     const url = serverUrl(address);
     if (url === null)
       throw new StartError(`${address} is not a valid Connect worker URL; expected one such as http://localhost:8083.`);
     this.#url = url;
     this.#access = access;
+    this.#headers = headers;
   }
 
   /** The worker's URL without credentials. */
@@ -87,7 +89,12 @@ export class ConnectRestClient {
    * response without a body.
    */
   async request<ResponseBody>(method: string, path: string, body?: unknown): Promise<ResponseBody> {
-    const request = { method, responseMsMax, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
+    const request = {
+      method,
+      responseMsMax,
+      headers: this.#headers,
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    };
     const response = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
         const hint =

@@ -27,9 +27,18 @@ export class ConnectRestRequest {
   readonly worker: Worker;
   readonly look: PeerWorkerQuery;
   readonly requireRead: TopicReadAuthorizer;
+  /** Lists must omit the other connectors. */
+  readonly isVisible: (connector: string) => boolean;
   readonly #request: FastifyRequest;
 
-  constructor(request: FastifyRequest, worker: Worker, look: PeerWorkerQuery, requireRead: TopicReadAuthorizer) {
+  constructor(
+    request: FastifyRequest,
+    worker: Worker,
+    look: PeerWorkerQuery,
+    requireRead: TopicReadAuthorizer,
+    isVisible: (connector: string) => boolean,
+  ) {
+    this.isVisible = isVisible;
     this.requireRead = requireRead;
     this.worker = worker;
     this.look = look;

@@ -1,8 +1,10 @@
 /** Authenticates users with HTTP Basic, as clients of Kafka Connect do, against the cluster's own users. */
+import { ownedNames } from "@samsa/client/internals";
 import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
+import type { OwnedNamesLookup } from "./owned-connectors.ts";
 import {
   allowAllAuthorizer,
   type ConnectAuthorizer,
@@ -14,6 +16,8 @@ import {
 interface ConnectSession extends Disposable {
   readonly permissions: ConnectAuthorizer;
   readonly requireRead: TopicReadAuthorizer;
+  readonly ownedNames: OwnedNamesLookup;
+  readonly userName?: string;
   /** For requests to other workers. */
   readonly user: ForwardedUser;
 }
@@ -27,6 +31,7 @@ export function createAuthenticator(sessions: UserSessions | undefined): Authent
     return async () => ({
       permissions: allowAllAuthorizer,
       requireRead: async () => {},
+      ownedNames: async () => new Set(),
       user: { authorization: "" },
       [Symbol.dispose]: () => {},
     });
@@ -36,6 +41,8 @@ export function createAuthenticator(sessions: UserSessions | undefined): Authent
     return {
       permissions: createConnectAuthorizer(name, kafka),
       requireRead: createTopicReadAuthorizer(name, kafka),
+      ownedNames: (names) => ownedNames(kafka, names),
+      userName: name,
       user: { forwardedFor: session.forwardedFor },
       [Symbol.dispose]: () => session[Symbol.dispose](),
     };

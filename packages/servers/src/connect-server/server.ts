@@ -21,6 +21,8 @@ import { toConnectErrorResponse } from "./failure.ts";
 import { type ConnectLimits, defaultConnectLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
 import { connectForwardedHeader, jsonMediaType, PeerWorkerClient } from "./other-workers.ts";
+import { findOwnedConnectors, isOwnerRequest } from "./owned-connectors.ts";
+import { workerUserPath } from "./permissions.ts";
 import { redactSecretsForViewer } from "./viewer-responses.ts";
 
 export interface ConnectServerOptions extends HttpSecurityOptions {
@@ -72,14 +74,28 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (location !== null) reply.header("location", locationAt(request, location.pathname));
     return body === "" ? reply.send() : reply.header("content-type", jsonMediaType).send(Buffer.from(body));
   };
+  /** Resolves with the filter for the connectors that the user may see. */
+  const authorize = async (request: FastifyRequest, route: string): Promise<(connector: string) => boolean> => {
+    const { permissions, ownedNames } = sessionOf(request);
+    try {
+      // To check a configuration the worker connects to what it names, with its own secrets.
+      await permissions(route.startsWith("GET ") ? "DESCRIBE" : "ALTER");
+      return () => true;
+    } catch (refusal) {
+      if (!(refusal instanceof ConnectError) || !isOwnerRequest(route, request.body)) throw refusal;
+      const { name } = request.params as { readonly name?: string };
+      const owned = await findOwnedConnectors(worker, name === undefined ? worker.names : [name], ownedNames);
+      if (owned.length > 0) return (connector) => owned.includes(connector);
+      throw new ConnectError(403, `${refusal.message} The user is not the owner of ${name ?? "any connector"} either.`);
+    }
+  };
   const route: AddConnectRoute = (method, url, respond) => {
     server.route({
       method,
       url,
       async handler(request, reply) {
-        // To check a configuration the worker connects to what it names, with its own secrets.
         const session = sessionOf(request);
-        await session.permissions(method === "GET" ? "DESCRIBE" : "ALTER");
+        const isVisible = await authorize(request, `${method} ${url}`);
         const look: PeerWorkerQuery = (path) => {
           const isForwarded = request.headers[connectForwardedHeader] !== undefined;
           const workers = worker.group.workers.filter(({ url: each }) => each !== worker.group.own?.url);
@@ -87,7 +103,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         };
         let responded: RestResponse;
         try {
-          responded = await respond(new ConnectRestRequest(request, worker, look, session.requireRead));
+          responded = await respond(new ConnectRestRequest(request, worker, look, session.requireRead, isVisible));
         } catch (error) {
           if (error instanceof NotOwnerError) return passOn(request, reply, error);
           throw error;
@@ -116,6 +132,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
   route("GET", "/", async () =>
     okResponse({ version: kafkaVersion, commit: `samsa-${version}`, kafka_cluster_id: await worker.clusterId() }),
   );
+  server.get(workerUserPath, async (request) => ({ name: sessionOf(request).userName }));
   server.get("/health", async () => ({
     status: "healthy",
     message: "Worker has completed startup and is ready to handle requests.",

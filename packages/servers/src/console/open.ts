@@ -26,7 +26,7 @@ export async function openServer(context: ServerContext, { isReadOnly }: Console
     bootstrapServers: String(connection().brokers),
     inside: insideOf(node),
     registry: registry && { url: registry.url, tls: registry.tls(), voucher },
-    connect: connect && { url: connect.url, tls: connect.tls() },
+    connect: connect && { url: connect.url, tls: connect.tls(), voucher },
     sql: sql && { url: sql.url, tls: sql.tls(), voucher },
     tables: tables && {
       url: tables.url,

@@ -1,9 +1,10 @@
 /**
  * Who may read and change schemas. The cluster's own permissions decide: the subjects `orders-key` and `orders-value`
- * belong to the topic `orders`, and all others, like the settings for all, to the topic with the schemas.
+ * belong to the topic `orders`, and all others, like the settings for all, to the topic with the schemas. These others
+ * also belong to the owner of their prefix.
  */
 import type { Kafka } from "@samsa/client";
-import { findMissingPermission } from "@samsa/client/internals";
+import { findMissingPermission, ownedNames, permittedTopics } from "@samsa/client/internals";
 import { topicOfSubject } from "@samsa/registry/api";
 import { RegistryError } from "@samsa/registry/server";
 
@@ -31,9 +32,17 @@ function topicOf(subject: Subject, schemasTopic: string): string {
 
 /** `kafka` is logged in as the user. */
 export function createRegistryAuthorizer(user: string, kafka: Kafka, schemasTopic: string): RegistryAuthorizer {
+  const ownedSubjects = (subjects: readonly Subject[]): Promise<ReadonlySet<Subject>> =>
+    ownedNames(
+      kafka,
+      subjects.filter((subject) => subject !== undefined).filter((subject) => topicOfSubject(subject) === undefined),
+    );
   return {
     async require(operation, subjects) {
-      const topics = new Set(subjects.map((subject) => topicOf(subject, schemasTopic)));
+      const owned = await ownedSubjects(subjects);
+      const topics = new Set(
+        subjects.filter((subject) => !owned.has(subject)).map((subject) => topicOf(subject, schemasTopic)),
+      );
       const missing = await findMissingPermission(
         kafka,
         Array.from(topics, (name) => ({ name, operation })),
@@ -43,12 +52,9 @@ export function createRegistryAuthorizer(user: string, kafka: Kafka, schemasTopi
     },
     async visible(items, subjectOf) {
       const topics = items.map((item) => topicOf(subjectOf(item), schemasTopic));
-      const described = await kafka.admin().acls.authorizedOperations([...new Set(topics)]);
-      const known = new Map(described.map((topic) => [topic.name, topic]));
-      return items.filter((_, index) => {
-        const topic = known.get(topics[index] ?? "");
-        return topic?.operations?.has("DESCRIBE") === true || topic?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION";
-      });
+      const permitted = await permittedTopics(kafka, topics, "DESCRIBE", { includeMissing: true });
+      const owned = await ownedSubjects(permitted.has(schemasTopic) ? [] : items.map(subjectOf));
+      return items.filter((item, index) => permitted.has(topics[index] ?? "") || owned.has(subjectOf(item)));
     },
   };
 }

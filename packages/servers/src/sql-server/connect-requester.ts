@@ -2,17 +2,21 @@
  * How a SQL server reaches the Connect worker for statements about connectors: the one of its node, or by `--connect`, or by ksqlDB's
  * `ksql.connect.url` in its file.
  */
+
 import { ConnectRestClient, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
 import { readProperties } from "@samsa/commands/properties";
 import type { ConnectRequestSender } from "@samsa/sql";
-import { allowAllAuthorizer, type ConnectAuthorizer } from "../connect-server/permissions.ts";
+import { allowAllAuthorizer, type ConnectAuthorizer, deferToWorker } from "../connect-server/permissions.ts";
 import { redactSecretsForViewer } from "../connect-server/viewer-responses.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
+import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { createServerAccessResolver } from "../http-security/upstream-access.ts";
 import type { SiblingServer } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
 interface ConnectUser {
+  readonly name?: string;
+  readonly forwardedFor?: string | undefined;
   readonly credentials: Credentials;
   /** Connectors use the permissions of their worker, so the user needs some on the cluster, whatever the worker checks. */
   readonly permissions: ConnectAuthorizer;
@@ -36,11 +40,12 @@ export function createConnectClientFactory(
   return (user) => {
     const { permissions } = user ?? { permissions: allowAllAuthorizer };
     return async (method, path, body) => {
-      await permissions(method === "GET" ? "DESCRIBE" : "ALTER");
       const service = new ConnectRestClient(
         address,
         createServerAccessResolver(url, sibling?.tls())(user?.credentials),
+        user?.forwardedFor === undefined || url.username !== "" ? {} : { [forwardedForHeader]: user.forwardedFor },
       );
+      await deferToWorker(permissions, service, user?.name)(method === "GET" ? "DESCRIBE" : "ALTER");
       try {
         const response = await service.request(method, path, body);
         // With a login in the URL the worker does not know the user.

@@ -1,7 +1,7 @@
 /** Who may read a table: users of the cluster with READ on its topic. */
 
 import type { Kafka } from "@samsa/client";
-import { findMissingPermission } from "@samsa/client/internals";
+import { findMissingPermission, permittedTopics } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
 import type { CatalogPermissions } from "@samsa/lake";
 import type { FastifyRequest } from "fastify";
@@ -68,15 +68,12 @@ export function createAuthenticator(
 }
 
 function permissionsOf(user: string, kafka: Kafka): CatalogPermissions {
-  const { acls } = kafka.admin();
   return {
-    async readable(topics) {
-      const results = topics.length === 0 ? [] : await acls.authorizedOperations(topics);
-      return new Set(results.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
-    },
+    readable: (topics) => permittedTopics(kafka, topics, "READ"),
     async require(permission, topic, options) {
-      const [found] = topic === undefined ? [] : await acls.authorizedOperations([topic]);
-      if (found?.operations?.has(permission) === true) return;
+      const topics = topic === undefined ? [] : [topic];
+      if ((await permittedTopics(kafka, topics, permission)).size > 0) return;
+      const [found] = topic === undefined ? [] : await kafka.admin().topics.describe(topics);
       const isDeleted = options?.mayBeDeleted === true && found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION";
       const operation = isDeleted ? "WRITE" : permission;
       if (isDeleted && (await findMissingPermission(kafka, [{ name: found.name, operation }])) === undefined) return;

@@ -1,4 +1,5 @@
 /** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
+import { ownedNames, permittedTopics } from "@samsa/client/internals";
 import { defaultSchemasTopic, topicOfSubject } from "@samsa/registry/api";
 import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import type { AuthenticatedUser } from "./user.ts";
@@ -14,11 +15,15 @@ export function withSchemaAuthorization(
   const verdicts = new Map<SchemaIdOrGuid, Promise<boolean>>();
   const isReadable = async (id: number): Promise<boolean> => {
     const subjects = await registry.subjectsOf(id);
-    const topics = new Set(subjects.map((subject) => topicOfSubject(subject) ?? defaultSchemasTopic));
-    const own = topics.size === 0 ? [] : await kafka.admin().acls.ownOperations([...topics]);
-    // Only users who may describe a topic learn that it does not exist.
-    return own.some(
-      ({ operations, error }) => operations?.has("DESCRIBE") || error?.code === "UNKNOWN_TOPIC_OR_PARTITION",
+    const topics = subjects.map((subject) => topicOfSubject(subject) ?? defaultSchemasTopic);
+    if ((await permittedTopics(kafka, topics, "DESCRIBE", { includeMissing: true })).size > 0) return true;
+    return (
+      (
+        await ownedNames(
+          kafka,
+          subjects.filter((subject) => topicOfSubject(subject) === undefined),
+        )
+      ).size > 0
     );
   };
   return {

@@ -2,6 +2,7 @@
  * The state of a service as an authenticated user sees it: without streams and tables over topics that the user may not
  * describe, and without their schemas.
  */
+import { permittedTopics } from "@samsa/client/internals";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { SqlServiceState } from "../service/service-state.ts";
 import { withSchemaAuthorization } from "./readable-schemas.ts";
@@ -53,8 +54,7 @@ async function readableTopics(
   const topics = [...catalogue.queries.values()]
     .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) > 0)
     .flatMap(({ reads }) => reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
-  const results = topics.length === 0 ? [] : await user.kafka.admin().acls.authorizedOperations([...new Set(topics)]);
-  return new Set(results.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
+  return permittedTopics(user.kafka, topics, "READ");
 }
 
 /** Users always see what they have created, so they can find out why a query has stopped. */

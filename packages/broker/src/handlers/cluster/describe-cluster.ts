@@ -53,7 +53,8 @@ export const describeClusterHandler = defineHandler({
           servers: services.config.describeServers?.() ?? [],
           ...(request.includeHealth === true &&
             connection.allows("DESCRIBE", clusterResource) && { health: services.health() }),
-          ...(journal !== undefined && connection.allows("DESCRIBE", clusterResource) && { journal: journal.status() }),
+          ...(journal !== undefined &&
+            connection.allows("DESCRIBE", clusterResource, "choice") && { journal: journal.status() }),
         },
       }),
     });

@@ -88,12 +88,10 @@ function isCacheable(exchange: MetadataExchange, services: NodeServices): boolea
   return [...services.partitions.visible.topics.byName.keys()].every((name) => maySee(exchange, name));
 }
 
+/** A client that requests all topics, or its own operations, makes a list. What the list omits is no denial. */
 function maySee(exchange: MetadataExchange, name: string): boolean {
-  return exchange.connection.allows(
-    "DESCRIBE",
-    { type: "TOPIC", name },
-    requestsAllTopics(exchange) ? "choice" : "use",
-  );
+  const isList = requestsAllTopics(exchange) || exchange.request.includeTopicAuthorizedOperations;
+  return exchange.connection.allows("DESCRIBE", { type: "TOPIC", name }, isList ? "choice" : "use");
 }
 
 interface CachedResponses {

@@ -1,7 +1,7 @@
 /** The catalog of a console, and the tables that a user may see: those whose topics the user may read. */
 import { KafkaError } from "@samsa/client";
+import { permittedTopics } from "@samsa/client/internals";
 import type { ConsoleContext, TableSummary, TablesCatalog } from "../context.ts";
-import { permittedTopics } from "./topic-permissions.ts";
 
 /** The setting that makes a topic a table. */
 export const tableNameConfigKey = "samsa.table.name";
@@ -12,10 +12,10 @@ export function requireCatalog({ tables }: ConsoleContext): TablesCatalog {
 }
 
 /** Returns null if no catalog runs. */
-export async function visibleTables({ admin, tables }: ConsoleContext): Promise<readonly TableSummary[] | null> {
+export async function visibleTables({ kafka, tables }: ConsoleContext): Promise<readonly TableSummary[] | null> {
   const all = (await tables?.list()) ?? null;
   if (all === null) return null;
   const topics = all.map(({ topic }) => topic);
-  const readable = await permittedTopics(admin, topics, "READ");
+  const readable = await permittedTopics(kafka, topics, "READ");
   return all.filter(({ topic }) => readable.has(topic));
 }

@@ -19,9 +19,9 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors", async (call) => {
     const { worker } = call;
     const expanded = new Set(call.query("expand"));
-    if (expanded.size === 0) return okResponse(worker.names);
+    if (expanded.size === 0) return okResponse(worker.names.filter(call.isVisible));
     const countsOf = expanded.has("progress") ? await fetchTaskMetricsOfAllWorkers(call) : undefined;
-    const entries = worker.names.map(async (name) => [
+    const entries = worker.names.filter(call.isVisible).map(async (name) => [
       name,
       {
         ...(expanded.has("info") ? { info: buildConnectorInfo(worker, name) } : {}),

@@ -12,7 +12,9 @@ import { buildConnectorInfo, buildConnectorStatus } from "./connector-responses.
 
 export const serveConnectorStates: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(buildConnectorStatus(worker, name)));
-  route("GET", problemsPath, async ({ worker }) => okResponse(worker.problems));
+  route("GET", problemsPath, async ({ worker, isVisible }) =>
+    okResponse(worker.problems.filter(({ owner }) => isVisible(owner.name))),
+  );
 
   route("DELETE", `${problemsPath}/:name`, async (call) => {
     const [[code], [subject]] = [call.query("code"), call.query("subject")];

@@ -1,6 +1,7 @@
 /** Lets the console list and change the connectors of a Connect worker, Samsa's or Kafka's. */
 
 import { KafkaError } from "@samsa/client";
+import type { NodeCredential } from "@samsa/client/connections";
 import { StartError } from "@samsa/commands/calling";
 import {
   type ConnectorConfig,
@@ -31,15 +32,19 @@ import {
   type ConnectAuthorizer,
   type ConnectPermission,
   createConnectAuthorizer,
+  deferToWorker,
 } from "../../connect-server/permissions.ts";
 import { redactSecretsForViewer } from "../../connect-server/viewer-responses.ts";
 import { createServerAccessResolver } from "../../http-security/upstream-access.ts";
 import { ConnectorTopics } from "./connector-topics.ts";
+import { forwardedHeaders } from "./forwarded-headers.ts";
 
 export interface ConsoleConnectOptions {
   /** May contain a login, which then all users share. */
   readonly url: string;
   readonly tls?: TlsOptions | undefined;
+  /** Lets the worker trust the IP addresses of users. */
+  readonly voucher?: NodeCredential | undefined;
 }
 
 type Shown = Awaited<ReturnType<ConnectWorker["list"]>>[number];
@@ -65,7 +70,7 @@ const requests: Readonly<Record<Action, readonly [method: string, path: string]>
  * Throws `StartError` if the address is invalid.
  */
 export function createConsoleConnectClient(
-  { url: written, tls }: ConsoleConnectOptions,
+  { url: written, tls, voucher }: ConsoleConnectOptions,
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
@@ -74,17 +79,30 @@ export function createConsoleConnectClient(
   const accessOf = createServerAccessResolver(url, tls);
   if (!signsIn) return { connect: workerAt(url.origin, accessOf(), allowAllAuthorizer) };
   return {
-    connectFor: (user, kafka) => workerAt(url.origin, accessOf(user), createConnectAuthorizer(user.name, kafka)),
+    connectFor: (user, kafka) =>
+      workerAt(
+        url.origin,
+        accessOf(user),
+        createConnectAuthorizer(user.name, kafka),
+        user.name,
+        forwardedHeaders(voucher, user),
+      ),
   };
 }
 
-function workerAt(url: string, access: ServerAccess, permissions: ConnectAuthorizer): ConnectWorker {
-  const service = new ConnectRestClient(url, access);
-  const problems = createProblemsClient(url, access);
+function workerAt(
+  url: string,
+  access: ServerAccess,
+  permissions: ConnectAuthorizer,
+  userName?: string,
+  headers: Readonly<Record<string, string>> = {},
+): ConnectWorker {
+  const service = new ConnectRestClient(url, access, headers);
+  const problems = createProblemsClient(url, access, headers);
   const connectorTopics = new ConnectorTopics(service);
   const permitted = async <Result>(permission: ConnectPermission, run: () => Promise<Result>): Promise<Result> => {
     try {
-      await permissions(permission);
+      await deferToWorker(permissions, service, userName)(permission);
       return await run();
     } catch (error) {
       throw explained(error);

@@ -32,7 +32,12 @@ export function createAuthenticator(
     const known = engines.get(user);
     if (known !== undefined) return known;
     const { name, kafka, ended } = user;
-    const sendToConnect = connectRequesterFor?.({ credentials, permissions: createConnectAuthorizer(name, kafka) });
+    const sendToConnect = connectRequesterFor?.({
+      name,
+      forwardedFor,
+      credentials,
+      permissions: createConnectAuthorizer(name, kafka),
+    });
     const forwardQuery = createQueryForwarder({ authorization, forwardedFor, tls });
     const engine = service.as({ principal: `User:${name}`, kafka }, forwardQuery, sendToConnect);
     ended.addEventListener("abort", () => void engine[Symbol.asyncDispose]());

@@ -1,8 +1,9 @@
 /** All connectors of the Connect worker by name, with their state and their lag. */
+
+import { permittedTopics } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { requireConnectWorker } from "../../connect-worker.ts";
 import { defineApiOperation } from "../../operation.ts";
-import { permittedTopics } from "../../platform/topic-permissions.ts";
 
 export const listConnectors = defineApiOperation({
   access: "read",
@@ -11,7 +12,7 @@ export const listConnectors = defineApiOperation({
   async handle(context) {
     const connectors = await requireConnectWorker(context).list();
     const named = connectors.flatMap(({ topics }) => topics);
-    const visible = await permittedTopics(context.admin, named, "DESCRIBE");
+    const visible = await permittedTopics(context.kafka, named, "DESCRIBE");
     return connectors.map(({ deadLetterTopic: _, ...connector }) => ({
       ...connector,
       topics: connector.topics.filter((topic) => visible.has(topic)),

@@ -20,7 +20,7 @@ export const acknowledgeProblems = defineApiOperation({
       // With a login in its URL the catalog does not know the user.
       const table = (await visibleTables(context))?.find((each) => each.name === name);
       if (table === undefined) throw new KafkaError("BAD_VALUE", `There is no table ${name}.`);
-      await requireTopicPermission(context.admin, table.topic, "WRITE");
+      await requireTopicPermission(context.kafka, table.topic, "WRITE");
     }
     const source = { connector: context.connect, query: context.sql, table: context.tables }[kind]?.problems;
     if (source === undefined) throw new KafkaError("BAD_VALUE", `This console has no server for the ${kind} ${name}.`);

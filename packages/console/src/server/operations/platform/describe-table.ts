@@ -9,9 +9,9 @@ export const describeTable = defineApiOperation({
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
   async handle(context, { topic }) {
-    const { admin } = context;
+    const { admin, kafka } = context;
     const tables = requireCatalog(context);
-    await requireTopicPermission(admin, topic, "READ");
+    await requireTopicPermission(kafka, topic, "READ");
     const [table, configured] = await Promise.all([
       tables.read(topic),
       admin.configs.describe([{ type: "topic", name: topic }], { keys: [tableNameConfigKey] }),

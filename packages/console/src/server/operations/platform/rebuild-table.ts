@@ -10,8 +10,8 @@ export const rebuildTable = defineApiOperation({
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Delete", topic] }),
   async handle(context, { topic }): Promise<readonly ErrorDto[]> {
-    await requireTopicPermission(context.admin, topic, "DELETE");
-    await requireTopicPermission(context.admin, topic, "READ");
+    await requireTopicPermission(context.kafka, topic, "DELETE");
+    await requireTopicPermission(context.kafka, topic, "READ");
     await requireCatalog(context).rebuild(topic);
     return [];
   },

@@ -13,7 +13,7 @@ export const describeSubject = defineApiOperation({
     const [versions, compatibility, topics] = await Promise.all([
       registry.versions(subject),
       registry.compatibility(subject),
-      topicsOfSubjects(context.admin, [subject]),
+      topicsOfSubjects(context.kafka, [subject]),
     ]);
     return { versions, compatibility, topic: topics.get(subject) ?? null };
   },

@@ -12,7 +12,7 @@ export const summarizeSubjects = defineApiOperation({
   input: Type.Object({ subjects: Type.Array(Type.String(), { maxItems: subjectsMax }) }),
   async handle(context, { subjects }) {
     const registry = requireRegistry(context);
-    const topics = await topicsOfSubjects(context.admin, subjects);
+    const topics = await topicsOfSubjects(context.kafka, subjects);
     const summaries = await Promise.allSettled(
       subjects.map(async (name) => {
         const { version, schemaType } = await registry.read(name, "latest");
