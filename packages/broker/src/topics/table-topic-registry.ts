@@ -23,6 +23,8 @@ export interface RegisteredTableTopic {
   readonly isLatest: boolean;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
+  /** The value of `samsa.table.definition`, if there is one. */
+  readonly definition?: string;
 }
 
 const nameKey = "samsa.table.name";
@@ -32,7 +34,7 @@ const columnsKey = "samsa.table.columns";
 const topicsKey = "samsa.tables.topics";
 const retentionHolder = "table";
 
-type NamedTable = Pick<RegisteredTableTopic, "name" | "isLatest" | "listedColumns">;
+type NamedTable = Pick<RegisteredTableTopic, "name" | "isLatest" | "listedColumns" | "definition">;
 
 /** Whether a topic with these settings is a table, for a node with this configuration. */
 export function isTableTopic(
@@ -108,7 +110,13 @@ export class TableTopicRegistry {
       const name = resourceType === configResourceType.topic ? properties.get(nameKey) : undefined;
       if (!name) continue;
       const listedColumns = properties.get(columnsKey) ?? "";
-      names.set(resourceName, { name, isLatest: properties.get(latestKey) === "true", listedColumns });
+      const definition = properties.get("samsa.table.definition");
+      names.set(resourceName, {
+        name,
+        isLatest: properties.get(latestKey) === "true",
+        listedColumns,
+        ...(definition && { definition }),
+      });
     }
     return names;
   }

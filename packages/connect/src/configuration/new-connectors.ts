@@ -24,6 +24,8 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   ["opensearch", { "decode.keys": "true" }],
 ]);
 
+const databaseSources = /^(?:postgresql$|mysql$|mariadb$|mongodb$|io\.debezium\.connector\.)/;
+
 /** Returns the defaults that are stored with a new connector's configuration. */
 export function newConnectorDefaults(connectorClass: string | undefined): StringMap {
   return defaultsByClass.get(connectorClass ?? "") ?? {};
@@ -31,7 +33,13 @@ export function newConnectorDefaults(connectorClass: string | undefined): String
 
 /** `stored`: the configuration that is replaced, if there is one. The defaults that it has got remain. */
 export function withCreationDefaults(config: StringMap, stored: StringMap | undefined): StringMap {
-  const missing = Object.entries(newConnectorDefaults(config["connector.class"])).filter(
+  const isCopy =
+    config.profile?.trim().toLowerCase() === "copy" && databaseSources.test(config["connector.class"] ?? "");
+  const defaults = {
+    ...newConnectorDefaults(config["connector.class"]),
+    ...(isCopy && { "table.definitions": "true" }),
+  };
+  const missing = Object.entries(defaults).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
   // A second snapshot of an outbox would publish its events again.

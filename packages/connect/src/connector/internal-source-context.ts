@@ -12,6 +12,9 @@ export interface InternalSourceContext {
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
   readonly compressesRecords?: boolean;
+  readonly publishesDefinitions?: boolean;
+  /** Whether a converter replaces characters in the names of fields. */
+  readonly sanitizesNames?: boolean;
   /** Whether the bytes of a key depend on its schema. */
   readonly hasKeySchemas?: boolean;
   readonly problems?: ProblemReporter;

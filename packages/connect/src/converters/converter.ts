@@ -10,6 +10,8 @@ export interface Converter {
   readonly structs?: {
     /** Readers get the schema, with its names. */
     readonly hasSchema: boolean;
+    /** Whether it replaces characters in the names of fields. */
+    readonly sanitizesNames?: boolean;
     /** The items of lists lose the names of their schemas. */
     readonly dropsItemNames?: boolean;
     readonly decimals: DecimalEncoding;

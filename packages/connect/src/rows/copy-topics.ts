@@ -6,12 +6,15 @@
  * truncation, so a restart only repeats them.
  */
 import { createProblem } from "@samsa/health/problems";
-import { typesHeaderName } from "@samsa/values";
+import { parseType, printType, typesHeaderName } from "@samsa/values";
+import { copyRecordBytesMax, publishesDefinitions } from "../configuration/copy-profile.ts";
+import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { mergedTablesHeaderName } from "../connector/rows/truncate-header.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { OutgoingRecord, TransactionSender } from "../tasks/interceptors.ts";
-import type { RoutedRecord } from "../tasks/send-records.ts";
+import { type RoutedRecord, recordSizeInBytes } from "../tasks/send-records.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
+import { createTypesHeaderCache } from "../tasks/types-header.ts";
 import { keyTextOf, readTopicFrom } from "./topic-keys.ts";
 import { isTruncateEvent } from "./truncate-records.ts";
 
@@ -25,6 +28,13 @@ const keyedTopicConfigs: StringMap = {
 };
 const keylessTopicConfigs: StringMap = { "cleanup.policy": "delete", "retention.ms": "-1" };
 const tableConfigsOf = (topic: string): StringMap => ({ "samsa.table.name": topic, "samsa.table.latest": "true" });
+
+const definitionKey = "samsa.table.definition";
+/** The limit of a setting's value. */
+const definitionBytesMax = 32_767;
+const sizeKey = "max.message.bytes";
+/** A smaller record fits into a topic with Kafka's default limit. */
+const largeRecordBytes = 1_000_000;
 
 /** With more, the keys get their tombstones before the topic is read further. */
 const heldKeyBytesMax = 32 * 1024 * 1024;
@@ -42,6 +52,10 @@ export class CopyTopics {
   /** Whether the last records of each topic have keys. */
   readonly #hasKeys = new Map<string, boolean>();
 
+  /** The values of `samsa.table.definition`, by topic. */
+  readonly #definitions = new Map<string, string>();
+  readonly #withLargeRecords = new Set<string>();
+
   constructor(context: TaskContext, writtenTopics: readonly string[]) {
     this.#writtenTopics = writtenTopics;
     this.#context = context;
@@ -49,7 +63,55 @@ export class CopyTopics {
 
   configsOf(topic: string): StringMap {
     const retention = this.#hasKeys.get(topic) === false ? keylessTopicConfigs : keyedTopicConfigs;
-    return { ...retention, ...(this.#hasTables && tableConfigsOf(topic)) };
+    const definition = this.#definitions.get(topic);
+    return {
+      ...retention,
+      [sizeKey]: String(copyRecordBytesMax),
+      ...(this.#hasTables && tableConfigsOf(topic)),
+      ...(definition && { [definitionKey]: definition }),
+    };
+  }
+
+  /** An empty table gets its topic, too. The writer of an Iceberg table finds the columns in the topic's settings. */
+  async define({ topic, columns, key }: TableDefinition, create: () => Promise<unknown>): Promise<void> {
+    const { configuration, problems } = this.#context;
+    const hasTypes = this.#hasTables && columns.length > 0 && createTypesHeaderCache(configuration) !== undefined;
+    const fields = columns.map(({ name, type }) => ({ name, type: parseType(type) }));
+    while (Buffer.byteLength(printType({ kind: "struct", fields })) > definitionBytesMax) fields.pop();
+    const text = hasTypes ? printType({ kind: "struct", fields }) : "";
+    this.#definitions.set(topic, text);
+    if (!this.#hasKeys.has(topic)) await this.#configure(topic, key.length > 0);
+    await create();
+    if (!this.#hasTables || (await this.#alter(topic, definitionKey, text, ({ value }) => (value ?? "") !== text)))
+      return;
+    const detail = `The Iceberg table of ${topic} gets new columns only with their first row, because the worker cannot change the topic's settings. Grant it ALTER_CONFIGS.`;
+    problems.raise(createProblem("risky-setting", topic, detail));
+  }
+
+  /** Returns false if the change is needed and refused. */
+  async #alter(
+    name: string,
+    key: string,
+    value: string,
+    isNeeded: (current: { readonly value?: string | null | undefined; readonly source?: string }) => boolean,
+  ): Promise<boolean> {
+    const { configs } = this.#context.kafka.admin();
+    const [found] = await configs.describe([{ type: "topic", name }], { keys: [key] });
+    if (found === undefined || found.error !== undefined || !isNeeded(found.configs[0] ?? {})) return true;
+    const [altered] = await configs.alter([{ type: "topic", name, set: { [key]: value } }]);
+    return altered?.error === undefined;
+  }
+
+  /** For topics that the profile has not created. A limit that a user has given to the topic stays. */
+  async #allowLargeRecords(topic: string): Promise<void> {
+    if (this.#withLargeRecords.has(topic)) return;
+    this.#withLargeRecords.add(topic);
+    await this.#alter(
+      topic,
+      sizeKey,
+      String(copyRecordBytesMax),
+      ({ value, source = "" }) => !/topic/i.test(source) && Number(value) < copyRecordBytesMax,
+    );
   }
 
   get #hasTables(): boolean {
@@ -64,6 +126,8 @@ export class CopyTopics {
     for (const name of this.#writtenTopics.filter(
       (each) => each !== configuration.framework["errors.deadletterqueue.topic.name"],
     )) {
+      if (!publishesDefinitions(configuration.written))
+        await this.#alter(name, definitionKey, "", ({ value }) => Boolean(value));
       const [found] = await configs.describe([{ type: "topic", name }], { keys: ["samsa.table.name"] });
       if (found === undefined || found.error !== undefined || found.configs[0]?.value) continue;
       const [altered] = await configs.alter([{ type: "topic", name, set: tableConfigsOf(name) }]);
@@ -81,6 +145,7 @@ export class CopyTopics {
         for (const replacement of await this.#truncate(each, unsent, send)) result.push(replacement);
         continue;
       }
+      if (recordSizeInBytes(record) > largeRecordBytes) await this.#allowLargeRecords(topic);
       const hasKey = (record.key ?? null) !== null;
       const hadKeys = this.#hasKeys.get(topic);
       if (given !== undefined && (hadKeys === undefined || (hadKeys && !hasKey))) await this.#configure(topic, hasKey);

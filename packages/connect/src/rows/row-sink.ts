@@ -3,7 +3,7 @@
 import type { TopicPartition } from "@samsa/client";
 import { type Clock, sleep } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
-import { TypesHeaderReader, typesHeaderName } from "@samsa/values";
+import { isDebeziumEnvelope, isPlainObject, TypesHeaderReader, typesHeaderName } from "@samsa/values";
 import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
 import {
   type OpenSink,
@@ -14,6 +14,7 @@ import {
 } from "../connector/connector.ts";
 import type { SinkContext } from "../connector/context.ts";
 import type { ComparableSink } from "../connector/rows/comparable.ts";
+import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import type { MarkingSink } from "../connector/rows/target-mark.ts";
 import type { SettingDefinitions } from "../connector/settings.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
@@ -24,11 +25,12 @@ import { lostValuesProblem, sinkCommitIntervalMs } from "../tasks/sink-task.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import { AddedPartitionChecker } from "./added-partitions.ts";
+import type { DefinableSink } from "./defined-rows.ts";
 import { reportLateStart } from "./late-start.ts";
 import { SinkRows } from "./row-writer.ts";
 import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";
 import { TargetLossDetector } from "./target-losses.ts";
-import { createTransformCheck } from "./truncate-records.ts";
+import { createTransformCheck, isTruncateEvent } from "./truncate-records.ts";
 
 /** After a longer gap between batches the consumer's session may have ended, although the worker's has not. */
 const batchGapMsMax = 30_000;
@@ -56,6 +58,11 @@ class RowInterceptor implements SinkInterceptor {
   readonly #checkTransforms: ReturnType<typeof createTransformCheck>;
   readonly #types = new TypesHeaderReader();
   readonly #closing = new AbortController();
+  readonly #target: RowTarget;
+  /** What the target has got, by topic. */
+  readonly #defined = new Map<string, TableDefinition>();
+  /** The columns of each partition's last row. */
+  readonly #layouts = new Map<string, string>();
   #batchMs: number;
   #previousBatchMs = 0;
 
@@ -63,6 +70,7 @@ class RowInterceptor implements SinkInterceptor {
     const { targetMarks }: MarkingSink = parts.sink;
     this.#context = context;
     this.#parts = parts;
+    this.#target = target;
     this.#clock = context.kafka.cluster.world.clock;
     this.#batchMs = this.#clock.monotonicMs();
     this.#keys = new SinkKeyFormatChecker(context.configuration, parts.storage.keys, context.problems.raise, target);
@@ -97,11 +105,60 @@ class RowInterceptor implements SinkInterceptor {
     isPreview: boolean,
   ): ConnectRecord | undefined {
     this.#checkTransforms(given, changed);
-    if (changed === undefined) return undefined;
+    if (changed === undefined || ((changed.key.value ?? null) === null && this.#skipsKeyless(given))) return undefined;
     const header = consumed.headerList.findLast(({ key }) => key === typesHeaderName)?.value;
     const loss = header ? this.#placeholderLoss(header, given.topic) : listedTypesLossOf(changed.value);
     if (loss !== undefined) this.#context.problems.raise(lostValuesProblem(given.topic, loss));
     return this.#keys.add(given, changed, consumed.key, isPreview);
+  }
+
+  /** A table that gets a key is read again, so its earlier rows are not needed. */
+  #skipsKeyless({ topic, value }: ConnectRecord): boolean {
+    const definition = this.#parts.storage.definitions.of(topic);
+    if (definition === undefined || isTruncateEvent(value)) return false;
+    const { table, key, formerKeys } = definition;
+    if (key.length > 0)
+      return (
+        formerKeys.some((former) => former.length === 0) &&
+        this.#context.configuration.framework.transforms.length === 0
+      );
+    if (!this.#target.needsKeys) return false;
+    const detail = `The table ${table} is left out, because it has no key. Add a primary key, or set message.key.columns in the source.`;
+    this.#context.problems.raise(createProblem("key-missing", table, detail));
+    return true;
+  }
+
+  async define(topic: string): Promise<void> {
+    const { definitions } = this.#parts.storage;
+    const sink: DefinableSink = this.#parts.sink;
+    const known = definitions.of(topic);
+    if (known === undefined || known === this.#defined.get(topic) || !this.#followsDefinitions) return;
+    // Another task may have applied a newer one.
+    if (known.formerColumns.length + known.formerKeys.length > 0) await definitions.caughtUp();
+    const definition = definitions.of(topic) ?? known;
+    await sink.define?.(definition);
+    this.#defined.set(topic, definition);
+  }
+
+  /** Whether each table has a target of its own, with the source's columns. */
+  get #followsDefinitions(): boolean {
+    const { framework, own } = this.#context.configuration;
+    const isSeparate = /^$|\$\{(?:table|topic|flatTopic)\}/.test(String(own[this.#target.formatSetting]));
+    return (
+      "define" in this.#parts.sink && isSeparate && framework.transforms.length === 0 && own["tables.merge"] !== true
+    );
+  }
+
+  /** Records can arrive before the worker has read the definition that was committed with them. */
+  async #defineFor({ topic, partition }: TopicPartition, converted: SinkBatch["converted"]): Promise<void> {
+    const last = converted.findLast(({ record }) => isDebeziumEnvelope(record.value.value))?.record;
+    const layout = last && layoutOf(last);
+    const name = `${topic}-${partition}`;
+    if (layout !== undefined && layout !== this.#layouts.get(name)) {
+      await this.#parts.storage.definitions.caughtUp();
+      this.#layouts.set(name, layout);
+    }
+    await this.define(topic);
   }
 
   async beforeBatch({ consumed, converted }: SinkBatch): Promise<void> {
@@ -110,6 +167,7 @@ class RowInterceptor implements SinkInterceptor {
     const last = consumed.at(-1);
     if (last === undefined) return;
     await this.#losses?.beforeBatch(last);
+    if (this.#followsDefinitions) await this.#defineFor(last, converted);
     const hasKeys = converted.some((each) => each.consumed.key !== null);
     await this.#addedPartitions.beforeBatch(last, hasKeys);
   }
@@ -155,4 +213,12 @@ class RowInterceptor implements SinkInterceptor {
     const detail = `A worker was still writing the offsets ${first.offset} to ${last.offset} of ${topic}-${partition} when another one took over, so rows may be missing or have earlier values in the target. Stop the connector, set this partition's offset to ${first.offset}, and resume it.`;
     problems.raise(createProblem("records-reordered", topic, detail));
   }
+}
+
+/** Differs for envelopes with other columns, types or keys. */
+function layoutOf({ key, value }: Pick<ConnectRecord, "key" | "value">): string {
+  const fieldsOf = (object: unknown) => (isPlainObject(object) ? object : {});
+  const { source, before, after } = fieldsOf(value.value);
+  const names = [key.value, after ?? before].map((each) => Object.keys(fieldsOf(each)));
+  return JSON.stringify([fieldsOf(source).columns, names, value.logical]);
 }

@@ -28,6 +28,8 @@ export interface RowTarget {
   readonly formatSetting: string;
   /** Whether the types of a key are part of its identity. */
   readonly usesKeyTypes?: boolean;
+  /** Whether the target cannot store a row without a key. */
+  readonly needsKeys?: boolean;
 }
 
 interface TopicTables {

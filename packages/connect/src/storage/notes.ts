@@ -7,6 +7,7 @@ import type { ProblemCode } from "@samsa/health/problems";
 import { isEarlierProblemNote } from "../compat/earlier-problems.ts";
 import { messageWithCauses } from "../connect-error.ts";
 import type { SourceOffset, SourcePartition } from "../connector/records.ts";
+import { definitionNoteKind } from "../connector/rows/table-definition.ts";
 import type { WorkerStorage } from "./storage.ts";
 
 export const problemNoteKind = "problem";
@@ -25,6 +26,7 @@ export const noteKeys = {
   marks: (each: TopicPartition) => ({ samsa: begunPartitionKind, written: true, marksOf: formatTopicPartition(each) }),
   snapshotRequest: (table: string) => ({ samsa: snapshotRequestKind, table }),
   snapshotCompletion: (table: string) => ({ samsa: "snapshot accepted", table }),
+  definition: (topic: string) => ({ samsa: definitionNoteKind, topic }),
   tableList: (server: string, list: string) => ({ server, samsa: list }),
   // The others belong to `keyFormatsConnectorName`. Those without a target are of sources.
   keyFormat: (topic: string, from: string, target?: string) => ({ ...(target && { target }), topic, from }),

@@ -3,6 +3,7 @@ import type { ConsumedRecord, TopicPartition } from "@samsa/client";
 import type { OpenSink, SinkConnector, SinkPartition } from "../connector/connector.ts";
 import type { TopicRouting } from "../connector/context.ts";
 import type { SinkRecord, SourceOffset, SourcePartition, SourceRecord } from "../connector/records.ts";
+import type { DefinitionReader, TableDefinition } from "../connector/rows/table-definition.ts";
 import type { SinkStateStorage } from "../storage/notes.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import type { RoutedRecord } from "./send-records.ts";
@@ -27,6 +28,8 @@ export interface SinkInterceptor {
     consumed: ConsumedBytes,
     isPreview: boolean,
   ): ConnectRecord | undefined;
+  /** Gives the target the definition of the topic's table, unless it has it. Rejects with TableRefused. */
+  define(topic: string): Promise<void>;
   beforeBatch(batch: SinkBatch): Promise<void>;
   /** The sink has accepted a part of the batch. */
   written(): void;
@@ -39,7 +42,7 @@ export interface SinkTaskParts {
   readonly sink: OpenSink;
   readonly group: string;
   /** The notes of all sinks, and those of this connector. */
-  readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>>;
+  readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>> & { readonly definitions: DefinitionReader };
 }
 
 export type InterceptedSink = SinkConnector & {
@@ -67,6 +70,8 @@ export interface SourceInterceptor {
   readonly topics?: {
     /** The defaults of a topic that is created. */
     configsOf(topic: string): Readonly<Record<string, string>>;
+    /** Called before a definition is committed. `create` creates its topic if that is missing. */
+    define(definition: TableDefinition, create: () => Promise<unknown>): Promise<void>;
     /** Called before the source reads. */
     prepare(): Promise<void>;
     /** Returns the records to commit with the offsets. */

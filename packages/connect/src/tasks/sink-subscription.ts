@@ -1,42 +1,58 @@
 /** The topics of a sink. With an expression, new ones are added while it runs. */
 import type { Consumer } from "@samsa/client";
+import type { DefinitionReader } from "../connector/rows/table-definition.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { sleepOrThrow, type TaskContext } from "./task-context.ts";
 
 /** How often new topics are looked for if `topics.regex` is set. */
 const topicsMs = 30_000;
+const definitionsMs = 1000;
 
 export class SinkSubscription {
   readonly #context: TaskContext;
   #names: readonly string[] = [];
 
-  constructor(context: TaskContext) {
+  readonly #definitions: DefinitionReader;
+  #definedTopics = 0;
+
+  constructor(context: TaskContext, definitions: DefinitionReader) {
+    this.#definitions = definitions;
     this.#context = context;
   }
 
   async first(): Promise<readonly string[]> {
     const { topics, "topics.regex": regex } = this.#context.configuration.framework;
     if (regex === "") return topics;
-    const { signal, kafka } = this.#context;
+
     for (;;) {
       this.#names = await this.#matching(regex);
       if (this.#names.length > 0) return this.#names;
-      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal);
+      await this.#waitForTopics();
     }
   }
 
   /** Never resolves. */
   async follow(consumer: Consumer<Buffer | null, Buffer | null>): Promise<never> {
-    const { configuration, kafka, signal } = this.#context;
+    const { configuration, signal } = this.#context;
     const regex = configuration.framework["topics.regex"];
     while (regex !== "" && !signal.aborted) {
-      await sleepOrThrow(kafka.cluster.world.clock, topicsMs, signal).catch(() => {});
+      await this.#waitForTopics().catch(() => {});
       const names = signal.aborted ? [] : await this.#matching(regex).catch(() => []);
       if (names.length === 0 || names.join() === this.#names.join()) continue;
       this.#names = names;
       consumer.subscribe(names);
     }
     return new Promise(() => {});
+  }
+
+  /** Ends early when a source has defined a new table. */
+  async #waitForTopics(): Promise<void> {
+    const { kafka, signal } = this.#context;
+    const known = this.#definedTopics;
+    for (let waitedMs = 0; waitedMs < topicsMs && this.#definedTopics === known; waitedMs += definitionsMs) {
+      await sleepOrThrow(kafka.cluster.world.clock, definitionsMs, signal);
+      this.#definedTopics = this.#definitions.topics().length;
+    }
   }
 
   async #matching(regex: string): Promise<readonly string[]> {

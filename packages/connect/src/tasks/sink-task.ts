@@ -29,6 +29,7 @@ import { isRecordRejectedError } from "./refused-records.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter, createWrittenPartitions } from "./sink-start-offsets.ts";
 import { SinkSubscription } from "./sink-subscription.ts";
+import { SinkTables } from "./sink-tables.ts";
 import { createConnectorContext, raceWithAbort, type TaskContext, taskStopTimeoutMs } from "./task-context.ts";
 import { MissingTopicCreator } from "./topics.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
@@ -61,7 +62,7 @@ export async function runSinkTask(
     isUpgraded: context.isUpgraded,
     writtenPartitions: createWrittenPartitions(storage.own),
   });
-  const subscription = new SinkSubscription(context);
+  const subscription = new SinkSubscription(context, storage.definitions);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `${sinkInstanceIdPrefix(connectorName)}${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */
@@ -107,10 +108,14 @@ export async function runSinkTask(
     onRevoked(partitions) {
       task.onRevoked(partitions);
       interceptor?.onRevoked(partitions);
+      tables?.onRevoked(partitions);
       return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
     },
   });
   const interceptor = connector.intercept?.(context, { sink, group, storage });
+  const tables: SinkTables | undefined =
+    interceptor && new SinkTables(context, { consumer, interceptor, definitions: storage.definitions });
+  const ending = new AbortController();
   const task: SinkTask = new SinkTask(context, sink, interceptor);
   const replacedLogs = new ReplacedLogDetector(kafka.cluster, (message) => context.logger.warn(message));
   consumer.detectReplacedLogs(replacedLogs, ({ topic, partition, offset }, nextOffset) => {
@@ -135,8 +140,14 @@ export async function runSinkTask(
     signal.throwIfAborted();
     context.progress.started();
     const following = subscription.follow(consumer);
-    await Promise.race([task.run(consumer), following, closed.promise]);
+    await Promise.race([
+      task.run(consumer, tables),
+      tables?.follow(ending.signal) ?? following,
+      following,
+      closed.promise,
+    ]);
   } finally {
+    ending.abort();
     signal.removeEventListener("abort", stop);
     interceptor?.close();
     const { memberId = "" } = consumer.group ?? {};
@@ -243,12 +254,12 @@ class SinkTask {
     this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
 
-  async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
+  async run(consumer: Consumer<Buffer | null, Buffer | null>, tables: SinkTables | undefined): Promise<void> {
     const { configuration, watch } = this.#context;
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax }))
-        if (!(await watch(this.#process(batch)))) return;
+        if (!(await watch(tables?.write(batch, () => this.#process(batch)) ?? this.#process(batch)))) return;
     } finally {
       await this.#deadLetters?.close();
     }

@@ -7,9 +7,11 @@
 import type { Kafka, Producer } from "@samsa/client";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { printDiagnosticJson, printJson } from "@samsa/values";
+import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
+import { definitionNoteKind, parseDefinitionNote } from "../connector/rows/table-definition.ts";
 import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
@@ -204,6 +206,8 @@ class SourceTask {
         waitForCommits,
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
+        publishesDefinitions: publishesDefinitions(configuration.written),
+        sanitizesNames: Object.values(configuration.converters).some((each) => each.structs?.sanitizesNames),
         compressesRecords: this.#context.configuration.framework["producer.override.compression.type"] !== "none",
       } satisfies InternalSourceContext),
       task: this.#context.settings,
@@ -287,6 +291,7 @@ class SourceTask {
 
   async #commit(batches: readonly QueuedBatch[]): Promise<void> {
     const { counts } = this.#context;
+    await this.#define(batches);
     let toSend: OutgoingRecord[] = [];
     let skipped = 0;
     for (const { records } of batches) {
@@ -325,6 +330,22 @@ class SourceTask {
     for (const { offset, partition } of lastBatches.map(restoreYieldedPosition)) this.#committed(offset, partition);
   }
 
+  async #define(batches: readonly QueuedBatch[]): Promise<void> {
+    for (const { partition, offset } of batches) {
+      const definition = partition.samsa === definitionNoteKind ? parseDefinitionNote(offset) : undefined;
+      if (definition === undefined || definition.isRemoved) continue;
+      const create = () => this.#requireTopic(definition.topic);
+      // The records of an impossible topic are refused in their turn.
+      await this.#options.interceptor.topics?.define(definition, create).catch((error) => {
+        if (!isRecordRejectedError(error)) throw error;
+      });
+    }
+  }
+
+  async #requireTopic(topic: string): Promise<void> {
+    if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
+  }
+
   /** `newest`: the last batch of each source partition. */
   async #send(toSend: readonly OutgoingRecord[], newest: readonly OffsetToStore[]): Promise<void> {
     const { storage } = this.#options;
@@ -351,7 +372,7 @@ class SourceTask {
     const refused = new Map<OutgoingRecord, Error>();
     for (const [topic, records] of Map.groupBy(toSend, (each) => each.topic)) {
       try {
-        if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
+        await this.#requireTopic(topic);
         for (const [record, error] of await this.#tooLargeAmong(topic, records)) refused.set(record, error);
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;

@@ -5,6 +5,7 @@ import { clearsProblems } from "../compat/earlier-problems.ts";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { definitionNoteKind } from "../connector/rows/table-definition.ts";
 import { knownTablesKind, tablesBeforeResetKind } from "../connector/rows/table-lists.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
@@ -42,7 +43,9 @@ export class ConnectorOffsets {
   async of({ name, config }: ConfiguredConnector, type: "source" | "sink"): Promise<readonly OffsetEntry[]> {
     if (type === "source") {
       await this.#storage.ofSources.caughtUp();
-      return this.#storage.offsets.of(name).filter(({ partition }) => partition.samsa !== tablesBeforeResetKind);
+      return this.#storage.offsets
+        .of(name)
+        .filter(({ partition }) => partition.samsa !== tablesBeforeResetKind && partition.samsa !== definitionNoteKind);
     }
     const committed = await fetchGroupOffsets(this.#kafka, sinkGroupId(name, await this.#resolve(config)));
     return committed.map(({ topic, partition, offset }) => ({

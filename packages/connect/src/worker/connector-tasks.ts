@@ -13,6 +13,7 @@ import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { interceptChangeEvents } from "../rows/change-events.ts";
 import { settingsMatchingPattern, shortJsonHash } from "../rows/key-formats.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
+import { createDefinitionReader } from "../storage/definitions.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { deleteNotes, keyFormatsConnectorName, type SinkStateStorage } from "../storage/notes.ts";
 import { activeTopicRecord, type ConnectorOrTaskStatus, statusRecord } from "../storage/statuses.ts";
@@ -211,6 +212,7 @@ export class ConnectorTasks {
           return runSinkTask(context, connector, {
             keys: createSinkStorage(this.#setup, keyFormatsConnectorName),
             own: createSinkStorage(this.#setup, this.#name),
+            definitions: createDefinitionReader(storage),
           });
         }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);

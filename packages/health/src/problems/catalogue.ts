@@ -39,6 +39,12 @@ export const problemKinds = {
     text: "A task has not started, not finished a batch, or waited for its database, for over a minute.",
     remedy: "Look for locks and overload in the other system, and check the workers.",
   },
+  "table-failed": {
+    severity: "critical",
+    ends: "cause",
+    text: "A sink cannot write one table. Its other tables continue.",
+    remedy: "Fix the cause; the table then catches up by itself.",
+  },
   "source-not-read": {
     severity: "warning",
     ends: "cause",

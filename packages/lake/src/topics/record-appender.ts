@@ -17,6 +17,7 @@ import { isRecordTruncated, lastTruncateRecords, withTruncatedRowsDeleted } from
 import { fillUnchangedValues } from "../latest/unchanged-values.ts";
 import { findWiderColumnTypes, widenColumns } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
+import { columnsOfDefinition, columnsOfNewestRecord, definedProperty } from "../table/defined-columns.ts";
 import { rollbackProblem } from "../table/replaced-columns.ts";
 import { unsupportedFeatureProblem } from "../table/supported-features.ts";
 import {
@@ -51,6 +52,8 @@ export interface RecordAppenderOptions {
   readonly topic: string;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
+  /** Returns the value of `samsa.table.definition`. */
+  readonly definition?: () => string | undefined;
   readonly versions: TableMetadataStore;
   readonly reader: Omit<TopicReader, "ranges" | "availableStartOffsets" | "epochEnds" | "matchesLog">;
   readonly values: ValueReader;
@@ -117,7 +120,8 @@ export class RecordAppender {
     if (missed + truncated > 0) await reader.partitions();
     const { records, ...deletions } = await this.#latest(metadata, all);
     if (await this.#widen(version, records, listed)) return version;
-    const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
+    const isDefined = this.#definitionOf(metadata) !== undefined;
+    const current = columnsOfNewestRecord(metadata, isDefined ? records : [], listed);
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const compaction = await compactionLossProperties(metadata, {
       ends: progress.ends,
@@ -138,6 +142,7 @@ export class RecordAppender {
       properties: {
         ...partitionPositionProperties(metadata, positions, progress),
         ...compaction,
+        ...(isDefined && definedProperty),
         ...recreatedTableProperties(metadata, { starts: progress.offsets, hasGaps: gapEnds.size > 0 }),
         ...history,
         ...properties,
@@ -159,6 +164,24 @@ export class RecordAppender {
     ))
       logger[severity === "notice" ? "info" : "warn"](details.join(" "), { table: name, code });
     return committed;
+  }
+
+  /** Commits the columns of the source's table that no record has brought. Rejects like `appendRows`. */
+  async define(version: TableVersion): Promise<void> {
+    const { versions, random, clock, listedColumns } = this.#options;
+    const { metadata } = version;
+    const definition = this.#definitionOf(metadata);
+    if (definition === undefined || unsupportedFeatureProblem(metadata) !== undefined) return;
+    const { columns, lastId } = columnsOfDefinition(metadata, definition, parseDeclaredTypes(listedColumns));
+    if (JSON.stringify(columns) === JSON.stringify(currentSchema(metadata).fields)) return;
+    const change = { columns, rows: [], lastColumnId: lastId, offsets: new Map() };
+    await appendRows({ warehouse: versions.warehouse, random, versions }, version, change, clock.nowMs());
+  }
+
+  #definitionOf(metadata: TableMetadata): string | undefined {
+    return keepsOnlyLatestRows(metadata) && typeMappingVersionOf(metadata) > 1
+      ? this.#options.definition?.()
+      : undefined;
   }
 
   /** The positions that the commit changes. */

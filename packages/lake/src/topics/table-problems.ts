@@ -4,6 +4,7 @@ import { createProblem, mergeProblems, type Problem, problemIfAny } from "@samsa
 import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
 import { tableColumnsMax } from "../columns/schema-evolution.ts";
 import { binaryKeyCollisionWarning } from "../latest/key-encodings.ts";
+import { unfitCopyWarning } from "../table/defined-columns.ts";
 import { branchBeforeRebuildWarnings, outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
 import { relaxedRequiredColumnsWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
@@ -49,6 +50,7 @@ export function tableProblemsOf(metadata: TableMetadata, others: readonly Proble
       ...ignoredFeatureWarnings(metadata),
     ]),
     ...commitProblemsOf(metadata),
+    ...problemIfAny("values-missing", "", [unfitCopyWarning(metadata)]),
     ...others,
   ];
   const acknowledged = acknowledgedOf(metadata);

@@ -49,6 +49,8 @@ export interface TableWriterOptions extends TableSourceTopic {
   readonly isLatest: boolean;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
+  /** Returns the value of `samsa.table.definition`. */
+  readonly definition?: () => string | undefined;
   /** Of a new table; by default the newest one. */
   readonly mapping?: TypeMappingVersion;
   /** Whether the table should exist already. */
@@ -257,7 +259,10 @@ export class TableWriter {
       run.ranges = await this.#ranges(positions);
     const progress = await this.#compare(positions, run.ranges);
     committed(progress.offsets);
-    if (progress.behind.size + progress.moved.size === 0) return true;
+    if (progress.behind.size + progress.moved.size === 0) {
+      await this.#appender.define(version);
+      return true;
+    }
     const appended = await commitSlots.run(this, async () =>
       this.#isClosed ? version : this.#appender.append(version, progress),
     );

@@ -33,6 +33,8 @@ export interface TopicTableDefinition extends TableSourceTopic {
   readonly isLatest?: boolean;
   /** The names and types of `--columns`. */
   readonly listedColumns?: string;
+  /** The value of `samsa.table.definition`. */
+  readonly definition?: string;
   /** Whether the table should exist already. */
   readonly isExpected?: boolean;
 }
@@ -154,6 +156,7 @@ export class TableService {
       kafka,
       values,
       versions: versionsOf(name),
+      definition: () => this.#kept.get(topic)?.table.definition,
       mapping: this.#options.compatibility === "0.4" && listedColumns === "" ? 1 : 2,
       initialOffsets: previous?.initialOffsets,
       keysMax: () => keysInMemoryMax - this.#keysOfOtherTables(writer),

@@ -25,6 +25,13 @@ export const profileSetting = {
   doc: "With copy, topics keep the last whole row of each key for ever, TRUNCATE deletes the rows of copies, and migrations that change rows cause a snapshot.",
 } as const;
 
+export const tableDefinitionsSetting = {
+  type: "boolean",
+  default: false,
+  group: "Topics",
+  doc: "With profile=copy, whether targets follow the definition of each table, and a table fails without the others. A connector that is created with the profile gets true.",
+} as const;
+
 export const icebergTablesSetting = {
   type: "boolean",
   default: false,

@@ -47,6 +47,8 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly unfinished: readonly string[];
   /** Those of `unfinished` of which rows are written. */
   readonly begun: readonly string[];
+  /** The tables whose next snapshot begins with a truncate record, because their keys have changed. */
+  readonly rekeyed?: readonly string[];
 }
 
 export interface StoredBinlogPosition {
@@ -82,6 +84,7 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
     unfinished: listIn(offset.samsa_unfinished),
     begun: listIn(offset.samsa_begun),
+    ...(offset.samsa_rekeyed !== undefined && { rekeyed: listIn<string>(offset.samsa_rekeyed) }),
   };
   return { position, isForeign, isInSnapshot };
 }
@@ -110,6 +113,7 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
     ...(position.gtidOfRows ? { samsa_gtid: position.gtidOfRows } : {}),
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
+    ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
     ...(isTakenOver ? { samsa_taken_over: true } : {}),
     ...(unfinished.length === 0 ? {} : { ...snapshot, ...tables }),
   };

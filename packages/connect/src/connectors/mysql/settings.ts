@@ -11,6 +11,7 @@ import {
   skippedOperationsSetting,
   snapshotModeSetting,
   snapshotOnLostPositionSetting,
+  tableDefinitionsSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
@@ -152,6 +153,7 @@ export const mysqlSettingDefinitions = {
   },
   profile: profileSetting,
   "iceberg.tables": icebergTablesSetting,
+  "table.definitions": tableDefinitionsSetting,
   "skipped.operations": skippedOperationsSetting,
   "max.batch.size": maxBatchSizeSetting,
 } as const;

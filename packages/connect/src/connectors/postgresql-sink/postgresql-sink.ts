@@ -5,7 +5,9 @@ import type { Sql, TransactionSql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
 import type { RowChange } from "../../connector/rows/row-change.ts";
+import { type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
 import { isTopicCompacted } from "../../connector/topics/topic-records.ts";
+import { type DefinableSink, withoutOutdated } from "../../rows/defined-rows.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import type { SinkRows } from "../../rows/row-writer.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
@@ -15,6 +17,7 @@ import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { rejectIfSilent } from "../silent-connection.ts";
 import { openComparedTable } from "./compared-table.ts";
+import { defineTable } from "./define-table.ts";
 import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
@@ -124,6 +127,8 @@ interface Target {
   readonly tables: Tables;
   readonly isReplica: boolean;
   readonly rows: SinkRows;
+  /** The definitions that the tables have got, by topic. */
+  readonly defined: Map<string, TableDefinition>;
 }
 
 export const postgresqlSink = rowSink(
@@ -152,7 +157,7 @@ export const postgresqlSink = rowSink(
         [Symbol.asyncDispose]: () => sql.end({ timeout: 0 }),
       };
     },
-    async open(context, rows): Promise<FingerprintingSink> {
+    async open(context, rows): Promise<FingerprintingSink & DefinableSink> {
       const { config, name } = context;
       const sql = await connect(context);
       const probe = createPostgresSilenceProbe(sql, () => connect(context), context.clock);
@@ -179,9 +184,22 @@ export const postgresqlSink = rowSink(
       };
       const tables = new Tables(config["table.name.format"], options);
       const isReplica = config["session.replication.role"].toLowerCase() === "replica";
+      const target: Target = { offsets, writers, tables, isReplica, rows, defined: new Map() };
       return {
         needsFingerprints: true,
-        write: (records) => rejectIfSilent(write(sql, records, { offsets, writers, tables, isReplica, rows }), probe),
+        ...(options.isEvolving && {
+          define: (definition: TableDefinition) =>
+            rejectIfSilent(
+              define(
+                sql,
+                targetTableNameOf(config["table.name.format"], { source: undefined, ...definition }),
+                definition,
+                target,
+              ),
+              probe,
+            ),
+        }),
+        write: (records) => rejectIfSilent(write(sql, records, target), probe),
         offsets: (partitions) => rejectIfSilent(offsets.read(sql, partitions), probe),
         onRevoked: (partitions) => offsets.forget(partitions),
         close: () => sql.end({ timeout: 0 }),
@@ -189,6 +207,32 @@ export const postgresqlSink = rowSink(
     },
   },
 );
+
+/** Errors of data, dependent objects, privileges, statements, locks and triggers. */
+const tableErrors = /^(?:0A|2[123B]|4[24]|54011|55P03|P0)/;
+
+function asTableError(error: unknown): unknown {
+  const { code, message } = error as WriteError;
+  return tableErrors.test(String(code)) ? new TableRefused(message) : error;
+}
+
+async function define(
+  sql: Sql,
+  table: TableName,
+  definition: TableDefinition,
+  { writers, defined }: Target,
+): Promise<void> {
+  const { topic, columns } = definition;
+  defined.delete(topic);
+  if (columns.length === 0 || (await writers.otherTopicOf(sql, table, topic)) !== undefined) return;
+  await sql
+    .begin(async (transaction) => {
+      await configureTransaction(transaction);
+      await defineTable(transaction, table, definition);
+    })
+    .catch((error) => Promise.reject(asTableError(error)));
+  defined.set(topic, definition);
+}
 
 async function write(sql: Sql, records: readonly SinkRecord[], target: Target, isRetry = false): Promise<void> {
   const { offsets, writers, tables, isReplica, rows } = target;
@@ -198,7 +242,7 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       await offsets.requireAcknowledged(transaction);
       const changes = rows.changesOf(await offsets.unwritten(transaction, records));
-      for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
+      for (const [table, ofTable] of tables.group(withTruncatedColumnNames(withoutOutdated(changes, target.defined)))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable, moneyScale);
       }
@@ -212,8 +256,8 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     if (isConcurrentCreation(error) && !isRetry) return write(sql, records, target, true);
     if (error instanceof RecordRefused || isConcurrentCreation(error)) throw error;
     const { code, message } = error as WriteError;
-    if (code === lockNotAvailable) throw new Error(`${lockHint} PostgreSQL reports`, { cause: error });
-    if (!isCausedByRecord(error as WriteError)) throw error;
+    if (code === lockNotAvailable) throw new TableRefused(`${lockHint} PostgreSQL reports`, { cause: error });
+    if (!isCausedByRecord(error as WriteError)) throw asTableError(error);
     const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : message;
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }

@@ -55,7 +55,7 @@ export class TableWriters {
       const { format, isMerged, report } = this.#options;
       // A format that names one table merges on purpose. Even names with the topic collide if they are cut.
       if (isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined)) continue;
-      const other = await this.#otherTopicOf(sql, target, topic);
+      const other = await this.otherTopicOf(sql, target, topic);
       if (other !== undefined)
         report(tableNameCollisionProblem(formatTableName(target), [other, topic], "table.name.format"));
     }
@@ -84,14 +84,15 @@ export class TableWriters {
     const { originalTopic: topic, partition } = change.record;
     if (hasMergedTables(change, this.#options.format)) return mergedTablesReason;
     if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
-    const other = await this.#otherTopicOf(sql, target, topic);
+    const other = await this.otherTopicOf(sql, target, topic);
     if (other !== undefined) return `the topic ${other} has written to that table, too`;
     // Records without a key are all in one partition, and partitions have no order among each other.
     const isUnordered = await this.#hasOtherPartitions(topic, partition);
     return isUnordered ? "its rows come from several partitions, in any order" : undefined;
   }
 
-  async #otherTopicOf(sql: ISql, target: TableName, topic: string): Promise<string | undefined> {
+  async otherTopicOf(sql: ISql, target: TableName, topic: string): Promise<string | undefined> {
+    if (!this.#isAvailable) return undefined;
     const [other] = await sql.unsafe<{ topic: string }[]>(
       `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,
       [quoteTableName(target), topic],

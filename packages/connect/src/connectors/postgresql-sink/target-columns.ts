@@ -156,15 +156,13 @@ export async function createOrAlterTable(
     );
     return true;
   }
-  const definitions = await definitionsOf(sql, added);
+  const available = await readAvailableTypes(sql, added.values());
+  const definitions = [...added].map(([name, type]) => `${quoteIdentifier(name)} ${available(type)}`);
   if (columns.size === 0 && !(await tableExists(sql, quoteTableName(table)))) {
     const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
     if (mayHaveKey && key.length > 0 && key.every((name) => added.has(name)))
       definitions.push(`PRIMARY KEY (${key.map(quoteIdentifier).join(", ")})`);
-    // CREATE SCHEMA IF NOT EXISTS needs a privilege also if the schema exists.
-    const schemas = await sql.unsafe("SELECT FROM pg_namespace WHERE nspname = $1", [table.schema]);
-    if (schemas.length === 0) await sql.unsafe(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(table.schema)}`);
-    await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${quoteTableName(table)} (${definitions.join(", ")})`);
+    await createTable(sql, table, definitions);
     return true;
   }
   const actions = [
@@ -183,12 +181,26 @@ export async function createOrAlterTable(
 }
 
 /** A type of the source database, such as an extension's, may be missing here. */
-async function definitionsOf(sql: TransactionSql, types: ReadonlyMap<string, string>): Promise<string[]> {
+export async function readAvailableTypes(
+  sql: TransactionSql,
+  types: Iterable<string>,
+): Promise<(type: string) => string> {
   const rows = await sql.unsafe<{ type: string }[]>(
     "SELECT type FROM unnest(string_to_array($1, '|')) type WHERE to_regtype(type) IS NOT NULL",
-    [[...new Set(types.values())].filter(isSafeTypeName).join("|")],
+    [[...new Set(types)].filter(isSafeTypeName).join("|")],
   );
   const found = new Set(rows.map(({ type }) => type));
   const fallback = (type: string): string => (type.endsWith("[]") ? "text[]" : "text");
-  return [...types].map(([name, type]) => `${quoteIdentifier(name)} ${found.has(type) ? type : fallback(type)}`);
+  return (type) => (found.has(type) ? type : fallback(type));
+}
+
+export async function createTable(
+  sql: TransactionSql,
+  table: TableName,
+  definitions: readonly string[],
+): Promise<void> {
+  // CREATE SCHEMA IF NOT EXISTS needs a privilege also if the schema exists.
+  const schemas = await sql.unsafe("SELECT FROM pg_namespace WHERE nspname = $1", [table.schema]);
+  if (schemas.length === 0) await sql.unsafe(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(table.schema)}`);
+  await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${quoteTableName(table)} (${definitions.join(", ")})`);
 }

@@ -30,6 +30,9 @@ function parsed(type: string): ParsedType {
   };
 }
 
+export const isSameColumnType = (a: string, b: string): boolean =>
+  JSON.stringify(parsed(a)) === JSON.stringify(parsed(b));
+
 const integerBits: Readonly<Record<string, number>> = { smallint: 16, integer: 32, bigint: 64 };
 
 /** Each type holds all values of those before it. */

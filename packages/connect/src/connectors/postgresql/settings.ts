@@ -11,6 +11,7 @@ import {
   skippedOperationsSetting,
   snapshotModeSetting,
   snapshotOnLostPositionSetting,
+  tableDefinitionsSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
@@ -226,6 +227,7 @@ export const postgresSettingDefinitions = {
   "tombstones.on.delete": tombstonesOnDeleteSetting,
   profile: profileSetting,
   "iceberg.tables": icebergTablesSetting,
+  "table.definitions": tableDefinitionsSetting,
   "skipped.operations": skippedOperationsSetting,
   "max.batch.size": maxBatchSizeSetting,
   "snapshot.fetch.size": {

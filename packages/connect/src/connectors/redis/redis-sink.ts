@@ -67,7 +67,7 @@ const scannedKeys = 200;
 const responseMsMax = 10_000;
 
 export const redisSink = rowSink(
-  { formatSetting: "key.format" },
+  { needsKeys: true, formatSetting: "key.format" },
   {
     config: definitions,
     doc: "Keeps rows in Redis, a key for each.",

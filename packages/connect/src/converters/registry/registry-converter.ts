@@ -43,7 +43,7 @@ export class RegistryConverter implements Converter {
     const logger = loggerFromOptions({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
     const { type, decimals } = options.format;
-    this.structs = { hasSchema: true, dropsItemNames: type === "PROTOBUF", decimals };
+    this.structs = { hasSchema: true, sanitizesNames: type !== "JSON", dropsItemNames: type === "PROTOBUF", decimals };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
     const onSkipped = (number: number, name: string | undefined): void => {

@@ -46,6 +46,13 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
       "The types of fields in the topic's table, such as `placed timestamptz`. `samsa topics create --table --columns` sets it.",
   },
   {
+    name: "samsa.table.definition",
+    type: "STRING",
+    default: "",
+    documentation:
+      "The columns of the database table that the topic's table follows. A source with `profile=copy` sets it.",
+  },
+  {
     name: unfinishedRestoreKey,
     type: "STRING",
     default: "",

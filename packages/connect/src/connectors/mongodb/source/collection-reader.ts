@@ -20,8 +20,10 @@ import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/top
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
+import { createSchemaField } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { PositionLost } from "../../debezium/lost-position.ts";
+import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
@@ -94,6 +96,7 @@ export class CollectionReader {
   readonly #takesSnapshots: boolean;
   readonly #stored: SnapshottedTables<KnownCollection>;
   readonly #known = new Map<string, KnownCollection>();
+  readonly #definitions: PublishedDefinitions;
   #isKnownStored = false;
   /** The listing of the start, without collections that an event has created or removed since. */
   readonly #listed = new Map<string, ListedCollection>();
@@ -119,6 +122,7 @@ export class CollectionReader {
     this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     this.#takesSnapshots = /^initial/i.test(config["snapshot.mode"]);
     this.#stored = new SnapshottedTables(context, prefix);
+    this.#definitions = new PublishedDefinitions(context, false);
   }
 
   async *read(): Batches {
@@ -374,11 +378,25 @@ export class CollectionReader {
     this.#isEmptyReported = false;
   }
 
+  /** A collection has a key, but no columns. */
+  #define(): SourceBatch[] {
+    const keySchema = { type: "struct", fields: [createSchemaField("id", "string", false)] } as const;
+    for (const name of this.#known.keys()) {
+      const { db, coll } = namespaceOf(name);
+      this.#definitions.define(
+        name,
+        { topic: this.#records.topicOf({ db, coll }), keySchema },
+        { schema: db, table: coll, connector: "mongodb" },
+      );
+    }
+    return this.#definitions.store(this.#known);
+  }
+
   *#flush(): Generator<SourceBatch> {
     if (!this.#isKnownStored)
       for (const problem of sharedTopicProblems(this.#prefix, this.#known.keys(), "collections"))
         this.#problems.raise(problem);
-    if (!this.#isKnownStored) yield* this.#stored.store(new Map(this.#known));
+    if (!this.#isKnownStored) yield* [...this.#stored.store(new Map(this.#known)), ...this.#define()];
     this.#isKnownStored = true;
     const records = this.#pending;
     this.#pending = [];

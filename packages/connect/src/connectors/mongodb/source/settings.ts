@@ -10,6 +10,7 @@ import {
   skippedOperationsSetting,
   snapshotModeSetting,
   snapshotOnLostPositionSetting,
+  tableDefinitionsSetting,
   tombstonesOnDeleteSetting,
 } from "../../debezium/common-settings.ts";
 import { tableNameMatcher } from "../../debezium/table-names.ts";
@@ -98,6 +99,7 @@ export const mongoSourceSettings = {
   "snapshot.on.lost.position": snapshotOnLostPositionSetting,
   profile: profileSetting,
   "iceberg.tables": icebergTablesSetting,
+  "table.definitions": tableDefinitionsSetting,
   "skipped.operations": skippedOperationsSetting,
   "tombstones.on.delete": tombstonesOnDeleteSetting,
   "max.batch.size": maxBatchSizeSetting,

@@ -117,7 +117,7 @@ export class BinlogChangeReader {
       // MySQL's binlog has a statement before its catalog has the result. A query waits for that commit, even if it fails.
       if (reading.database.flavor === "mysql") await reading.database.access(table).catch(() => {});
       for (const listed of await readCatalogTables(reading.database, table)) reading.noteEngine(listed);
-      reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
+      await reading.noteCatalog(table);
     }
     this.#redefined.clear();
     if (reading.position.unfinished.length > unfinished.length) this.haveTablesChanged = true;
@@ -240,9 +240,20 @@ export class BinlogChangeReader {
     if (shape === null) return null;
     // Such as a table whose GRANT had not taken effect when the tables were listed.
     if (!this.#reading.tables.has(fullTableName(table))) this.haveTablesChanged = true;
+    yield* this.#compareWithDefinition(shape);
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
     yield* this.#reading.storeTables();
     return shape;
+  }
+
+  async *#compareWithDefinition(shape: MysqlTableMapping): SourceBatches {
+    const reading = this.#reading;
+    const name = fullTableName(shape);
+    if (reading.definitions.isCurrent(name, shape)) return;
+    await reading.noteCatalog(shape);
+    reading.repair(name, reading.definitions.noteChanges(name, shape));
+    if (reading.position.unfinished.includes(name)) this.haveTablesChanged = true;
+    yield reading.batch();
   }
 
   #originOf({ event, gtid, writer, file, pos }: TransactionEvent, row: number): ChangeOrigin {

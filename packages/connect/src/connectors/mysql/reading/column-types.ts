@@ -1,9 +1,7 @@
 /** MODIFY COLUMN converts stored values without row events. The types before and after it show whether they can differ. */
-import { createProblem } from "@samsa/health/problems";
 import type { SourceContext } from "../../../connector/context.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import type { SourceBatch } from "../../../connector/records.ts";
-import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { labelsIn } from "../catalog.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
@@ -15,13 +13,13 @@ export class ColumnTypeHistory {
   readonly #stored: SnapshottedTables<TypesByColumn>;
   readonly #types: Map<string, TypesByColumn>;
   readonly #compared = new Set<string>();
-  readonly #onOutdated: (table: string, detail: string) => void;
+  readonly #onOutdated: (table: string, detail: string, outdated: "keys" | "values") => void;
   #isStored = true;
 
   constructor(
     context: Pick<SourceContext<never>, "offsetOf"> & InternalSourceContext,
     prefix: string,
-    onOutdated: (table: string, detail: string) => void,
+    onOutdated: (table: string, detail: string, outdated: "keys" | "values") => void,
   ) {
     this.#onOutdated = onOutdated;
     this.#context = context;
@@ -36,7 +34,6 @@ export class ColumnTypeHistory {
 
   /** Takes the columns of the catalog. */
   note(table: string, columns: readonly MysqlColumn[]): void {
-    const { raise } = problemReporterOf(this.#context);
     const earlier = new Map(this.#types.get(table));
     for (const {
       name,
@@ -48,8 +45,8 @@ export class ColumnTypeHistory {
       const detail = `The column ${table}.${name} has changed from ${before} to ${text} without row events.`;
       const isKept = keepsAllValues(before, text);
       const hasOtherSchema = this.#context.hasKeySchemas === true && !/^var/.test(text);
-      if (keyPosition >= 0 && (!isKept || hasOtherSchema)) raise(createProblem("keys-changed", table, detail));
-      else if (!isKept) this.#onOutdated(table, detail);
+      if (keyPosition >= 0 && (!isKept || hasOtherSchema)) this.#onOutdated(table, detail, "keys");
+      else if (!isKept) this.#onOutdated(table, detail, "values");
     }
     this.#types.set(
       table,

@@ -60,6 +60,7 @@ export async function* writeRequestedSnapshot(
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
+  yield* changes.checkRedefinedTables();
   reading.columnTypes.note(name, columns);
   problems.beginSnapshot(name);
   // A snapshot must not end a problem whose cause remains.

@@ -18,7 +18,6 @@ import {
   currentColumnRoles,
   fullTableName,
   readCascadeTargetTables,
-  readCatalogColumns,
   readCatalogTables,
   readCharacterSets,
   unloggedDatabaseProblems,
@@ -172,8 +171,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   for (const table of tables) {
     const stored = reading.tables.get(fullTableName(table));
     reading.tables.set(fullTableName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
-    if (!reading.columnTypes.isCompared(fullTableName(table)))
-      reading.columnTypes.note(fullTableName(table), await readCatalogColumns(reading.database, table));
+    if (!reading.columnTypes.isCompared(fullTableName(table))) await reading.noteCatalog(table, table);
   }
   // A table whose types have changed is stored as unfinished before its new types are.
   if (reading.position.unfinished !== unfinished) yield reading.batch();

@@ -40,16 +40,26 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   const columns = await readCatalogColumns(database, table);
   const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
   reading.columnTypes.note(name, columns);
+  if (reading.definitions.isEnabled) {
+    reading.repair(name, reading.definitions.define(name, shape));
+    yield reading.batch();
+    yield* reading.definitions.store(reading.tables);
+  }
   reading.problems.beginSnapshot(name);
   reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
-  const { begun } = reading.position;
+  const { begun, rekeyed = [] } = reading.position;
   // Without a key, a sink cannot detect that it already has a row.
   const hasTruncated =
-    shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic)));
+    rekeyed.includes(name) ||
+    (shape.keySchema === undefined && (begun.includes(name) || (await tableTopicsHaveRecords(context, shape.topic))));
   if (hasTruncated) records.addTruncate(shape, origin);
   reportInexactSnapshot(reading, table, shape, start);
-  reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
+  reading.position = {
+    ...reading.position,
+    begun: [...new Set([...begun, name])],
+    rekeyed: rekeyed.filter((each) => each !== name),
+  };
   let rows = 0;
   for await (const row of database.rows(table, columns)) {
     records.add(shape, null, row, origin);

@@ -5,6 +5,7 @@ import type { ConnectorContext, SourceBatch, SourceContext } from "../../../conn
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import { type Outdated, PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import {
   ignoredKeyColumnCheck,
   parseMessageKeyColumns,
@@ -12,12 +13,20 @@ import {
   tableNameMatcher,
 } from "../../debezium/table-names.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { type CatalogTable, fullTableName, isDefinitionHidden, type SpecialColumnRoles } from "../catalog.ts";
+import {
+  type CatalogTable,
+  currentColumnRoles,
+  fullTableName,
+  isDefinitionHidden,
+  readCatalogColumns,
+  readCatalogTables,
+  type SpecialColumnRoles,
+} from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
 import { MysqlRecordBuilder, type MysqlRecordSettings } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
-import type { MysqlTableMapping, TableMappingSettings } from "../records/table-mapping.ts";
+import { buildMysqlTableMapping, type MysqlTableMapping, type TableMappingSettings } from "../records/table-mapping.ts";
 import {
   capturedTableFilter,
   isSnapshotEnabled,
@@ -89,6 +98,7 @@ export class MysqlSourceRun {
   readonly excludedTables: Map<string, true>;
   readonly problems: ProblemReporter;
   readonly columnTypes: ColumnTypeHistory;
+  readonly definitions: PublishedDefinitions;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
@@ -106,10 +116,11 @@ export class MysqlSourceRun {
     this.database = database;
     this.position = position;
     this.problems = problemReporterOf(context);
-    this.columnTypes = new ColumnTypeHistory(context, prefix, (table, detail) => {
-      if (this.followsMigrations) this.readAgain(table);
-      else this.problems.raise(createProblem("rows-outdated", table, detail));
+    this.columnTypes = new ColumnTypeHistory(context, prefix, (table, detail, outdated) => {
+      if (outdated === "keys" ? this.followsKeys : this.followsMigrations) this.repair(table, outdated);
+      else this.problems.raise(createProblem(outdated === "keys" ? "keys-changed" : "rows-outdated", table, detail));
     });
+    this.definitions = new PublishedDefinitions(context, this.followsMigrations);
     const { raise } = this.problems;
     this.isRead = capturedTableFilter(config);
     this.#hasTrustedEngine = trustedEngineFilter(config);
@@ -132,11 +143,38 @@ export class MysqlSourceRun {
   noteKey(shape: MysqlTableMapping): void {
     const name = fullTableName(shape);
     const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
-    if ((this.#keys.get(name) ?? key).join() !== key.join())
+    if ((this.#keys.get(name) ?? key).join() !== key.join() && !this.followsKeys)
       this.problems.raise(createProblem("keys-changed", name, tableKeyChangedWarning(name)));
     this.#keys.set(name, key);
     for (const text of this.#ignoredKeyColumnWarnings(name, shape.columns))
       this.problems.raise(createProblem("keys-collide", name, text));
+  }
+
+  /** Whether a table with another key is emptied and read again. */
+  get followsKeys(): boolean {
+    return this.definitions.isEnabled && this.followsMigrations;
+  }
+
+  /** Compares the table's columns in the catalog with the stored ones, and lists it as unfinished if rows are outdated. */
+  async noteCatalog(table: TableName, listed?: CatalogTable): Promise<void> {
+    const name = fullTableName(table);
+    const columns = await readCatalogColumns(this.database, table);
+    this.columnTypes.note(name, columns);
+    if (!this.definitions.isEnabled || columns.length === 0) return;
+    const { roles = {} } = listed ?? (await readCatalogTables(this.database, table))[0] ?? {};
+    const shape = buildMysqlTableMapping(
+      table,
+      columns,
+      currentColumnRoles(roles, this.tables.get(name)),
+      this.shapeSettings,
+    );
+    this.repair(name, this.definitions.define(name, shape));
+  }
+
+  repair(table: string, outdated: Outdated): void {
+    if (outdated !== undefined) this.readAgain(table);
+    if (outdated === "keys")
+      this.position = { ...this.position, rekeyed: [...new Set(this.position.rekeyed).add(table)] };
   }
 
   async noteHiddenDefinition(table: TableName): Promise<void> {
@@ -172,6 +210,7 @@ export class MysqlSourceRun {
       ...(hasExcluded ? this.#knownExcluded.store(new Map(this.excludedTables)) : []),
       ...this.#known.store(new Map(this.tables)),
       ...this.columnTypes.store(this.tables),
+      ...this.definitions.store(this.tables),
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),
     ];

@@ -2,6 +2,7 @@
 import type { ConnectorContext, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
+import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import type { PostgresSourcePosition } from "../position.ts";
@@ -21,8 +22,9 @@ import type { ValueHandlingModes } from "../values/codec.ts";
 import { WalChangeReader } from "./change-reader.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
+import { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import { TableDiscovery } from "./table-discovery.ts";
-import { TableMappings } from "./table-mappings.ts";
+import { CatalogTableMappings, TableMappings } from "./table-mappings.ts";
 import { TablesInSnapshot } from "./tables-in-snapshot.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
@@ -54,10 +56,16 @@ export function createPostgresReaderComponents(
   const loading = new TablesInSnapshot(position.unfinished);
   const problems = problemReporterOf(context);
   const { raise } = problems;
-  const survey = new TableDiscovery(context, { database, publication, loading, problems, user });
+  const settings = tableMappingSettingsOf(config, prefix, moneyScale);
+  const definitions = new SurveyedDefinitions(
+    new PublishedDefinitions(context, config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"]),
+    new CatalogTableMappings({ database, settings, raise }),
+  );
+  const survey = new TableDiscovery(context, { definitions, database, publication, loading, problems, user });
   const shapes = new TableMappings({
     database,
-    settings: tableMappingSettingsOf(config, prefix, moneyScale),
+    settings,
+    onMapped: (shape) => definitions.announce(shape),
     survey,
     isRead: capturedTableFilter(config),
     raise,

@@ -63,6 +63,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
   type AlterTableChecks,
   type CurrentTableDefinition,
@@ -101,6 +102,7 @@ export interface TableDiscoveryOptions {
   readonly database: PostgresDatabase;
   readonly publication: Publication;
   readonly loading: TablesInSnapshot;
+  readonly definitions: SurveyedDefinitions;
   readonly problems: ProblemReporter;
   readonly user: string;
 }
@@ -165,7 +167,7 @@ export class TableDiscovery {
 
   /** A restart would forget the TRUNCATE, and then report the new files. */
   get isSurveyDue(): boolean {
-    return this.#truncated.size > 0 || this.labels.hasUnknown;
+    return this.#truncated.size > 0 || this.labels.hasUnknown || this.#options.definitions.isSurveyDue;
   }
 
   noteTruncate(tableId: number): void {
@@ -276,9 +278,14 @@ export class TableDiscovery {
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
-      const hasLostRows = this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state);
+      const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
+      const hasLostRows =
+        outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
       const cause =
-        found ?? (hasLostRows ? "rows were removed without changes" : undefined) ?? (request && "it was requested");
+        found ??
+        (outdated && "a type or its key has changed") ??
+        (hasLostRows ? "rows were removed without changes" : undefined) ??
+        (request && "it was requested");
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
         ...partitionWarnings(table, published),
@@ -328,6 +335,7 @@ export class TableDiscovery {
     if (isFirst) await this.#reportEarlierRecords(marks);
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
+    yield* this.#options.definitions.store(marks);
     // The tables are stored as unfinished.
     for (const { completion } of requests.values()) yield completion;
     const gone = loading.unfinished.filter((name) => !marks.has(name));

@@ -47,6 +47,7 @@ export interface TableMappingsOptions {
     | "reportLateName"
   >;
   isRead(table: TableName): boolean;
+  onMapped(shape: PostgresTableMapping): void;
   readonly raise: RaiseProblem;
 }
 
@@ -222,6 +223,7 @@ export class TableMappings extends CatalogTableMappings {
     const shape = await this.shape(table, table.id, layout);
     this.#reportGenerated(shape, relation, listedColumnsOf(catalog, listed));
     this.#ofRelations.set(relation.id, shape);
+    this.#options.onMapped(shape);
   }
 
   /** Reports the generated columns that PostgreSQL does not send, unless a query can find them. */

@@ -1,0 +1,135 @@
+/** Keeps the definitions of a source's tables, and finds the changes after which targets need a snapshot. */
+import { sanitizeName } from "@samsa/registry/types";
+import { printType } from "@samsa/values";
+import type { Schema, SourceBatch, SourceContext } from "../../connector/index.ts";
+import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
+import {
+  type ColumnDefinition,
+  definitionNoteKind,
+  isSameKey,
+  outdatedColumnsOf,
+  parseDefinitionNote,
+  type TableDefinition,
+} from "../../connector/rows/table-definition.ts";
+import { valueTypeOfConnectSchema } from "../../connector/values/types.ts";
+import { noteKeys } from "../../storage/notes.ts";
+import { inferPostgresColumnType } from "../postgresql-sink/column-type.ts";
+
+/** The oldest former columns and keys of a table are forgotten. */
+const formerMax = 1000;
+
+interface TableMapping {
+  readonly topic: string;
+  readonly keySchema?: Schema | undefined;
+  readonly envelope?: Schema;
+  readonly columnTypes?: string | undefined;
+}
+
+type Layout = Pick<TableDefinition, "columns" | "key">;
+
+/** What copies must get again. With `keys`, their earlier rows must be deleted first. */
+export type Outdated = "values" | "keys" | undefined;
+
+export class PublishedDefinitions {
+  readonly isEnabled: boolean;
+  readonly #hasColumns: boolean;
+  readonly #sanitizesNames: boolean;
+  readonly #tables = new Map<string, TableDefinition>();
+  /** Each run stores a definition once, so that the worker creates a missing topic. */
+  readonly #notes = new Map<string, string>();
+  #batches: SourceBatch[] = [];
+
+  /** `followsMigrations`: whether the source takes the snapshots that this class asks for. */
+  constructor(context: Pick<SourceContext<never>, "offsets"> & InternalSourceContext, followsMigrations: boolean) {
+    this.isEnabled = context.publishesDefinitions === true;
+    this.#hasColumns = followsMigrations;
+    this.#sanitizesNames = context.sanitizesNames === true;
+    for (const { partition, offset } of context.offsets ?? []) {
+      const stored = partition.samsa === definitionNoteKind ? parseDefinitionNote(offset) : undefined;
+      if (this.isEnabled && stored?.table !== undefined) this.#tables.set(stored.table, stored);
+    }
+  }
+
+  /** Takes the mapping of the catalog. */
+  define(table: string, mapping: TableMapping, source?: TableDefinition["source"]): Outdated {
+    if (!this.isEnabled) return undefined;
+    const earlier = this.#tables.get(table);
+    const { formerColumns = [], formerKeys = [] } = earlier ?? {};
+    const current = { table, topic: mapping.topic, source, ...this.#layoutOf(mapping), formerColumns, formerKeys };
+    const outdated = this.#set(current, earlier ?? current);
+    if (earlier === undefined || outdated !== undefined) return outdated;
+    const isReadded = ({ name }: ColumnDefinition): boolean => earlier.columns.every((each) => each.name !== name);
+    // A setting such as decimal.handling.mode changes only the type of the values.
+    const isRetyped = ({ name, type, sqlType }: ColumnDefinition): boolean =>
+      earlier.columns.some(
+        (each) => each.name === name && each.sqlType === sqlType && kindOf(each.type) !== kindOf(type),
+      );
+    return outdatedColumnsOf(current).some(isReadded) || current.columns.some(isRetyped) ? "values" : undefined;
+  }
+
+  /** Takes the mapping of changes, which can be from between two states of the catalog. Call `define` first. */
+  noteChanges(table: string, mapping: TableMapping): Outdated {
+    const current = this.#tables.get(table);
+    return current && this.#set(current, this.#layoutOf(mapping));
+  }
+
+  /** Whether changes with this mapping have the columns and the key of the definition. */
+  isCurrent(table: string, mapping: TableMapping): boolean {
+    const current = this.#tables.get(table);
+    if (current === undefined) return !this.isEnabled;
+    const { columns, key } = this.#layoutOf(mapping);
+    return isSameKey(key, current.key) && columns.every((column) => hasColumn(current.columns, column));
+  }
+
+  /** Returns the changed definitions. Yield them after the position that lists their snapshots. */
+  store(read: Pick<ReadonlySet<string>, "has">): SourceBatch[] {
+    for (const [table, each] of this.#tables)
+      if (read.has(table) === (each.isRemoved === true)) this.#set({ ...each, isRemoved: !read.has(table) }, each);
+    return this.#batches.splice(0);
+  }
+
+  #set(current: TableDefinition, former: Layout): Outdated {
+    const { table, topic, columns, key } = current;
+    const isKnown = columns.length > 0 && former.columns.length > 0;
+    const formerColumns = [
+      ...current.formerColumns.filter((each) => !hasColumn(former.columns, each)),
+      ...former.columns,
+    ];
+    const formerKeys = [...current.formerKeys.filter((each) => !isSameKey(each, former.key)), former.key];
+    const next: TableDefinition = {
+      ...current,
+      formerColumns: isKnown ? formerColumns.filter((each) => !hasColumn(columns, each)).slice(-formerMax) : [],
+      formerKeys: isKnown ? formerKeys.filter((each) => !isSameKey(each, key)).slice(-formerMax) : [],
+    };
+    this.#tables.set(table, next);
+    const definition = JSON.stringify(next);
+    if (this.#notes.get(table) !== definition)
+      this.#batches.push({ records: [], partition: noteKeys.definition(topic), offset: { definition } });
+    this.#notes.set(table, definition);
+    if (!isKnown) return undefined;
+    const changed = outdatedColumnsOf({ ...next, formerColumns: former.columns });
+    if (!isSameKey(former.key, key) || changed.some(({ name }) => key.includes(name))) return "keys";
+    return changed.length > 0 ? "values" : undefined;
+  }
+
+  #layoutOf({ envelope, keySchema, columnTypes }: TableMapping): Layout {
+    const fields = envelope?.fields?.find(({ field }) => field === "after")?.fields ?? [];
+    const isRenamed = this.#sanitizesNames && fields.some(({ field }) => sanitizeName(field) !== field);
+    const key = keySchema?.fields?.map(({ field }) => field) ?? [];
+    if (!this.#hasColumns || isRenamed || columnTypes === undefined) return { columns: [], key };
+    // `source.columns` has the order of the row's JSON object.
+    const names = Object.keys(Object.fromEntries(fields.map(({ field }) => [field, true])));
+    const sourceTypes = columnTypes.split("|");
+    const columns = fields.map((schema): ColumnDefinition => {
+      const [type, sourceType] = [valueTypeOfConnectSchema(schema), sourceTypes[names.indexOf(schema.field)]];
+      const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
+      return { name: schema.field, type: printType(type), sqlType };
+    });
+    return { columns, key };
+  }
+}
+
+const kindOf = (type: string): string => type.replaceAll(/ as \w+/g, "");
+
+const hasColumn = (columns: readonly ColumnDefinition[], { name, sqlType }: ColumnDefinition): boolean =>
+  columns.some((each) => each.name === name && each.sqlType === sqlType);

@@ -1,0 +1,102 @@
+/**
+ * Gives a table the columns, types and key of its source.
+ *
+ * Invariant: only a type or a key that the source has had is replaced, since any other one is the user's choice. No
+ * column, index or view is dropped.
+ */
+import type { TransactionSql } from "postgres";
+import { isSameKey, isWidening, type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
+import {
+  formatTableName,
+  quoteIdentifier,
+  quoteTableName,
+  type TableName,
+} from "../postgresql/catalog/table-catalog.ts";
+import { truncatePostgresIdentifier } from "./stored-names.ts";
+import {
+  createTable,
+  readAvailableTypes,
+  readTargetColumns,
+  type TargetColumn,
+  type TargetColumns,
+} from "./target-columns.ts";
+import { isSameColumnType } from "./widening.ts";
+
+/** The sink's other tables wait meanwhile. */
+const lockTimeout = "3s";
+const featureNotSupported = "0A000";
+
+export async function defineTable(sql: TransactionSql, table: TableName, definition: TableDefinition): Promise<void> {
+  const { columns, formerColumns, key } = definition;
+  const quoted = quoteTableName(table);
+  // The tasks of the table's other partitions do the same.
+  await sql.unsafe("SELECT pg_advisory_xact_lock(hashtext('samsa'), hashtext($1))", [quoted]);
+  await sql.unsafe(`SET LOCAL lock_timeout = '${lockTimeout}'`);
+  const available = await readAvailableTypes(
+    sql,
+    [...columns, ...formerColumns].map(({ sqlType }) => sqlType),
+  );
+  const stored = await readTargetColumns(sql, table);
+  const added = columns
+    .filter(({ name }) => !stored.has(truncatePostgresIdentifier(name)))
+    .map(({ name, sqlType }) => `${quoteIdentifier(name)} ${available(sqlType)}`);
+  const primaryKey = key.length === 0 ? [] : [`PRIMARY KEY (${key.map(quoteIdentifier).join(", ")})`];
+  if (stored.size === 0) return createTable(sql, table, [...added, ...primaryKey]);
+  const hasNewKey = await dropFormerKey(sql, quoted, stored, definition);
+  for (const { name, sqlType } of columns) {
+    const column = stored.get(truncatePostgresIdentifier(name));
+    if (column === undefined || column.isGenerated || isSameColumnType(column.typeText, available(sqlType))) continue;
+    const former = formerColumns.find(
+      (each) => each.name === name && isSameColumnType(column.typeText, available(each.sqlType)),
+    );
+    if (former === undefined) continue;
+    if (key.includes(name) && !isWidening(former.sqlType, sqlType)) await sql.unsafe(`DELETE FROM ${quoted}`);
+    await changeType(sql, table, { name, column, type: available(sqlType) });
+  }
+  const actions = [...added, ...(hasNewKey ? primaryKey : [])].map((each) => `ADD ${each}`);
+  if (actions.length > 0) await sql.unsafe(`ALTER TABLE ${quoted} ${actions.join(", ")}`);
+}
+
+/** Returns whether the table had a former key. It is empty then, until the snapshot arrives. */
+async function dropFormerKey(
+  sql: TransactionSql,
+  quoted: string,
+  stored: TargetColumns,
+  { formerKeys }: TableDefinition,
+): Promise<boolean> {
+  const key = [...stored].flatMap(([name, { isKey }]) => (isKey ? [name] : []));
+  if (!formerKeys.some((former) => isSameKey(former, key))) return false;
+  await sql.unsafe(`DELETE FROM ${quoted}`);
+  const [constraint] = await sql.unsafe<{ name: string }[]>(
+    "SELECT conname AS name FROM pg_constraint WHERE conrelid = to_regclass($1) AND contype = 'p'",
+    [quoted],
+  );
+  if (constraint !== undefined)
+    await sql.unsafe(`ALTER TABLE ${quoted} DROP CONSTRAINT ${quoteIdentifier(constraint.name)}`);
+  for (const name of key) await sql.unsafe(`ALTER TABLE ${quoted} ALTER ${quoteIdentifier(name)} DROP NOT NULL`);
+  return true;
+}
+
+/** If the stored values cannot be converted, the column is NULL until the snapshot arrives. */
+async function changeType(
+  sql: TransactionSql,
+  table: TableName,
+  { name, column, type }: { readonly name: string; readonly column: TargetColumn; readonly type: string },
+): Promise<void> {
+  const collation = column.collation && /^(?:text|char|varchar)/.test(type) ? ` COLLATE ${column.collation}` : "";
+  const alter = `ALTER TABLE ${quoteTableName(table)} ALTER ${quoteIdentifier(name)} TYPE ${type}${collation}`;
+  const isKept = isWidening(column.typeText, type);
+  try {
+    await sql.savepoint((attempt) =>
+      attempt.unsafe(isKept ? alter : `${alter} USING ${quoteIdentifier(name)}::text::${type}`),
+    );
+  } catch (error) {
+    const { code, detail } = error as { readonly code?: unknown; readonly detail?: string };
+    if (code === featureNotSupported)
+      throw new TableRefused(
+        `The column ${name} of ${formatTableName(table)} needs the type ${type}, but ${detail ?? "another object depends on it"}. Drop that, and create it again when the column has changed`,
+      );
+    if (isKept || !/^(?:22|42601)/.test(String(code))) throw error;
+    await sql.unsafe(`${alter} USING NULL`);
+  }
+}
