@@ -123,3 +123,14 @@ test("the buffer pool's counters balance after any sequence of take, retain and 
     }),
   );
 });
+
+test("a full pool reuses a buffer of up to twice the size instead of replacing it", () => {
+  const pool = createBufferPool({ bytesMax: 4096 });
+  const sizes = [4096, 2048, 3000, 1024].map((length) => {
+    const shared = pool.take(length);
+    assert.equal(shared.bytes.length, length);
+    shared.release();
+    return pool.bytesHeld;
+  });
+  assert.deepEqual(sizes, [4096, 4096, 4096, 1024]);
+});

@@ -2,8 +2,8 @@
  * The implementation of `SharedBuffer`: reuses memory outside the JavaScript heap, by size class. Allocating and
  * collecting a new 128 KiB buffer for every request would cost more than reading it from the socket.
  *
- * Size classes are quarter steps between powers of two (64 KiB, 80, 96, 112, 128 …), so at most a quarter of a buffer
- * is unused. Buffers above `pooledBytesMax` are allocated with their exact size and freed at their last release.
+ * Size classes are quarter steps between powers of two (64 KiB, 80, 96, 112, 128 …), so usually at most a quarter of a
+ * buffer is unused. Buffers above `pooledBytesMax` are allocated with their exact size and freed at their last release.
  *
  * Invariants: each use has its own `SharedBuffer` object, so a late release cannot affect the next user's count;
  * `bytesHeld` includes every buffer from its allocation until it is freed; unused buffers are kept only while
@@ -65,13 +65,21 @@ class ClassedBufferPool implements BufferPool {
 
   take(length: number): SharedBuffer {
     assert(Number.isSafeInteger(length) && length >= 0, "the buffer length must be a non-negative integer");
-    const index = length <= pooledBytesMax ? classOf(length) : -1;
+    const index = length <= pooledBytesMax ? this.#classFor(length) : -1;
     const free = index >= 0 ? this.#free[index] : undefined;
     free?.releasedAt.pop();
     const memory = free?.buffers.pop() ?? this.#allocate(index >= 0 ? classBytes(index) : length);
     if (this.#poison) memory.fill(poisonByte);
     this.outstanding++;
     return new CountedBuffer(this, memory, length, index);
+  }
+
+  /** A full pool rather uses a buffer of up to twice the size, because replacing buffers causes full collections. */
+  #classFor(length: number): number {
+    const own = classOf(length);
+    if (this.bytesHeld + length <= this.#bytesMax) return own;
+    for (let index = own; index <= own + 4; index++) if (this.#free[index]?.buffers.length) return index;
+    return own;
   }
 
   #allocate(sizeInBytes: number): Buffer {

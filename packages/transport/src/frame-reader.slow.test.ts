@@ -140,6 +140,20 @@ test("FrameReader allocates little for a length prefix, and grows the buffer as 
   assert.strictEqual(pool.outstanding, 0);
 });
 
+test("FrameReader grows a frame in one step if the connection has sent one of half its size", () => {
+  const steps: number[] = [];
+  const reader = new FrameReader(
+    { pool: createBufferPool({ bytesMax: 0 }), scratch: createSharedReadBuffer(), frameBytesMax: 1 << 27 },
+    {
+      frame: (frame) => frame.release(),
+      growing: (_head, _frameBytes, heldBytes) => void steps.push(heldBytes >> 20),
+      refused: assert.fail,
+    },
+  );
+  fill(reader, framed([10, 20].map((mebibytes) => Buffer.alloc(mebibytes << 20))));
+  assert.deepStrictEqual(steps, [4, 8, 10, 20]);
+});
+
 test("FrameReader applies a lowered size limit: it delivers frames within the limit and rejects larger ones", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };

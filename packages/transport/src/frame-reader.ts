@@ -75,6 +75,8 @@ export class FrameReader {
   #partialFilled = 0;
   /** The full size of the partial frame. */
   #frameBytes = 0;
+  /** A sender of large frames skips the small steps, each of which copies the frame. */
+  #largestFrameBytes = 0;
   #expectLarge = false;
   #target: Buffer;
   #stopped = false;
@@ -106,8 +108,12 @@ export class FrameReader {
     }
     this.#partialFilled += count;
     if (this.#partialFilled < this.#partial.bytes.length) return;
-    if (this.#partialFilled === this.#frameBytes) this.#handOver(this.#partial);
-    else this.#grow(this.#partial);
+    if (this.#partialFilled < this.#frameBytes) {
+      this.#grow(this.#partial);
+      return;
+    }
+    this.#largestFrameBytes = Math.max(this.#largestFrameBytes, this.#frameBytes);
+    this.#handOver(this.#partial);
   }
 
   /** Discards all further data. Keeps the current buffer, because the connection may still write to it. */
@@ -170,7 +176,7 @@ export class FrameReader {
   }
 
   #grow(partial: SharedBuffer): void {
-    const heldBytes = Math.min(this.#frameBytes, 2 * partial.bytes.length);
+    const heldBytes = Math.min(this.#frameBytes, 2 * Math.max(partial.bytes.length, this.#largestFrameBytes));
     const refusal = this.#receiver.growing(partial.bytes, this.#frameBytes, heldBytes);
     if (this.#stopped) return;
     if (refusal !== undefined) {

@@ -167,6 +167,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
       }
       if (count === 0) {
         this.#inPool(
+          0,
           () => this.#state.rollInPool(),
           (error) => {
             if (error !== undefined) this.#writeFailed([], error);
@@ -247,7 +248,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
       const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
       reserve.take(bytes, this.#state, areMarkers);
       if (!pace.isQuick(bytes)) {
-        this.#writeAsync(group, { segment, config }, parts);
+        this.#writeAsync(group, { segment, config }, parts, bytes);
         return;
       }
       pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), pace.writes);
@@ -262,19 +263,20 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     group: readonly QueuedAppend[],
     { segment, config }: { readonly segment: LogSegment; readonly config: LogConfig },
     parts: Buffer[],
+    bytes: number,
   ): void {
     const write = async (): Promise<void> => {
       if (segment.hasFullIndexTail) await segment.persistIndexes();
       await segment.log.write(parts, segment.sizeInBytes);
     };
-    this.#inPool(write, (error) => {
+    this.#inPool(bytes, write, (error) => {
       if (error === undefined) this.#commit(group, segment, config, true);
       else this.#writeFailed(group, error);
     });
   }
 
   /** Appends and holds wait until `done` has returned. */
-  #inPool(write: () => Promise<void>, done: (error: FileSystemError | undefined) => void): void {
+  #inPool(bytes: number, write: () => Promise<void>, done: (error: FileSystemError | undefined) => void): void {
     const ended = (error?: FileSystemError): void => {
       this.#writing = false;
       done(error);
@@ -284,7 +286,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.#writing = true;
     const { pace, pooledWrites } = this.#state.context;
     pooledWrites
-      .run(() => pace.writes.measure(write))
+      .run(bytes, () => pace.writes.measure(write))
       .then(
         () => ended(),
         (error: unknown) => ended(asFileSystemError(error)),

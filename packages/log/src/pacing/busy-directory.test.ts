@@ -62,6 +62,24 @@ test("a log over its share is flushed after the acknowledgement, and its directo
   assert.deepStrictEqual([log.recoveryPoint, context.pace.isQuick(0)], [2, true]);
 });
 
+test("a small append in a busy directory passes the large appends of other partitions", async () => {
+  const { t, log, context } = await openLog();
+  const bulkLogs: PartitionLog[] = [];
+  for (let partition = 0; partition < 20; partition++) bulkLogs.push(await t.create("bulk", partition));
+  for (const each of bulkLogs) each.updateConfig(defaultLogConfig);
+  context.pace.busyFor(60_000);
+  t.simulation.files("disk").conditions.latencyUs = { min: 1000, max: 1000 };
+  const completed: PartitionLog[] = [];
+  const appends = [...bulkLogs, log].map(async (each) => {
+    const records = buildTestBatch({ values: [each === log ? "x" : large] });
+    await new Promise((done) => each.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, done));
+    completed.push(each);
+  });
+  await t.settle(Promise.all(appends));
+  assert(completed.indexOf(log) < 10, `${completed.indexOf(log)} appends were earlier`);
+  assert(completed.every((each) => each.logEndOffset === 1));
+});
+
 test("without a budget no active segment is flushed", async () => {
   const { t, log, pass } = await openLog();
   for (const value of [large, large]) await t.append(log, value);

@@ -2,14 +2,11 @@
 
 import type { World } from "@samsa/env";
 import { DiskSpaceReserve } from "../files/disk-reserve.ts";
-import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { SlowDiskDetector } from "./disk-latency-guard.ts";
 import { PacedFileRemover } from "./paced-removal.ts";
+import { PooledWrites } from "./pooled-writes.ts";
 import { SteadyWriteback } from "./writeback.ts";
-
-/** Each keeps a file open, so they must fit into the descriptors that the file cache leaves. */
-const pooledWritesMax = 128;
 
 export type DirectoryPacing = Pick<StorageContext, "pace" | "reserve" | "writeback" | "remover" | "pooledWrites">;
 
@@ -18,6 +15,6 @@ export function createDirectoryPacing(world: World, unsyncedBytesMax?: number): 
   const reserve = new DiskSpaceReserve();
   // The files of a diskless node are only a cache.
   const writeback = new SteadyWriteback(world.clock, pace, world.journal === undefined ? unsyncedBytesMax : undefined);
-  const pooledWrites = new ConcurrencyLimit(pooledWritesMax);
+  const pooledWrites = new PooledWrites();
   return { pace, pooledWrites, reserve, writeback, remover: new PacedFileRemover(world, pace, reserve) };
 }
