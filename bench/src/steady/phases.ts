@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { evictDirectory } from "../cold-files.ts";
+import type { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { LoadedBroker } from "./loaded-broker.ts";
 
 export interface PhaseContext {
   readonly node: LoadedBroker;
+  readonly ballast: PageCacheBallast;
   readonly seconds: number;
   readonly bulkMegabytesPerSecond: number;
 }
@@ -17,6 +19,8 @@ export interface Phase {
   readonly seconds: number;
   /** The load whose latency is measured, if not the usual one. */
   readonly load?: "tls" | "none";
+  /** It writes gigabytes, so the page cache is filled first, as on a broker that has run for hours. */
+  readonly isBulk?: true;
   readonly isSamsaOnly?: true;
   readonly prepare: (context: PhaseContext) => Promise<Work>;
 }
@@ -83,8 +87,8 @@ export const warmUpPhase: Phase = { seconds: 25, prepare: mixed };
 /** Those with many files come last, because ext4 is slower for minutes after they were removed. */
 export const phases: Readonly<Record<string, Phase>> = {
   quiet: { seconds: 15, prepare: idle },
-  "bulk-3": { seconds: 48, prepare: (context) => bulk(context, 3) },
-  "bulk-100": { seconds: 48, prepare: (context) => bulk(context, 100) },
+  "bulk-3": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 3) },
+  "bulk-100": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 100) },
   replay: { seconds: 12, prepare: replay },
   compaction: { seconds: 20, prepare: compaction },
   connect: { seconds: 10, prepare: connect },

@@ -10,6 +10,7 @@ import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { bundleSamsa } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { cpuSecondsOf } from "../cpu.ts";
+import { PageCacheBallast } from "../page-cache-ballast.ts";
 import { compareWithLimits, formatMarkdownReport, type Rounds } from "../report.ts";
 import { drawLatencyChart, type LatencySeries } from "./chart.ts";
 import { driftFigures, latencyFigures, rowsOfPhase } from "./figures.ts";
@@ -35,25 +36,36 @@ export async function runSteadyBench(words: readonly string[]): Promise<void> {
   install(["kafka", "franz"]);
   await buildClients();
   bundleSamsa();
+  using ballast = new PageCacheBallast(tmpdir());
   const series: LatencySeries[] = [];
   const runs = Array.from({ length: options.runs }, () => new Map<BrokerKind, Measurements>());
   for (const [index, byKind] of runs.entries())
     for (const kind of index % 2 === 0 ? options.kinds : options.kinds.toReversed())
-      byKind.set(kind, await measureBroker(kind, options, series));
+      byKind.set(kind, await measureBroker(kind, options, series, ballast));
   report(options, runs, series);
 }
 
-async function measureBroker(kind: BrokerKind, options: SteadyOptions, series: LatencySeries[]): Promise<Measurements> {
+async function measureBroker(
+  kind: BrokerKind,
+  options: SteadyOptions,
+  series: LatencySeries[],
+  ballast: PageCacheBallast,
+): Promise<Measurements> {
   const measurements: Measurements = new Map();
   const names = options.phaseNames.filter((name) => kind === "samsa" || !phases[name]!.isSamsaOnly);
   if (names.length === 0) return measurements;
   await using node = await LoadedBroker.start(kind, options.settings);
   const { bulkMegabytesPerSecond, warmUpSeconds } = options;
   if (warmUpSeconds > 0)
-    await runPhase(warmUpPhase, { node, seconds: warmUpSeconds, bulkMegabytesPerSecond: bulkMegabytesPerSecond / 3 });
+    await runPhase(warmUpPhase, {
+      node,
+      ballast,
+      seconds: warmUpSeconds,
+      bulkMegabytesPerSecond: bulkMegabytesPerSecond / 3,
+    });
   for (const name of names) {
     const phase = phases[name]!;
-    const context = { node, seconds: options.seconds ?? phase.seconds, bulkMegabytesPerSecond };
+    const context = { node, ballast, seconds: options.seconds ?? phase.seconds, bulkMegabytesPerSecond };
     const { figures, seconds } = await runPhase(phase, context);
     const all = Object.entries({ ...figures, ...(name === "soak" && driftFigures(seconds)) });
     for (const [figure, value] of all) measurements.set(`${name}: ${figure}`, value);
@@ -74,6 +86,7 @@ async function measureLatency(phase: Phase, context: PhaseContext): Promise<Phas
   const work = await phase.prepare(context);
   const topic = await node.createTopic(48, measuredRetention);
   const load = phase.load === "tls" ? { ...node.tlsFlags, clients: 500, rate: 6000 } : { clients: 20, rate: 3000 };
+  if (phase.isBulk) context.ballast.fill();
   const started = Promise.withResolvers<void>();
   const measured = node.measureLatency({ ...load, topic, seconds: context.seconds }, started.resolve);
   await Promise.race([started.promise, measured]);
@@ -84,6 +97,7 @@ async function measureLatency(phase: Phase, context: PhaseContext): Promise<Phas
 
 async function measureThroughput(phase: Phase, context: PhaseContext): Promise<PhaseResult> {
   const diskMegabytesPerSecond = await measureDisk(context.seconds / 6);
+  context.ballast.fill();
   const working = (await phase.prepare(context))();
   const [cores, { megabytesPerSecond = 0 }] = await Promise.all([coresDuring(context.node, working), working]);
   const cpuPerGb = (1000 * cores.cores) / megabytesPerSecond;
