@@ -25,11 +25,11 @@ test("HeapGrowthCalculator restores V8's default heap growth at once when the he
   assert.equal(growth.update(101 * mb), undefined, "it is not told twice");
 });
 
-test("HeapGrowthCalculator restores V8's defaults after the heap has stayed large for 60 samples", () => {
+test("HeapGrowthCalculator lets a heap double after it has stayed above the headroom for 60 samples", () => {
   const growth = new HeapGrowthCalculator();
   growth.update(14 * mb);
   const updates = Array.from({ length: 60 }, () => growth.update(50 * mb));
-  assert.deepEqual(updates, [...new Array(59).fill(undefined), 0]);
+  assert.deepEqual(updates, [...new Array(59).fill(undefined), 100]);
 });
 
 test("HeapGrowthCalculator does not count uncollected garbage as live memory", () => {
