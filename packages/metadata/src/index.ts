@@ -35,7 +35,7 @@ export { metadataRecordSerde } from "./records/metadata-record-serde.ts";
 export { isOnlineDirectory } from "./replicas/broker-availability.ts";
 export { tokenOwnerAndRequester, tokenPrincipalFields } from "./tokens/create-delegation-token.ts";
 export { describeDelegationTokens } from "./tokens/describe-delegation-tokens.ts";
-export { delegationTokenHmac, delegationTokenSecretKey } from "./tokens/token-hmac.ts";
+export { delegationTokenHmac, delegationTokenSecretKey, findDelegationTokenByHmac } from "./tokens/token-hmac.ts";
 export { formatPrincipal, parsePrincipal } from "./tokens/token-principals.ts";
 export { isTokenExpired } from "./tokens/token-times.ts";
 export { recoveredTopicSettings, type TopicIdentity } from "./topics/recovered-topic.ts";

@@ -9,7 +9,16 @@ export { SqlError } from "./parser/sql-error.ts";
 export type { Statement } from "./parser/statement.ts";
 export type { QueryForwarder } from "./queries/pull/forward-query.ts";
 export type { ConnectRequestSender } from "./service/connect-api.ts";
-export type { PrintResult, QueryResult, ResultRow, RowInserter, Session, SqlEngine } from "./service/engine.ts";
+export type {
+  PrintResult,
+  QueryResult,
+  ResultRow,
+  RowInserter,
+  Session,
+  SqlEngine,
+  StatementChange,
+  StatementChangeListener,
+} from "./service/engine.ts";
 export type { CommandStatusEntity, Entity } from "./service/entities.ts";
 export { openSqlService } from "./service/open-service.ts";
 export type { SqlService } from "./service/sql-service.ts";

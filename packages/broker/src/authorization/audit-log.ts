@@ -15,10 +15,8 @@ import {
   aclResourceType,
 } from "@samsa/protocol/acl-codes";
 import type { AclRequester, AuthorizedResource, PermissionCheckPurpose } from "./authorizer.ts";
+import { printable } from "./printable.ts";
 import { RateLimitedLog } from "./rate-limited-log.ts";
-
-/** Limits names that clients choose: a group's may have 32 KiB. */
-const shownCharactersMax = 500;
 
 export interface AuthorizationDecision {
   readonly isAllowed: boolean;
@@ -53,7 +51,7 @@ export class AuditLog {
   log(decided: AuditEntry): void {
     const { type, name } = decided.requester.principal;
     const lines = decided.isAllowed ? this.#allowed : this.#denied;
-    lines.add(shown(`${type}:${name}`), auditLine(decided));
+    lines.add(printable(`${type}:${name}`), auditLine(decided));
   }
 
   /** Logs the pending counts. */
@@ -66,10 +64,10 @@ export class AuditLog {
 /** Each decision is about one reference to the resource, so the count is always 1. */
 function auditLine({ requester, operation, resource, isAllowed, rule }: AuditEntry): string {
   const { principal, remoteAddress, requestName = "UNKNOWN" } = requester;
-  const pattern = resource.name === null ? "ANY:*" : `LITERAL:${shown(resource.name)}`;
+  const pattern = resource.name === null ? "ANY:*" : `LITERAL:${printable(resource.name)}`;
   return [
-    `Principal = ${shown(`${principal.type}:${principal.name}`)} is ${isAllowed ? "Allowed" : "Denied"}`,
-    `operation = ${operation} from host = ${shown(remoteAddress)}`,
+    `Principal = ${printable(`${principal.type}:${principal.name}`)} is ${isAllowed ? "Allowed" : "Denied"}`,
+    `operation = ${operation} from host = ${printable(remoteAddress)}`,
     `on resource = ${snakeToPascalCase(resource.type)}:${pattern}`,
     `for request = ${snakeToPascalCase(requestName)} with resourceRefCount = 1`,
     `based on rule ${typeof rule === "string" ? rule : `MatchingAcl(acl=${shownAcl(rule)})`}`,
@@ -78,19 +76,19 @@ function auditLine({ requester, operation, resource, isAllowed, rule }: AuditEnt
 
 function shownAcl(acl: Acl): string {
   const fields = {
-    resourceType: wordOf(aclResourceType, acl.resourceType),
-    resourceName: shown(acl.resourceName),
-    patternType: wordOf(aclPatternType, acl.patternType),
-    principal: shown(acl.principal),
-    host: shown(acl.host),
-    operation: acl.operation === aclAllOperationsCode ? "ALL" : wordOf(aclOperation, acl.operation),
-    permissionType: wordOf(aclPermissionType, acl.permissionType),
+    resourceType: nameOfCode(aclResourceType, acl.resourceType),
+    resourceName: printable(acl.resourceName),
+    patternType: nameOfCode(aclPatternType, acl.patternType),
+    principal: printable(acl.principal),
+    host: printable(acl.host),
+    operation: acl.operation === aclAllOperationsCode ? "ALL" : nameOfCode(aclOperation, acl.operation),
+    permissionType: nameOfCode(aclPermissionType, acl.permissionType),
   };
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
   return `StandardAcl[${pairs.join(", ")}]`;
 }
 
-function wordOf(codes: Readonly<Record<string, number>>, code: number): string {
+export function nameOfCode(codes: Readonly<Record<string, number>>, code: number): string {
   const [word = String(code)] = Object.entries(codes).find(([, each]) => each === code) ?? [];
   return word.toUpperCase();
 }
@@ -101,12 +99,4 @@ export function snakeToPascalCase(name: string): string {
     .split("_")
     .map((word) => `${word.slice(0, 1)}${word.slice(1).toLowerCase()}`)
     .join("");
-}
-
-/** Control characters could forge log lines or move a terminal's cursor; format characters hide text. */
-const hidden = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
-
-function shown(text: string): string {
-  const short = text.length > shownCharactersMax ? `${text.slice(0, shownCharactersMax)}…` : text;
-  return short.replace(hidden, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
 }

@@ -8,6 +8,7 @@
  * Invariants: each exchange is finished exactly once: with a response, without one (Produce with `acks=0`), or by
  * closing its connection; `version` is one of the handler's.
  */
+
 import assert from "node:assert";
 import type { BufferOrFileRange, FileRange, SharedBuffer } from "@samsa/env";
 import type { RequestContext } from "@samsa/metadata";
@@ -21,6 +22,7 @@ import {
   Reader,
   type RequestHeader,
 } from "@samsa/protocol";
+import { auditorOf, type ResponseRecorder } from "../audit/audited-requests.ts";
 import { type AuthorizationError, authorizationErrors, type RequiredPermission } from "../authorization/authorizer.ts";
 import { requestElementsMax } from "../limits.ts";
 import type { ClientConnection } from "./client-connection.ts";
@@ -75,6 +77,7 @@ interface AuthorizedOtherwise {
 export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): RequestHandler {
   const { request, response, versions } = definition;
   const whole = "refuse" in definition ? definition : undefined;
+  const auditor = auditorOf(definition.name);
   return {
     apiKey: request.apiKey,
     name: definition.name,
@@ -85,7 +88,11 @@ export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): Reques
     begin(slot, services) {
       const message = decodeRequest(slot, request, definition.keepsRequest);
       if (message === undefined) return;
-      const exchange = new RequestResponseExchange(slot, message, response);
+      const record = auditor?.(message, slot.connection, services);
+      const exchange =
+        record === undefined
+          ? new RequestResponseExchange(slot, message, response)
+          : new AuditedExchange(slot, message, response, record);
       const refusal = whole === undefined ? undefined : refusalOf(slot.connection, whole.authorize(exchange));
       if (whole === undefined || refusal === undefined) return definition.handle(exchange, services);
       exchange.respond(whole.refuse(exchange, refusal));
@@ -334,6 +341,21 @@ export class RequestResponseExchange<Q, R> {
   #finish(): void {
     assert(!this.#finished, "a request gets one response");
     this.#finished = true;
+  }
+}
+
+/** Records an administrative request before its response leaves, also if the client has disconnected. */
+class AuditedExchange<Q, R> extends RequestResponseExchange<Q, R> {
+  readonly #record: ResponseRecorder;
+
+  constructor(slot: PipelinedRequest, request: Q, codec: MessageCodec<R>, record: ResponseRecorder) {
+    super(slot, request, codec);
+    this.#record = record;
+  }
+
+  override respond(response: Encodable<R> | Encodable<R, FileRange>, sent?: ResponseSentCallback): void {
+    this.#record(response);
+    super.respond(response, sent);
   }
 }
 

@@ -1,10 +1,12 @@
 /** The parts of the node that request handlers use, put together in `create-services.ts`. */
+
 import type { BrokerHealth } from "@samsa/client/connections";
 import type { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import type { RaftClient } from "@samsa/raft";
 import type { TopicRecoveryService } from "@samsa/tiered";
+import type { AuditTrail } from "../audit/audit-trail.ts";
 import type { Authorizer } from "../authorization/authorizer.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
@@ -36,6 +38,8 @@ export interface NodeServices {
   readonly clusterId: string;
   /** Handlers use `connection.allows` instead, which calls it. */
   readonly authorizer: Authorizer;
+  /** Undefined if the node records no changes. */
+  readonly audit: AuditTrail | undefined;
   readonly tls: NodeCertificates;
   readonly tokenChecks: OauthTokenValidators;
   readonly raft: RaftClient<MetadataRecord>;

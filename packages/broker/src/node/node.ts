@@ -14,12 +14,14 @@
  * Invariants: `start` and `stop` run once; after a failed start everything that was opened is closed; `stopped`
  * resolves once.
  */
+
 import assert from "node:assert";
 import { type BufferPool, createBufferPool, type TlsListenerOptions, toError, type World } from "@samsa/env";
 import { readMetaProperties, type SegmentDescription } from "@samsa/log";
 import { readAuthorizerSettings } from "@samsa/metadata/configuration";
 import type { CreateTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import type { CreateTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
+import type { AuditEvent } from "../audit/audit-event.ts";
 import { AuditLog } from "../authorization/audit-log.ts";
 import { type Authorizer, allowAllAuthorizer } from "../authorization/authorizer.ts";
 import { StandardAuthorizer } from "../authorization/standard-authorizer.ts";
@@ -65,6 +67,8 @@ export interface KafkaNode {
   readonly stopped: Promise<Error | undefined>;
   /** Creates topics as for a client, and resolves when their partitions can be used. Requires a running node. */
   createTopics(request: CreateTopicsRequest): Promise<CreateTopicsResponse>;
+  /** Adds the change of a sidecar server to the audit trail, if the node has one. */
+  recordChange(event: AuditEvent): void;
   /** The current state of the node; undefined unless it runs. */
   inspect(): NodeInspection | undefined;
   /** Metrics in Prometheus' text format, in chunks; undefined unless the node runs. */
@@ -192,6 +196,10 @@ class RunningNode implements KafkaNode {
     return response;
   }
 
+  recordChange(event: AuditEvent): void {
+    this.#parts?.services?.audit?.record(event);
+  }
+
   inspect(): NodeInspection | undefined {
     const parts = this.#parts;
     if (parts?.services === undefined) return undefined;
@@ -277,6 +285,8 @@ class RunningNode implements KafkaNode {
     } catch {
       return;
     }
+    const audit = this.#parts?.services?.audit;
+    if (audit !== undefined && this.#fault === undefined) await audit.flush();
     if (this.#parts !== undefined) await this.#parts.close({ waitMsMax: shutdownDrainTimeoutMs });
     this.#identity.authorizer.close?.();
     this.#world.logger.info(`Node ${this.#identity.config.nodeId} stopped`);

@@ -5,9 +5,11 @@
  * Invariants: each name has one creation in progress at a time; at most `topicAutoCreationsMax` names at once.
  * Whatever exceeds that is left for the client's next attempt.
  */
+
 import type { Logger } from "@samsa/env";
 import type { ControllerRequests, RequestContext } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
+import type { AuditTrail } from "../audit/audit-trail.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { topicAutoCreationsMax } from "../limits.ts";
 import { isInternalTopic } from "./internal-topics.ts";
@@ -19,9 +21,16 @@ export class AutoTopicCreator {
   readonly #controller: ControllerRequests;
   readonly #config: NodeConfig;
   readonly #logger: Logger;
+  readonly #audit: AuditTrail | undefined;
   readonly #inFlight = new Set<string>();
 
-  constructor(options: { controller: ControllerRequests; config: NodeConfig; logger: Logger }) {
+  constructor(options: {
+    controller: ControllerRequests;
+    config: NodeConfig;
+    logger: Logger;
+    audit?: AuditTrail | undefined;
+  }) {
+    this.#audit = options.audit;
     this.#controller = options.controller;
     this.#config = options.config;
     this.#logger = options.logger;
@@ -61,6 +70,10 @@ export class AutoTopicCreator {
         { ...context, apiVersion: createTopicsVersion },
       );
       for (const { name, errorCode: error } of topics) {
+        if (error === errorCode.NONE && context.client !== undefined)
+          this.#audit?.recordRequest(context.client, "CreateTopics", [
+            { subject: `topic:${name}`, code: error, details: "automatic" },
+          ]);
         const expected = error === errorCode.NONE || error === errorCode.TOPIC_ALREADY_EXISTS;
         if (!expected)
           this.#logger.warn(`Topic ${name} could not be created automatically: ${errorByCode(error).name}`);

@@ -5,6 +5,7 @@
 
 import { dirname, resolve } from "node:path";
 import type { KafkaNode } from "@samsa/broker";
+import { auditTrailLoggerName } from "@samsa/broker/audit-event";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, messageOf, type World } from "@samsa/env";
@@ -157,7 +158,9 @@ async function runNode(
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
   const auditLevel = options.auditLevel ?? auditLogLevelOf(config.layers.fixed) ?? options.logLevel;
-  const real = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
+  const real = createRealWorld({
+    logger: logger.withLevel(auditLoggerName, auditLevel).withLevel(auditTrailLoggerName, auditLevel),
+  });
   const world = hasDefaultListeners ? { ...real, network: withIpv6Loopback(real.network) } : real;
   const servers = new SidecarServers({
     world,

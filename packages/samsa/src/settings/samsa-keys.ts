@@ -3,6 +3,7 @@
  * the same server.properties. They are read at the start and cannot change while a node runs.
  */
 
+import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
 import { defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
@@ -24,7 +25,6 @@ const diskReserveKey = "samsa.disk.reserve.bytes";
 export const disklessEnableKey = "samsa.diskless.enable";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
 const checkpointObjectsKey = "samsa.diskless.checkpoint.objects";
-const auditLevelKey = "samsa.audit.level";
 
 const numberKeys = [
   {
@@ -95,6 +95,10 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
     })),
   { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
+  {
+    key: auditTopicKey,
+    description: "A topic that also gets [each administrative change](permissions.md#audit-events), as JSON.",
+  },
 ];
 
 export const samsaKeyNames: readonly string[] = [

@@ -66,9 +66,7 @@ export class ConnectRestRequest {
   }
 
   get body(): JsonObject {
-    const { body: given } = this.#request;
-    // kc sends a configuration to validate as a JSON text within a JSON text.
-    const body = typeof given === "string" ? parseJsonBody(given) : given;
+    const { body } = this.#request;
     if (typeof body === "object" && body !== null && !Array.isArray(body)) return asJsonObject(body);
     throw new ConnectError(500, "The request needs a JSON object as its body.");
   }

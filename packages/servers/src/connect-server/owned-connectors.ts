@@ -1,5 +1,5 @@
 /** What the owner of a prefix may do without permissions on the cluster: see and operate the connectors of its topics. */
-import type { StringMap, Worker } from "@samsa/connect";
+import { asJsonObject, type StringMap, type Worker } from "@samsa/connect";
 import { splitCommaList } from "@samsa/env";
 import { problemsPath } from "@samsa/health/problems";
 
@@ -20,13 +20,12 @@ const ownerRoutes: ReadonlySet<string> = new Set([
 ]);
 
 export function isOwnerRequest(route: string, body: unknown): boolean {
-  if (route === "POST /connectors/:name/verifications") return !mayRequestRepair(body);
+  if (route === "POST /connectors/:name/verifications") return !requestsRepair(body);
   return ownerRoutes.has(route) || route.startsWith("GET /connectors/:name");
 }
 
-/** A body that is a string is parsed once more, so it may request anything. */
-export function mayRequestRepair(body: unknown): boolean {
-  return typeof body !== "object" || (body !== null && "repair" in body && body.repair !== false);
+export function requestsRepair(body: unknown): boolean {
+  return asJsonObject(body).repair === true;
 }
 
 /** Returns the connectors whose topics all belong to the user. */

@@ -2,6 +2,8 @@
 
 import { ConnectError, NotOwnerError, type Worker } from "@samsa/connect";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { describeConnectChange } from "../audit/connect-changes.ts";
+import { resultOfStatus } from "../audit/server-audit.ts";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import {
   type AddConnectRoute,
@@ -39,7 +41,7 @@ const kafkaVersion = "4.3.1";
 export function createConnectServer(options: ConnectServerOptions): FastifyInstance {
   const { worker, authenticate, certificate, version, limits: ownLimits = {} } = options;
   const limits = { ...defaultConnectLimits, ...ownLimits };
-  const { server, sessionOf, textOf } = createApiServer({
+  const { server, sessionOf, textOf, recordChange } = createApiServer({
     ...options,
     realm: "connect",
     limits,
@@ -47,7 +49,11 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     publicRoutes: ["/health"],
     logIn: authenticate,
     contentType: jsonMediaType,
-    parseBody: (text) => (text.trim() === "" ? undefined : parseJsonBody(text)),
+    parseBody: (text) => {
+      const body = text.trim() === "" ? undefined : parseJsonBody(text);
+      // kc sends a configuration to validate as a JSON text within a JSON text.
+      return typeof body === "string" && body.trimStart().startsWith("{") ? parseJsonBody(body) : body;
+    },
     errorResponse(error) {
       const { status, failure } = toConnectErrorResponse(error);
       return { status, body: JSON.stringify(failure) };
@@ -95,7 +101,10 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
       url,
       async handler(request, reply) {
         const session = sessionOf(request);
-        const isVisible = await authorize(request, `${method} ${url}`);
+        const record = (status: number): void => {
+          const change = describeConnectChange(`${method} ${url}`, request);
+          if (change !== undefined) recordChange(request, { ...change, result: resultOfStatus(status) });
+        };
         const look: PeerWorkerQuery = (path) => {
           const isForwarded = request.headers[connectForwardedHeader] !== undefined;
           const workers = worker.group.workers.filter(({ url: each }) => each !== worker.group.own?.url);
@@ -103,12 +112,16 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         };
         let responded: RestResponse;
         try {
+          const isVisible = await authorize(request, `${method} ${url}`);
           responded = await respond(new ConnectRestRequest(request, worker, look, session.requireRead, isVisible));
         } catch (error) {
+          // The worker that executes a change records it.
           if (error instanceof NotOwnerError) return passOn(request, reply, error);
+          record(toConnectErrorResponse(error).status);
           throw error;
         }
         const { status, location } = responded;
+        record(status);
         const body =
           method === "GET"
             ? await redactSecretsForViewer(session.permissions, responded.body, worker.plugins)

@@ -2,9 +2,11 @@
  * The messages between a node and the process of each server. They use the IPC channel, because every user of the
  * machine can read the arguments of a process.
  */
+
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
 import type { InterNodeLogin } from "@samsa/metadata/configuration";
+import type { ServerAuditEvent } from "../audit/server-audit.ts";
 import type { MetricSample } from "../watching/server-metrics.ts";
 import type { ServerAddress } from "./define-server.ts";
 
@@ -70,6 +72,7 @@ export type MessageFromServer =
   /** The process has loaded its code, and waits for the setup. */
   | { readonly kind: "loaded" }
   | { readonly kind: "listening"; readonly port: number }
+  | { readonly kind: "audit"; readonly event: ServerAuditEvent }
   /** One line of the log, in JSON. */
   | { readonly kind: "log"; readonly line: string }
   /** The response to `MetricsRequestMessage`. */

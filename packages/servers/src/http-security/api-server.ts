@@ -2,10 +2,14 @@
  * The HTTP server of the registry, the Connect worker, the SQL server and the catalog of tables: TLS, limits, the checks
  * of host and origin, the login, `/healthz` and error responses. Each request passes them before its route.
  */
+
 import { isUtf8 } from "node:buffer";
 import { createServer, type RequestListener, type Server } from "node:http";
+import type { AuditedChange } from "@samsa/broker/audit-event";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
+import type { ServerAudit } from "../audit/server-audit.ts";
 import { crossOriginError } from "./cross-origin.ts";
+import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { HttpError } from "./http-error.ts";
 import { createHttpsServer } from "./https-server.ts";
 import type { ServerCertificate } from "./server-certificate.ts";
@@ -17,6 +21,7 @@ export interface HttpSecurityOptions {
   readonly ownNames?: readonly string[] | undefined;
   /** The key or the option that sets `ownNames`, for messages. */
   readonly hostsSetting?: string;
+  readonly audit?: ServerAudit;
 }
 
 interface ApiLimits {
@@ -51,6 +56,8 @@ export interface ApiServer<Session> {
   sessionOf(request: FastifyRequest): Session;
   /** The body as it was sent, for forwarding. */
   textOf(request: FastifyRequest): string;
+  /** Adds a change to the audit trail, with the user and the address of the request. */
+  recordChange(request: FastifyRequest, change: AuditedChange): void;
 }
 
 const healthPath = "/healthz";
@@ -60,7 +67,9 @@ const notNeeded = (): never => {
   throw new Error("Routes must not declare a schema: fastify's schema compilers are not included.");
 };
 
-export function createApiServer<Session extends Disposable>(options: ApiServerOptions<Session>): ApiServer<Session> {
+export function createApiServer<Session extends Disposable & { readonly userName?: string }>(
+  options: ApiServerOptions<Session>,
+): ApiServer<Session> {
   const { limits, certificate, ownNames, hostsSetting = "--hosts", contentType } = options;
   const server = Fastify({
     bodyLimit: limits.bodyBytesMax,
@@ -77,10 +86,13 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
     },
   });
   const sessions = new WeakMap<FastifyRequest, Session>();
+  /** A closed socket has no address. */
+  const addresses = new WeakMap<FastifyRequest, string | undefined>();
   const texts = new WeakMap<FastifyRequest, string>();
   const publicRoutes = new Set<string | undefined>([healthPath, ...options.publicRoutes]);
   server.addHook("onRequest", async (request, reply) => {
     request.raw.headers["content-type"] = contentType;
+    addresses.set(request, request.socket.remoteAddress);
     const reason = crossOriginError(request, ownNames, hostsSetting);
     if (reason !== undefined) throw new HttpError(403, reason);
     if (publicRoutes.has(request.routeOptions.url)) return;
@@ -116,6 +128,13 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
       if (session === undefined) throw new Error("This request is not authenticated.");
       return session;
     },
+    recordChange: (request, change) =>
+      options.audit?.({
+        ...change,
+        user: `User:${sessions.get(request)?.userName ?? "ANONYMOUS"}`,
+        address: addresses.get(request) ?? "",
+        forwardedFor: request.headers[forwardedForHeader]?.toString(),
+      }),
     textOf: (request) => texts.get(request) ?? "",
   };
 }

@@ -9,6 +9,7 @@ import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { recordAtNode } from "../audit/record-at-node.ts";
 import { type ServerAccess, type SidecarNodeHooks, serverAddressKeys } from "../definition/define-server.ts";
 import type {
   ServerFailureMessage,
@@ -173,6 +174,7 @@ export class SidecarServer {
       definition,
       world,
       log,
+      audit: (event) => recordAtNode(node, event),
       setup: () => this.#setup(),
       // In a cluster, the server's topics may have no leader until other nodes have started.
       retries: ({ isOfCluster }) => isRequired && isOfCluster && (node.inspect()?.image.cluster.brokers.size ?? 0) > 1,

@@ -1,9 +1,11 @@
 /** The supervised process of a server, and the node's end of its IPC channel. */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { type Logger, messageOf, type World } from "@samsa/env";
 import { isWindows } from "@samsa/env/platform";
+import type { ServerAudit } from "../audit/server-audit.ts";
 import type { ServerDefinition } from "../definition/define-server.ts";
 import type {
   MessageFromServer,
@@ -23,6 +25,7 @@ import type { MetricSample } from "../watching/server-metrics.ts";
 export interface ServerProcessOptions {
   readonly definition: ServerDefinition;
   readonly world: World;
+  readonly audit: ServerAudit;
   /** Undefined if the log goes to the node's logger. */
   readonly log: LogCommandOptions | undefined;
   setup(): Promise<{
@@ -147,6 +150,7 @@ export class ServerProcess {
     } else if (message.kind === "loaded") void this.#sendSetup(child);
     else if (message.kind === "listening") listening(message.port);
     else if (message.kind === "log") logLine(world.logger, message.line);
+    else if (message.kind === "audit") this.#options.audit(message.event);
     else if (message.kind === "failed") this.#failure = message;
     else if (message.kind === "metrics") this.#setSamples(message.samples);
     else receive(message);

@@ -20,6 +20,8 @@ const versionMax = 2 ** 31 - 1;
 export class RegistryRestRequest {
   readonly registry: RegistryService;
   readonly permissions: RegistryAuthorizer;
+  /** False if there was nothing to write, as when a producer registers a known schema. */
+  hasChanged = false;
   readonly #params: Names;
   readonly #query: Names;
   readonly #body: unknown;
@@ -32,6 +34,13 @@ export class RegistryRestRequest {
     this.#query = Object.fromEntries(Object.entries(query as object).map(([name, value]) => [name, [value].flat()[0]]));
     this.#body = body;
   }
+
+  readonly change: RegistryService["change"] = (decide) =>
+    this.registry.change((parts) => {
+      const decision = decide(parts);
+      this.hasChanged ||= decision.records.length > 0;
+      return decision;
+    });
 
   get parts(): RegistryContext {
     return this.registry.parts;

@@ -10,6 +10,7 @@ import { allowAllAuthorizer, createRegistryAuthorizer, type RegistryAuthorizer }
 
 interface RegistrySession extends Disposable {
   readonly permissions: RegistryAuthorizer;
+  readonly userName?: string;
   /** For a request that is forwarded to the registry with this URL. */
   userAt?(primaryUrl: string): ForwardedUser;
 }
@@ -39,6 +40,7 @@ export function createAuthenticator(
     if (sibling !== undefined && isNodeLogin(request.headers.authorization ?? "", sibling))
       return {
         permissions: allowAllAuthorizer,
+        userName: "(node)",
         userAt: (primaryUrl) => ({ authorization: nodeAuthorizationAt(primaryUrl, sibling) }),
         [Symbol.dispose]: () => {},
       };
@@ -46,6 +48,7 @@ export function createAuthenticator(
     const { name, kafka } = session.user;
     return {
       permissions: createRegistryAuthorizer(name, kafka, schemasTopic),
+      userName: name,
       userAt: () => ({ forwardedFor: session.forwardedFor }),
       [Symbol.dispose]: () => session[Symbol.dispose](),
     };

@@ -4,6 +4,8 @@ import { messageOf } from "@samsa/env";
 import { NotPrimaryError, RegistryError, type RegistryService, registryUrlOf } from "@samsa/registry/server";
 import { parseRoundedJson } from "@samsa/values";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { describeRegistryChange } from "../audit/registry-changes.ts";
+import { resultOfStatus } from "../audit/server-audit.ts";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import { RegistryRestRequest } from "./call.ts";
 import { serveCompatibilityRoutes } from "./endpoints/compatibility.ts";
@@ -38,7 +40,7 @@ const inContexts = [
 export function createRegistryServer(options: RegistryServerOptions): FastifyInstance {
   const { registry, authenticate, certificate, limits: ownLimits = {} } = options;
   const limits = { ...defaultRegistryLimits, ...ownLimits };
-  const { server, sessionOf, textOf } = createApiServer({
+  const { server, sessionOf, textOf, recordChange } = createApiServer({
     ...options,
     realm: "registry",
     limits,
@@ -76,14 +78,20 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
       method,
       url,
       async handler(request, reply) {
+        const call = new RegistryRestRequest(request, registry, sessionOf(request).permissions);
+        const record = (status: number, result?: unknown): void => {
+          const change = describeRegistryChange(`${method} ${url}`, call, result);
+          if (change !== undefined) recordChange(request, { ...change, result: resultOfStatus(status) });
+        };
         try {
-          const body = encodeResponseBody(
-            await response(new RegistryRestRequest(request, registry, sessionOf(request).permissions)),
-          );
+          const result = await response(call);
+          if (call.hasChanged) record(200, result);
+          const body = encodeResponseBody(result);
           if (method !== "GET") reply.header(schemasOffsetHeader, registry.nextOffset);
           return body;
         } catch (error) {
           if (error instanceof NotPrimaryError) return passOn(request, reply, error);
+          record(toRegistryErrorResponse(error).status);
           throw error;
         }
       },

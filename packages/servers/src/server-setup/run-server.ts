@@ -2,6 +2,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { sleep } from "@samsa/env";
+import { createServerAudit } from "../audit/server-audit.ts";
 import { type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import type { MessageFromServer, MetricsRequestMessage } from "../definition/messages.ts";
 import { createClusterLogin } from "../http-security/cluster-login.ts";
@@ -39,7 +40,11 @@ export async function runServer(
     : undefined;
   // Without a login, a web page must not reach a server that only this machine can reach.
   const ownNames = sessions === undefined && isLoopback(host) ? hosts : undefined;
-  const server = await open({ ...setup, sessions, http: { certificate, ownNames, hostsSetting } });
+  const server = await open({
+    ...setup,
+    sessions,
+    http: { certificate, ownNames, hostsSetting, audit: createServerAudit(setup) },
+  });
   node?.onMessage(async ({ kind }: MetricsRequestMessage) => {
     if (kind !== "metrics") return;
     const samples = await server

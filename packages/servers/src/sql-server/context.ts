@@ -1,5 +1,5 @@
 /** The services that all endpoints share. */
-import type { CommandStatusEntity, SqlEngine } from "@samsa/sql";
+import type { CommandStatusEntity, SqlEngine, StatementChangeListener } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
 import type { StreamingResponses } from "./streaming-responses.ts";
@@ -9,6 +9,8 @@ export interface SqlServerContext {
   readonly engine: SqlEngine;
   /** Returns the authenticated user of a request, with the engine to use. */
   readonly callerOf: (request: FastifyRequest) => SqlCallerContext;
+  /** Returns the listener that records the statements of a request in the audit trail. */
+  readonly auditOf: (request: FastifyRequest) => StatementChangeListener;
   readonly limits: SqlServerLimits;
   readonly responses: StreamingResponses;
 }

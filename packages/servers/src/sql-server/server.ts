@@ -3,6 +3,7 @@
 import { BoundedMap } from "@samsa/env";
 import type { SqlEngine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
+import { describeSqlChange } from "../audit/sql-changes.ts";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import type { SqlCallerContext, SqlServerContext } from "./context.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
@@ -52,7 +53,7 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const { engine, authenticate, certificate, limits: ownLimits = {} } = options;
   const limits = { ...defaultSqlServerLimits, ...ownLimits };
   const responses = new StreamingResponses(limits);
-  const { server, sessionOf } = createApiServer({
+  const { server, sessionOf, recordChange } = createApiServer({
     ...options,
     realm: "ksql",
     limits,
@@ -76,7 +77,13 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
     callers.set(own, caller);
     return caller;
   };
-  const context: SqlServerContext = { engine, callerOf, limits, responses };
+  const context: SqlServerContext = {
+    engine,
+    callerOf,
+    limits,
+    responses,
+    auditOf: (request) => (change) => recordChange(request, describeSqlChange(change)),
+  };
   server.addHook("preClose", () => responses.stopAll("The server is shutting down."));
   for (const serve of endpoints) serve(server, context);
   return server;

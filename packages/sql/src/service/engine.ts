@@ -20,7 +20,7 @@ export interface SqlEngine extends AsyncDisposable {
    * Executes all statements but SELECT and PRINT in order, and returns a result for each. Rejects with an SqlError or a
    * StatementFailed; the statements before the failed one stay in effect.
    */
-  execute(text: string, session: Session): Promise<readonly Entity[]>;
+  execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]>;
   /** Runs one SELECT or PRINT until it ends or `signal` aborts it. Rejects with an SqlError if it is invalid. */
   query(text: string, session: Session, options: { readonly signal: AbortSignal }): Promise<QueryResult | PrintResult>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
@@ -82,3 +82,13 @@ export interface RowInserter {
    */
   insert(row: Readonly<Record<string, unknown>>): Promise<void>;
 }
+
+/** A statement that has changed a stream, a table, a type or a query, or has failed to. */
+export interface StatementChange {
+  /** Such as `stream/ORDERS/drop`. */
+  readonly commandId: string;
+  readonly statementText: string;
+  readonly hasFailed: boolean;
+}
+
+export type StatementChangeListener = (change: StatementChange) => void;

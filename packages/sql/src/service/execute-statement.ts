@@ -1,4 +1,5 @@
 /** Executes statements in order, and returns their results. */
+
 import { messageOf } from "@samsa/env";
 import {
   applyStatement,
@@ -20,6 +21,7 @@ import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
+import type { StatementChangeListener } from "./engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "./entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "./introspection/introspect.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
@@ -35,6 +37,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly shown: TransientQueries;
   /** The text that the statements were parsed from. */
   readonly written: string;
+  readonly onChange?: StatementChangeListener | undefined;
   /** The results so far. */
   readonly entities: readonly Entity[];
 }
@@ -99,8 +102,18 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     return succeeded(`terminate/${shownId}/execute`, "Query terminated.");
   }
   if (isCatalogueStatement(statement)) {
-    const done = await state.change(statement, session.properties);
+    const notify = (hasFailed: boolean): void =>
+      context.onChange?.({
+        commandId: commandIdOf(statement),
+        statementText: `${printStatement(statement)};`,
+        hasFailed,
+      });
+    const done = await state.change(statement, session.properties).catch((error: unknown) => {
+      notify(true);
+      throw error;
+    });
     if (done.number === -1) return { "@type": "warning_entity", message: done.message };
+    notify(false);
     return { ...statusOf(statement, done), losses: done.warnings ?? [] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);

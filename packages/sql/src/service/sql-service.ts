@@ -33,7 +33,15 @@ import { createUserProducer, type RecordProducer } from "../users/user-producer.
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
-import type { PrintResult, QueryResult, ResultRow, RowInserter, Session, SqlEngine } from "./engine.ts";
+import type {
+  PrintResult,
+  QueryResult,
+  ResultRow,
+  RowInserter,
+  Session,
+  SqlEngine,
+  StatementChangeListener,
+} from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import { createRowInserter } from "./inserter.ts";
@@ -70,11 +78,15 @@ export class SqlService implements SqlEngine {
     this.clusterId = parts.clusterId;
   }
 
-  execute(text: string, session: Session): Promise<readonly Entity[]> {
-    return this.executeWritten(written(text, session, this.#parts.state.version), session);
+  execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
+    return this.executeWritten(written(text, session, this.#parts.state.version), session, onChange);
   }
 
-  async executeWritten({ text, statements: given }: Written, session: Session): Promise<readonly Entity[]> {
+  async executeWritten(
+    { text, statements: given }: Written,
+    session: Session,
+    onChange?: StatementChangeListener,
+  ): Promise<readonly Entity[]> {
     const entities: Entity[] = [];
     const state = await this.#state();
     const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
@@ -82,7 +94,15 @@ export class SqlService implements SqlEngine {
         throw error;
       }),
     );
-    const context: StatementContext = { ...this.#parts, state, session, written: text, entities, shown: this.#shown };
+    const context: StatementContext = {
+      ...this.#parts,
+      state,
+      session,
+      written: text,
+      entities,
+      shown: this.#shown,
+      onChange,
+    };
     withSqlErrors(text, () => validateStatements(statements, context));
     for (const statement of statements) entities.push(await executeStatement(statement, context));
     return entities;

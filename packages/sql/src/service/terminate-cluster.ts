@@ -5,7 +5,7 @@
 import { checkedRe2Pattern, messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { printIdentifier, printTextLiteral } from "../parser/names.ts";
-import type { SqlEngine } from "./engine.ts";
+import type { SqlEngine, StatementChangeListener } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { StatementFailed } from "./statement-failed.ts";
 
@@ -15,6 +15,7 @@ const nowhere = { at: { start: 0, end: 0 } };
 export async function terminateCluster(
   engine: Pick<SqlEngine, "execute">,
   deletedTopics: readonly string[],
+  onChange?: StatementChangeListener,
 ): Promise<readonly Entity[]> {
   const isDeleted = deletedTopics.map(patternOf);
   const session = { properties: new Map<string, string>(), variables: new Map<string, string>() };
@@ -30,7 +31,7 @@ export async function terminateCluster(
       drops.push(`DROP ${type} ${printIdentifier({ name, ...nowhere })}${isTopicDeleted ? " DELETE TOPIC" : ""};`);
     }
   }
-  return engine.execute(["TERMINATE ALL;", ...drops].join("\n"), session);
+  return engine.execute(["TERMINATE ALL;", ...drops].join("\n"), session, onChange);
 }
 
 function patternOf(text: string): RE2JS {

@@ -1,4 +1,5 @@
 /** Combines the parts of a node into the services of request handlers. */
+
 import { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
@@ -6,6 +7,7 @@ import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { TopicRecoveryService } from "@samsa/tiered";
+import { openAuditTrail } from "../../audit/audit-trail.ts";
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
@@ -55,12 +57,21 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
   const producerIds = new ProducerIdAllocator({ controller, brokerId: config.nodeId, brokerEpoch });
   const backupHolds = new BackupRetentionHolds(clock, partitions);
   startup.closeWith(async () => backupHolds.close());
+  const audit = openAuditTrail(config.properties, {
+    world,
+    nodeId: config.nodeId,
+    partitions,
+    brokers: shareCoordinator.brokers,
+    controller,
+  });
+  startup.closeWith(async () => audit?.close());
   return {
     world,
     config,
     configuration,
     clusterId,
     authorizer,
+    audit,
     tls,
     tokenChecks: openTokenChecks(startup, configuration),
     raft,
@@ -102,7 +113,7 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
       slots: config.fetch.sessionCacheSlots,
       permissions: () => authorizer.acls,
     }),
-    autoCreation: new AutoTopicCreator({ controller, config, logger: world.logger.child("AutoCreation") }),
+    autoCreation: new AutoTopicCreator({ controller, config, audit, logger: world.logger.child("AutoCreation") }),
     applicationTopics: new StreamsInternalTopicCreator({
       clock,
       logger: world.logger.child("ApplicationTopics"),

@@ -6,17 +6,17 @@
  * Retriable errors delay the archiving for as long as they last. A topic that is missing or configured wrongly delays
  * nothing: the reason is logged, and the records are archived all the same.
  */
+
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
-import { produceRequest } from "@samsa/protocol/messages/produce-request";
-import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, compression, type RecordToWrite, zstdCompressionRefusal } from "@samsa/protocol/records";
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
+import { appendToTopic } from "../../topics/append-to-topic.ts";
 import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
 import type { RecordStateChange } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
@@ -45,7 +45,6 @@ interface Delivery {
 /** The share partition is no longer led here. */
 class Abandoned extends Error {}
 
-const produceApi = { request: produceRequest, response: produceResponse, lowestVersion: 3 };
 const createTopicsVersion = 7;
 /** From this attempt on, failures are logged, and a missing topic counts as deleted. */
 const quietAttempts = 8;
@@ -190,7 +189,7 @@ export class DeadLetterQueueWriter {
     const batch = buildRecordBatch(content);
     if (batch.length > this.#batchBytesMax(delivery)) return false;
     for (let attempt = 1; ; attempt++) {
-      const error = await this.#sendOnce(given.topic, source.index, batch);
+      const error = await appendToTopic(this.#options, given.topic, source.index, batch);
       if (error === errorCode.NONE) return true;
       if (error === errorCode.MESSAGE_TOO_LARGE || error === errorCode.RECORD_LIST_TOO_LARGE) return false;
       const problem = `topic ${given.topic} rejected them: ${errorByCode(error).name}`;
@@ -207,44 +206,6 @@ export class DeadLetterQueueWriter {
     await sleep(this.#options.clock, delayMs, { background: true });
     if (!isNeeded()) throw new Abandoned();
   }
-
-  /** Resolves with an error code. */
-  async #sendOnce(name: string, sourceIndex: number, records: Buffer): Promise<number> {
-    const { partitions, nodeId, brokers } = this.#options;
-    const topic = partitions.visible.topics.topic(name);
-    if (topic === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const index = sourceIndex % topic.partitions.size;
-    const leader = topic.partitions.get(index)?.leader ?? -1;
-    if (leader < 0) return errorCode.LEADER_NOT_AVAILABLE;
-    if (leader === nodeId) return append(partitions.get(name, index), records);
-    const topicData = [{ name, topicId: topic.id, partitionData: [{ index, records }] }];
-    try {
-      const { responses } = await brokers.call(leader, "requests", produceApi, {
-        acks: -1,
-        timeoutMs: requestTimeoutMs,
-        transactionalId: null,
-        topicData,
-      });
-      return responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
-    } catch {
-      return errorCode.NETWORK_EXCEPTION;
-    }
-  }
-}
-
-/** Resolves with an error code, or 0 when the records are committed. */
-function append(partition: HostedPartition | undefined, records: Buffer): Promise<number> {
-  if (partition === undefined) return Promise.resolve(errorCode.NOT_LEADER_OR_FOLLOWER);
-  const refusal = partition.checkLeader(-1) || partition.checkRestored();
-  if (refusal !== errorCode.NONE) return Promise.resolve(refusal);
-  if (partition.underMinInSyncReplicas) return Promise.resolve(errorCode.NOT_ENOUGH_REPLICAS);
-  return new Promise((resolve) =>
-    // Copied, because the log writes the offset into the batch, which may have to be sent again.
-    partition.append({ records: Buffer.from(records), owner: undefined, origin: "client" }, ({ error, lastOffset }) => {
-      if (error === errorCode.NONE) partition.whenCommitted(lastOffset + 1, resolve);
-      else resolve(error);
-    }),
-  );
 }
 
 function headersOf(

@@ -31,13 +31,13 @@ export const serveConfigAndModeRoutes: RegistryRouteRegistration = (route) => {
     route("PUT", path, async (call) => {
       const requested = requestedConfig(call.body);
       const subject = await settingsOf(call, "WRITE");
-      await call.registry.change(({ state }) => setConfig(state, subject, requested));
+      await call.change(({ state }) => setConfig(state, subject, requested));
       const { level, normalize } = requested;
       return { ...(level && { compatibility: level }), ...(normalize === undefined ? {} : { normalize }) };
     });
     route("DELETE", path, async (call) => {
       const subject = await settingsOf(call, "WRITE");
-      const deleted = await call.registry.change(({ state }) => deleteConfig(state, subject));
+      const deleted = await call.change(({ state }) => deleteConfig(state, subject));
       // Confluent's clients read the deleted level, and Karapace's the one that applies now.
       return { ...deleted, compatibility: effectiveSubjectConfig(call.parts.state, subject).level };
     });
@@ -58,11 +58,11 @@ export const serveConfigAndModeRoutes: RegistryRouteRegistration = (route) => {
       // An import chooses ids, which all subjects share.
       if (mode === "IMPORT") await call.permissions.require("WRITE", [undefined]);
       const isForced = call.flag("force");
-      return { mode: await call.registry.change(({ state }) => setMode(state, subject, { mode, isForced })) };
+      return { mode: await call.change(({ state }) => setMode(state, subject, { mode, isForced })) };
     });
     route("DELETE", path, async (call) => {
       const subject = await settingsOf(call, "WRITE");
-      return { mode: await call.registry.change(({ state }) => deleteMode(state, subject)) };
+      return { mode: await call.change(({ state }) => deleteMode(state, subject)) };
     });
   }
 };

@@ -25,7 +25,7 @@ export const serveSubjectRoutes: RegistryRouteRegistration = (route) => {
     const { subject } = call;
     await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
-    return call.registry.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
+    return call.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
   });
   route("GET", "/subjects/:subject/metadata", async () => {
     throw new RegistryError(501, "This registry does not support looking up schemas by metadata.");

@@ -33,7 +33,7 @@ export const serveSubjectVersionRoutes: RegistryRouteRegistration = (route) => {
     if (request.id !== undefined && effectiveSubjectMode(call.parts.state, subject) === "IMPORT")
       await call.permissions.require("WRITE", [undefined]);
     const normalize = call.flag("normalize");
-    return call.registry.change((parts) => registerSchema(parts, subject, request, { normalize }));
+    return call.change((parts) => registerSchema(parts, subject, request, { normalize }));
   });
   route("GET", "/subjects/:subject/versions/:version", async (call) => {
     const found = await readableVersion(call);
@@ -56,7 +56,7 @@ export const serveSubjectVersionRoutes: RegistryRouteRegistration = (route) => {
     const version = parseSchemaVersion(call.param("version"));
     await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
-    return call.registry.change((parts) =>
+    return call.change((parts) =>
       deleteVersion(parts.state, requireSchemaVersion(parts, subject, version, { isDeletedFound: true }), {
         isPermanent,
       }),

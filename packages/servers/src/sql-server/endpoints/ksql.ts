@@ -12,7 +12,7 @@ const queryEndpoint = 2;
 /** The detail code of a 503 if an earlier statement has not been executed in time. */
 const notCaughtUp = 1;
 
-export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServerContext): void {
+export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }: SqlServerContext): void {
   server.post<{ Body: JsonBody }>("/ksql", async (request, reply) => {
     const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
     const { body } = request;
@@ -27,7 +27,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServ
       if (!isCaughtUp)
         throw new RequestRefused(503, `Statement ${commandSequenceNumber} has not been executed yet.`, notCaughtUp);
     }
-    const entities = await engine.execute(text, session);
+    const entities = await engine.execute(text, session, auditOf(request));
     for (const entity of entities) keep(entity, outcomes);
     // Sent as a buffer, because fastify would add a charset to the content type of a string, which ksqlDB's responses
     // do not have.

@@ -12,6 +12,7 @@ import { createQueryForwarder, type QueryForwarderOptions } from "../sql-request
 export interface SqlSession extends Disposable {
   /** Runs statements as this user. */
   readonly engine: SqlEngine;
+  readonly userName?: string;
 }
 
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
@@ -47,6 +48,6 @@ export function createAuthenticator(
   return async (request) => {
     const session = await authenticateRequest(sessions, request);
     const engine = engineOf(session, request.headers.authorization ?? "");
-    return { engine, [Symbol.dispose]: () => session[Symbol.dispose]() };
+    return { engine, userName: session.user.name, [Symbol.dispose]: () => session[Symbol.dispose]() };
   };
 }
