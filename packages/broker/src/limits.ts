@@ -86,6 +86,10 @@ export const unauthenticatedFrameInitialBytes = 1024;
 export const unauthenticatedBytesMax = 16 * 1024 * 1024;
 /** The minimum time between reads of the token keys that are caused by unknown key ids. */
 export const jwksReloadIntervalMsMin = 10_000;
+/** How often a connection checks that its SCRAM user still exists. */
+export const userCheckIntervalMs = 15_000;
+/** How long a SCRAM user may lack credentials, as between a deletion and its replacement, and stay connected. */
+export const removedUserGraceMs = 30_000;
 /** The minimum time between two re-authentications of a client. */
 export const reauthenticationIntervalMsMin = 1000;
 /** The number of clients whose pushed metrics are kept (KIP-714). */

@@ -47,4 +47,5 @@ export {
   scramHashes,
   scramHmac,
   scramIterationRange,
+  scramMechanismsOf,
 } from "./users/scram.ts";

@@ -7,13 +7,21 @@
  *
  * An authenticated client may authenticate again before its session expires (KIP-368), as the same user with the same
  * mechanism. Requests in progress are not affected.
+ *
+ * Unlike in Apache Kafka, the connection is closed when its SCRAM user has been removed.
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { SaslMechanism } from "@samsa/metadata/configuration";
 import { apiKey } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
 import { anonymousPrincipal, type Principal } from "../authorization/authorizer.ts";
-import { authenticationTimeoutMs, reauthenticationIntervalMsMin, unauthenticatedFrameInitialBytes } from "../limits.ts";
+import {
+  authenticationTimeoutMs,
+  reauthenticationIntervalMsMin,
+  removedUserGraceMs,
+  unauthenticatedFrameInitialBytes,
+  userCheckIntervalMs,
+} from "../limits.ts";
 import { LoginRefusedError, type SaslConversation } from "./conversation.ts";
 
 /** The number of logins at a listener since the start. */
@@ -39,6 +47,8 @@ interface Attempt {
   readonly conversation: SaslConversation;
   /** The client sends its login messages without a request header (version 0 of SaslHandshake). */
   readonly isBare: boolean;
+  /** Whether the user has been removed since the login began. Undefined if the cluster does not store the users. */
+  readonly isRemoved?: ((user: string) => boolean) | undefined;
 }
 
 export class ConnectionLogin {
@@ -48,6 +58,8 @@ export class ConnectionLogin {
   #attempt: Attempt | undefined;
   #mechanism: SaslMechanism | undefined;
   #user: Principal = anonymousPrincipal;
+  #isRemoved: Attempt["isRemoved"];
+  #isClosed = false;
   #forwardedAddress: string | undefined;
   /** When the session expires (`Clock.monotonicMs`); Infinity if never. */
   #endsMs = Number.POSITIVE_INFINITY;
@@ -96,6 +108,8 @@ export class ConnectionLogin {
         ? undefined
         : `a request of API key ${key} before authentication; is the client configured for SASL?`;
     }
+    // A token would outlive the connection.
+    if (key === apiKey.CREATE_DELEGATION_TOKEN && this.#isRemoved?.(this.#user.name)) return this.#removal;
     if (this.#options.clock.monotonicMs() < this.#endsMs) return undefined;
     return "a request after its session had expired";
   }
@@ -140,6 +154,8 @@ export class ConnectionLogin {
     const address = addressOf?.(name);
     this.#completeLogin({ type: "User", name, ...(isToken && { isTokenAuthenticated: true }) }, mechanism);
     this.#forwardedAddress = address;
+    this.#isRemoved = attempt.isRemoved;
+    this.#watchUser(0);
     const { clock } = this.#options;
     const reauthMs = reauthMsMax.get(mechanism) ?? 0;
     const sessionMs = Math.min(reauthMs > 0 ? reauthMs : Number.POSITIVE_INFINITY, Math.max(1, endsMs - clock.nowMs()));
@@ -161,7 +177,23 @@ export class ConnectionLogin {
 
   /** The connection has closed. */
   close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
+  }
+
+  get #removal(): string {
+    return `a login of the removed user ${this.#user.name}`;
+  }
+
+  /** `missingMs`: for how long the user has been missing if the next check fails. */
+  #watchUser(missingMs: number): void {
+    if (this.#isRemoved === undefined || this.#isClosed) return;
+    const check = (): void => {
+      if (!this.#isRemoved?.(this.#user.name)) this.#watchUser(0);
+      else if (missingMs < removedUserGraceMs) this.#watchUser(missingMs + userCheckIntervalMs);
+      else this.#options.connection.refuse(this.#removal);
+    };
+    this.#timer = this.#options.clock.setTimer(userCheckIntervalMs, check, { background: true });
   }
 
   #completeLogin(user: Principal, mechanism: SaslMechanism): void {

@@ -4,7 +4,7 @@
  */
 
 import assert from "node:assert";
-import { pbkdf2Sync } from "node:crypto";
+import { createHash, createHmac, pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
 import {
   ConnectionPool,
@@ -19,6 +19,8 @@ import { alterUserScramCredentialsRequest } from "@samsa/protocol/messages/alter
 import { alterUserScramCredentialsResponse } from "@samsa/protocol/messages/alter-user-scram-credentials-response";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
+import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
+import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
@@ -337,4 +339,81 @@ test("a request in progress gets its response although its SASL session expires"
       await assert.rejects(client.call(listGroupsRequest, listGroupsResponse, 0, {}));
     },
     { settings: { "connections.max.reauth.ms": "2000" } },
+  ));
+
+/** Logs in with SCRAM-SHA-256. `prefix` is sent before the nonce of the last message. */
+async function connectWithScram(
+  node: TestNode,
+  name: string,
+  password: string,
+  { prefix = "", extensions = "" } = {},
+): Promise<TestClient> {
+  const client = await node.connect();
+  await handshake(client, "SCRAM-SHA-256");
+  const first = `n=${name},r=own${extensions}`;
+  const offer = (await send(client, `n,,${first}`)).authBytes.toString();
+  const [, nonce, salt = ""] = /^r=(.*),s=(.*),i=/.exec(offer) ?? [];
+  const last = `c=biws,r=${prefix}${nonce}`;
+  const hmac = (secret: Buffer, text: string): Buffer => createHmac("sha256", secret).update(text).digest();
+  const key = hmac(pbkdf2Sync(password, Buffer.from(salt, "base64"), 4096, 32, "sha256"), "Client Key");
+  const signature = hmac(createHash("sha256").update(key).digest(), `${first},${offer},${last}`);
+  const proof = Buffer.from(key.map((byte, at) => byte ^ signature.readUInt8(at))).toString("base64");
+  const { errorMessage } = await send(client, `${last},p=${proof}`);
+  if (errorMessage !== null) throw new Error(errorMessage);
+  return client;
+}
+
+async function deleteCredentials({ connect }: TestNode, name: string, mechanisms: readonly number[]): Promise<void> {
+  const controller = await connect("controller");
+  for (const mechanism of mechanisms)
+    await controller.call(alterUserScramCredentialsRequest, alterUserScramCredentialsResponse, 0, {
+      upsertions: [],
+      deletions: [{ name, mechanism }],
+    });
+}
+
+test("SCRAM accepts the repeated nonce of librdkafka before 2.6.1, but no other prefix", () =>
+  withLogins(async (node) => {
+    await addScramUser(node, "mia", "pencil");
+    await connectWithScram(node, "mia", "pencil", { prefix: "own" });
+    await assert.rejects(connectWithScram(node, "mia", "pencil", { prefix: "other" }), /invalid credentials/);
+    await assert.rejects(connectWithScram(node, "mia", "guess", { prefix: "own" }), /invalid credentials/);
+  }));
+
+test("a removed user loses connections and tokens, but not a user with a new password or mechanism", () =>
+  withLogins(
+    async (node) => {
+      const { clock } = node.simulation.world("client");
+      const createToken = (client: TestClient) =>
+        client.call(createDelegationTokenRequest, createDelegationTokenResponse, 2, {
+          renewers: [],
+          maxLifetimeMs: -1,
+        });
+      const clients: [string, TestClient][] = [];
+      for (const name of ["removed", "changed", "moved", "replaced"]) {
+        await addScramUser(node, name, "old");
+        const client = await connectWithScram(node, name, "old");
+        const { tokenId, hmac } = await createToken(client);
+        const byToken = await connectWithScram(node, tokenId, hmac.toString("base64"), {
+          extensions: ",tokenauth=true",
+        });
+        clients.push([name, client], [name, byToken]);
+      }
+      const late = await connectWithScram(node, "removed", "old");
+      await deleteCredentials(node, "removed", [1, 2]);
+      await addScramUser(node, "changed", "new");
+      await deleteCredentials(node, "moved", [1]);
+      await deleteCredentials(node, "replaced", [1, 2]);
+      await assert.rejects(createToken(late));
+      await sleep(clock, 25_000);
+      await addScramUser(node, "replaced", "new");
+      await sleep(clock, 30_000);
+      const closed: string[] = [];
+      for (const [name, client] of clients)
+        await client.call(listGroupsRequest, listGroupsResponse, 0, {}).catch(() => closed.push(name));
+      assert.deepStrictEqual(closed, ["removed", "removed"]);
+      const tokens = node.node.inspect()?.image.security.delegationTokens.values() ?? [];
+      assert.deepStrictEqual(Array.from(tokens, ({ owner }) => owner).sort(), ["User:changed", "User:moved"]);
+    },
+    { settings: { "delegation.token.secret.key": "key" } },
   ));

@@ -37,7 +37,8 @@ interface Offer {
   /** Why the login must fail; undefined for an existing user. */
   readonly missing: string | undefined;
   readonly token: DelegationTokenRecord | undefined;
-  readonly nonce: string;
+  /** The nonces that the last message may have. librdkafka before 2.6.1 repeats its own part. */
+  readonly nonces: readonly string[];
   readonly header: string;
   /** The messages so far, as both sides sign them. */
   readonly transcript: string;
@@ -84,17 +85,17 @@ export function createScramConversation(
       credential,
       missing: known === undefined ? missing : undefined,
       token,
-      nonce,
+      nonces: [nonce, clientNonce + nonce],
       header,
       transcript: `${bare},${response}`,
     };
     return Buffer.from(response);
   };
 
-  const finish = (received: string, { credential, missing, token, nonce, header, transcript }: Offer) => {
-    const [, unproved = "", binding = "", theirNonce, proof = ""] = clientFinal.exec(received) ?? [];
+  const finish = (received: string, { credential, missing, token, nonces, header, transcript }: Offer) => {
+    const [, unproved = "", binding = "", theirNonce = "", proof = ""] = clientFinal.exec(received) ?? [];
     const isBound = Buffer.from(binding, "base64").equals(Buffer.from(header));
-    if (theirNonce !== nonce || !isBound) throw unreadable();
+    if (!nonces.includes(theirNonce) || !isBound) throw unreadable();
     const signed = `${transcript},${unproved}`;
     const signature = scramHmac(hash, credential.storedKey, signed);
     const given = Buffer.from(proof, "base64");

@@ -2,7 +2,7 @@
  * `samsa users`: manages SCRAM credentials. `kafka-configs.sh --entity-type users` does the same, but with the password
  * on the command line.
  */
-import type { Admin } from "@samsa/client";
+import type { Admin, Kafka } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { defineActions, option } from "../cluster-command/actions.ts";
@@ -12,12 +12,14 @@ import {
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,
+  withKafka,
 } from "../cluster-command/connection.ts";
 import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { promptForSecret } from "../terminal/secret.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { describeRemainingAccess } from "./remaining-access.ts";
 
 type Users = Admin["users"];
 type Mechanism = Parameters<Users["delete"]>[0][number]["mechanism"];
@@ -56,13 +58,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         run: ([name = ""], options) => add(terminal, name, options),
       },
       remove: {
-        description: "delete the credentials of a user",
+        description: "delete the credentials of a user; the last one ends the user's connections, tokens and queries",
         arguments: { "<name>": "the user" },
         options: [mechanism, dryRunOption()],
         example: "samsa users remove shop",
         changes: true,
         tolerates: ["--iterations"],
-        run: ([name = ""], options) => withAdmin(options, ({ users }) => remove(terminal, users, name, options)),
+        run: ([name = ""], options) => withKafka(options, (kafka) => remove(terminal, kafka, name, options)),
       },
     },
   });
@@ -103,7 +105,8 @@ async function list(terminal: Terminal, users: Users, names: readonly string[], 
 }
 
 /** Without a mechanism, removes all credentials of the user. */
-async function remove(terminal: Terminal, users: Users, name: string, options: UsersOptions): Promise<void> {
+async function remove(terminal: Terminal, kafka: Kafka, name: string, options: UsersOptions): Promise<void> {
+  const { users } = kafka.admin();
   const [user] = successfulOutcomes(terminal, await users.describe([name]));
   if (user === undefined) return;
   const present = user.credentials.map(({ mechanism }) => mechanism);
@@ -113,6 +116,8 @@ async function remove(terminal: Terminal, users: Users, name: string, options: U
       throw new StartError(`${name} has no ${options.mechanism} credential.`);
     return printDryRun(terminal, options, [{ name }], [`delete the login of ${name} with ${removed.join(" and ")}`]);
   }
+  // It is read first, because users who remove themselves cannot open another connection.
+  const remaining = present.every((each) => removed.includes(each)) ? await describeRemainingAccess(kafka, name) : [];
   const outcomes = [];
   for (const mechanism of removed) outcomes.push(...(await users.delete([{ name, mechanism }])));
   printErrors(terminal, outcomes);
@@ -120,4 +125,5 @@ async function remove(terminal: Terminal, users: Users, name: string, options: U
   printResult(terminal, options, outcomes, () =>
     isDone ? `${name} can no longer log in with ${removed.join(" and ")}.\n` : "",
   );
+  if (isDone) for (const line of remaining) terminal.writeMessage(line);
 }

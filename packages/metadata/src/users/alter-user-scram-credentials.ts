@@ -12,7 +12,7 @@ import type { AlterUserScramCredentialsResponse } from "@samsa/protocol/messages
 import type { SecurityImage } from "../image/security-image.ts";
 import type { ApiError, ControllerOperation } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { deriveScramKeys, scramHashes, scramIterationRange } from "./scram.ts";
+import { deriveScramKeys, scramHashes, scramIterationRange, scramMechanismsOf } from "./scram.ts";
 
 type Request = AlterUserScramCredentialsRequest;
 type Response = AlterUserScramCredentialsResponse;
@@ -33,7 +33,9 @@ export const alterUserScramCredentials: ControllerOperation<Request, Response> =
       ...request.upsertions.map((upsertion) => ({ name: upsertion.name, change: () => credential(upsertion) })),
     ];
     for (const { name, change } of changes) outcomes.set(name, outcomes.has(name) ? twice : change());
-    const records = [...outcomes.values()].filter((outcome) => "type" in outcome);
+    const records = [...outcomes.values()]
+      .filter((outcome) => "type" in outcome)
+      .flatMap((record) => [...tokenRemovals(image.security, record), record]);
     return { records, response: response([...outcomes].map(([name, outcome]) => result(name, outcome))) };
   },
   refuse: (request, error) =>
@@ -43,6 +45,14 @@ export const alterUserScramCredentials: ControllerOperation<Request, Response> =
       ),
     ),
 };
+
+/** Unlike in Apache Kafka, a user's delegation tokens are deleted with the last credential. */
+function tokenRemovals(security: SecurityImage, { type, message }: MetadataRecord): MetadataRecord[] {
+  if (type !== "RemoveUserScramCredentialRecord" || scramMechanismsOf(security, message.name).length > 1) return [];
+  return [...security.delegationTokens.values()]
+    .filter(({ owner }) => owner === `User:${message.name}`)
+    .map(({ tokenId }) => ({ type: "RemoveDelegationTokenRecord", version: 0, message: { tokenId } }));
+}
 
 function response(results: Response["results"]): Response {
   return { throttleTimeMs: 0, results };

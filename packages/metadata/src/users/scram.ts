@@ -3,6 +3,7 @@
  * prove to the client that it knows the credential.
  */
 import { createHash, createHmac } from "node:crypto";
+import type { SecurityImage } from "../image/security-image.ts";
 
 export interface ScramHash {
   readonly name: "SCRAM-SHA-256" | "SCRAM-SHA-512";
@@ -33,4 +34,9 @@ export function deriveScramKeys(hash: ScramHash, saltedPassword: Buffer): { stor
     storedKey: deriveScramStoredKey(hash, scramHmac(hash, saltedPassword, "Client Key")),
     serverKey: scramHmac(hash, saltedPassword, "Server Key"),
   };
+}
+
+/** The numbers of the mechanisms for which the user has a credential. */
+export function scramMechanismsOf(security: SecurityImage, user: string): number[] {
+  return [...scramHashes.keys()].filter((mechanism) => security.scramCredential(mechanism, user) !== undefined);
 }

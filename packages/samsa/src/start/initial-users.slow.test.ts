@@ -61,6 +61,7 @@ test("samsa users adds a user with a password from stdin, and that user can log 
       "shop can no longer log in with SCRAM-SHA-512.\n",
     );
     assert.match(await samsa(""), /^USER +MECHANISM +ITERATIONS\nadmin .*\nadmin .*\nshop +SCRAM-SHA-256 +4096\n$/);
+    assert.match(await samsa("", "remove", "shop"), /tokens are deleted.*certificate.*User:shop stays valid/s);
     assert.match(await samsa("", "remove", "nobody"), /nobody/);
     assert.equal(await samsa("", "add", "shop"), "The password is empty.");
   } finally {

@@ -73,10 +73,11 @@ async function authorOf(
   kafka: Kafka,
   readRules: AclLoader | undefined,
 ): Promise<StatementAuthor> {
-  const author = { principal: user.principal };
+  const { principal } = user;
   const topics = [...use.reads, ...use.writes];
-  if (topics.length === 0) return author;
+  if (topics.length === 0) return { principal };
   await requirePermissions(user, use);
+  const author: StatementAuthor = { principal, ...((await isScramUser(kafka, principal)) && { isScramUser: true }) };
   const authorize = await readRules?.(kafka);
   const refusal = authorize?.(author, use);
   if (authorize === undefined || refusal === undefined) return author;
@@ -85,4 +86,14 @@ async function authorOf(
   const superUser: StatementAuthor = { ...author, beyondRules: "super user" };
   if (authorize(superUser, use) === undefined && (await hasAllPermissions(user, topics))) return superUser;
   throw new Error(refusal);
+}
+
+/** Returns false if the cluster refuses to describe its users. */
+async function isScramUser(kafka: Kafka, principal: string): Promise<boolean> {
+  try {
+    return (await kafka.admin().users.describe()).some(({ name }) => `User:${name}` === principal);
+  } catch (error) {
+    if (KafkaError.is(error) && !error.retriable && error.code !== "TIMED_OUT") return false;
+    throw error;
+  }
 }

@@ -17,6 +17,8 @@ export interface StatementAuthor {
    * ACL.
    */
   readonly beyondRules?: "super user" | "no rule";
+  /** The author had SCRAM credentials, so the query stops when these are removed. */
+  readonly isScramUser?: true;
 }
 
 /** The topics that a query reads and writes. */

@@ -4,7 +4,7 @@
  * 0: the login's messages follow without headers; 1: each is a SaslAuthenticate (KIP-152).
  */
 
-import { delegationTokenSecretKey } from "@samsa/metadata";
+import { delegationTokenSecretKey, scramMechanismsOf } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
@@ -37,7 +37,13 @@ export const saslHandshakeHandler: RequestHandler = defineHandler({
     const { security } = partitions.visible;
     const secretKey = delegationTokenSecretKey(configuration.current);
     const conversation = createSaslConversation(mechanism, logins, { security, secretKey, world, tokenChecks });
-    login.begin({ mechanism, conversation, isBare: version === 0 });
+    // The owner of a delegation token need not be a SCRAM user.
+    const isRemoved = mechanism.startsWith("SCRAM")
+      ? (user: string) =>
+          scramMechanismsOf(partitions.visible.security, user).length === 0 &&
+          scramMechanismsOf(security, user).length > 0
+      : undefined;
+    login.begin({ mechanism, conversation, isRemoved, isBare: version === 0 });
     exchange.respond({ errorCode: errorCode.NONE, mechanisms });
   },
 });

@@ -73,7 +73,7 @@ async function untilState(user: SqlService, topic: string, requested: RegExp): P
   while (!requested.test((await queriesOf(user)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
 }
 
-test("ACLs control what SQL users see and do, and a query stops only when its author loses permissions", async () => {
+test("ACLs control what SQL users see and do, and a query stops only when its author loses access", async () => {
   const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
   const over = (name: string) =>
     `CREATE STREAM ${name} (id VARCHAR KEY, cents INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`;
@@ -111,6 +111,11 @@ test("ACLs control what SQL users see and do, and a query stops only when its au
   assert.equal((await queriesOf(anna)).get("by-anna"), "RUNNING");
   await allow("User:ben", "READ", "orders");
   await untilState(ben, "by-ben", /RUNNING/);
+  const { users: credentials } = admin.admin();
+  for (const name of ["anna", "ben"]) await credentials.delete([{ name, mechanism: "SCRAM-SHA-256" }]);
+  await credentials.delete([{ name: "ben", mechanism: "SCRAM-SHA-512" }]);
+  await untilState(server, "by-ben", /^User:ben, the author of the query, has been removed\.$/);
+  assert.equal((await queriesOf(anna)).get("by-anna"), "RUNNING");
   await ben.execute("DROP TABLE ben DELETE TOPIC;", session);
   assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
 });

@@ -11,6 +11,21 @@ import type { AclLoader, StatementAuthor, TopicAccess } from "@samsa/sql";
 const allowsAllKey = "allow.everyone.if.no.acl.found";
 
 export const loadAcls: AclLoader = async (kafka) => {
+  // Hosted clusters may refuse to describe their users. That must not suspend the check of ACLs.
+  const [authorize, users] = await Promise.all([
+    loadTopicAcls(kafka),
+    kafka
+      .admin()
+      .users.describe()
+      .catch(() => undefined),
+  ]);
+  return (author, use) =>
+    author.isScramUser && users?.every(({ name }) => `User:${name}` !== author.principal)
+      ? `${author.principal}, the author of the query, has been removed.`
+      : authorize(author, use);
+};
+
+const loadTopicAcls: AclLoader = async (kafka) => {
   let rules: AclIndex;
   let mayAllowAll: boolean;
   try {
