@@ -127,6 +127,7 @@ const tokenRules: OptionRules<TokenLogin> = {
   mechanism: requiredRule(oneOfRule("OAUTHBEARER")),
   token: requiredRule(functionRule),
   extensions: objectRule,
+  forwardedFor: stringRule,
 };
 
 const customRules: OptionRules<CustomLogin> = {

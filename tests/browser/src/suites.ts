@@ -32,7 +32,7 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
     const name = basename(file);
     const suite = { name, file, covers: covered[name] ?? consoleFolders, brokers: ["samsa", "apache-kafka"] } as const;
     if (core.includes(name)) return { ...suite, needs: ["chromium"], core: true };
-    // Only Samsa can be a standby.
-    if (name === "standby") return { ...suite, needs: ["chromium"], brokers: ["samsa"] };
+    // Only Samsa can be a standby, or serve a console itself.
+    if (name === "standby" || name === "single-sign-on") return { ...suite, needs: ["chromium"], brokers: ["samsa"] };
     return { ...suite, needs: ["chromium", "kafka", ...(otherNeeds[name] ?? [])] };
   });

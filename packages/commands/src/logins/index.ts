@@ -1,2 +1,2 @@
-export { saslOptionsFromLogin } from "./oauth-token.ts";
+export { saslOptionsFromLogin, tokenExpiryMs, unverifiedClaims } from "./oauth-token.ts";
 export { sendLoginHttpRequest } from "./web-request.ts";

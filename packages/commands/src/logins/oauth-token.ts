@@ -71,7 +71,7 @@ function usedAgain(fetchToken: () => Promise<string>): () => Promise<string> {
     untilMs = Number.POSITIVE_INFINITY;
     pending = fetchToken().then(
       (token) => {
-        untilMs = begunMs + usedShare * (endMsOf(token) - begunMs);
+        untilMs = begunMs + usedShare * (tokenExpiryMs(token) - begunMs);
         return token;
       },
       (error: unknown) => {
@@ -84,9 +84,14 @@ function usedAgain(fetchToken: () => Promise<string>): () => Promise<string> {
 }
 
 /** Returns 0 for an opaque token, whose expiry is not known. */
-function endMsOf(token: string): number {
-  const { exp } = objectIn(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
+export function tokenExpiryMs(token: string): number {
+  const { exp } = unverifiedClaims(token);
   return typeof exp === "number" ? exp * 1000 : 0;
+}
+
+/** The claims of a JWT; none for an opaque token. */
+export function unverifiedClaims(token: string): Readonly<Record<string, unknown>> {
+  return objectIn(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
 }
 
 function objectIn(text: string): Readonly<Record<string, unknown>> {

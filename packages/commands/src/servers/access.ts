@@ -14,6 +14,8 @@ import type { Terminal } from "../terminal/terminal.ts";
 export interface ServerLogin {
   /** `name:password` */
   readonly login?: string;
+  /** Returns the current OAuth token. It is sent if there is no `login`. */
+  readonly token?: () => string | Promise<string>;
   /** The trusted CAs; by default those of the platform. */
   readonly ca?: string[];
 }
@@ -43,6 +45,7 @@ export async function loginFromOptions(
   const ca = typeof tls === "object" ? tls.ca : undefined;
   return {
     ...(known === undefined ? {} : { login: known }),
+    ...(known === undefined && sasl !== undefined && "token" in sasl && { token: sasl.token }),
     ...(ca === undefined ? {} : { ca: [ca].flat().map(String) }),
   };
 }

@@ -20,6 +20,7 @@ import {
   defaultBrokers,
   openKafka,
 } from "../cluster-command/connection.ts";
+import { acceptsLogin, serverUrl } from "../sql-prompt/server-request.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type LoginOptions, loginFromOptions, type ServerLogin } from "./access.ts";
 import { type BrokerWithSidecars, describeBrokersWithSidecars, type SidecarOnBroker } from "./cluster-servers.ts";
@@ -74,7 +75,7 @@ export interface ServerOptions extends LoginOptions {
 export interface ServerUrlAndLogin extends AsyncDisposable {
   readonly url: string;
   readonly access: ServerLogin;
-  /** The name of the user who logs in; undefined without a login. */
+  /** The name of the user who logs in; undefined without a login, and for an OAuth token. */
   readonly user: string | undefined;
 }
 
@@ -152,8 +153,15 @@ export async function findServerAtAddress(
   url: string,
   { kind, options, terminal }: Search,
 ): Promise<ServerUrlAndLogin> {
-  const access = await loginFromOptions(options, terminal, kind.passwordVariable);
+  const { token, ...rest } = await loginFromOptions(options, terminal, kind.passwordVariable);
+  const access = token !== undefined && url.split(",").every(maySendToken) ? { ...rest, token } : rest;
   return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
+}
+
+/** A login in the address has priority, and a token is not sent unencrypted to another machine. */
+function maySendToken(address: string): boolean {
+  const url = serverUrl(address.trim());
+  return url?.username === "" && (url.protocol === "https:" || isLoopback(url.hostname));
 }
 
 /** `kafka` must stay open until the result is disposed. Rejects like `findServer`. */
@@ -161,7 +169,7 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
   const { kind, urlOption } = search;
   const server = await waitForServer(kafka, search);
   const found = await findServerAtAddress(server.url, search);
-  const { login, ...trust } = found.access;
+  const { login, token: oauthToken, ...trust } = found.access;
   if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
   if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
     throw new ServerNotFoundError(
@@ -169,6 +177,8 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
       `The ${kind.title} at ${server.url} requires a login but does not use HTTPS, so no password is sent to it.`,
     );
   if (login !== undefined) return found;
+  // Servers before 0.7 need a delegation token instead. The command reports a server that does not respond.
+  if (oauthToken !== undefined && (await acceptsLogin(server.url, found.access).catch(() => true))) return found;
   const token = await createTokenLogin(kafka, server.brokerId).catch((error: unknown) => {
     if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;
     throw new ServerNotFoundError(
@@ -184,11 +194,12 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
   };
 }
 
-export function registryOptionsForServer({ url, access: { login, ca } }: ServerUrlAndLogin): RegistryOptions {
+export function registryOptionsForServer({ url, access: { login, token, ca } }: ServerUrlAndLogin): RegistryOptions {
   const [username, ...password] = login?.split(":") ?? [];
   return {
     url,
     ...(username === undefined ? {} : { username, password: password.join(":") }),
+    ...(token === undefined ? {} : { token }),
     ...(ca === undefined ? {} : { tls: { ca } }),
   };
 }

@@ -1,8 +1,17 @@
 /** One request to a server with an HTTP API, such as a Connect worker. */
-import { createRealWorld, silentLogger } from "@samsa/env";
-import type { SqlServerAccess } from "./sql-service.ts";
+import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
+import { StartError } from "../calling/start-error.ts";
 
-export type ServerAccess = SqlServerAccess;
+export interface ServerAccess {
+  /** `name:password` */
+  readonly login?: string;
+  /** Returns the current OAuth token. It is sent if there is no `login`. */
+  readonly token?: () => string | Promise<string>;
+  /** The trusted CAs; by default those of the platform. */
+  readonly ca?: string[];
+  /** If false, a trusted certificate is accepted for any host. */
+  readonly checksHost?: boolean;
+}
 
 export interface ServerRequest {
   readonly headers?: Readonly<Record<string, string>>;
@@ -14,6 +23,7 @@ export interface ServerRequest {
 
 /** Enough for the settings and states of thousands of connectors. */
 const responseBytesMax = 256 * 1024 * 1024;
+const loginMsMax = 60_000;
 
 /** `localhost:8083` is sufficient. Returns null if the address is invalid. */
 export function serverUrl(address: string): URL | null {
@@ -23,14 +33,15 @@ export function serverUrl(address: string): URL | null {
 /** Rejects with the platform's error if the server does not respond. */
 export async function sendServerRequest(
   url: URL,
-  { login, ca, checksHost = true }: ServerAccess,
+  access: ServerAccess,
   { method, body = "", responseMsMax, headers: own }: ServerRequest,
 ): Promise<{ readonly status: number; readonly body: string }> {
+  const { ca, checksHost = true } = access;
   const headers = {
     ...own,
     accept: "application/json",
     "content-type": "application/json",
-    ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
+    ...(await authorizationHeader(access)),
   };
   const response = await createRealWorld({ logger: silentLogger }).http.request({
     method,
@@ -43,4 +54,28 @@ export async function sendServerRequest(
     pool: "process",
   });
   return { status: response.status, body: response.body.toString() };
+}
+
+/** Rejects with `StartError` if no token can be obtained. */
+export async function authorizationHeader({
+  login,
+  token,
+}: ServerAccess): Promise<{ readonly authorization?: string }> {
+  if (login !== undefined) return { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
+  try {
+    return token === undefined ? {} : { authorization: `Bearer ${await token()}` };
+  } catch (error) {
+    throw new StartError(`No OAuth token could be obtained: ${messageOf(error)}`);
+  }
+}
+
+/** Whether one of Samsa's servers accepts the login. They check it before they look for the path. */
+export async function acceptsLogin(
+  server: string | URL,
+  access: ServerAccess,
+  headers: ServerRequest["headers"] = {},
+): Promise<boolean> {
+  const request = { method: "GET", headers, responseMsMax: loginMsMax };
+  const url = new URL(`${String(server).replace(/\/$/, "")}/login-check`);
+  return (await sendServerRequest(url, access, request)).status === 404;
 }

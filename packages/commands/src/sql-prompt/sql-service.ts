@@ -3,6 +3,7 @@ import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogge
 import { parseExactJson, printUnquotedJson } from "@samsa/values";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
+import { acceptsLogin, authorizationHeader, type ServerAccess } from "./server-request.ts";
 
 /** The part of a session that is sent with each statement. */
 export interface SqlSessionState {
@@ -15,24 +16,16 @@ export interface SqlSessionState {
 /** The maximum length of a complete response, or of one row of a streamed one. */
 const partLengthMax = 64 * 1024 * 1024;
 const greetingTimeoutMs = 10_000;
-
-export interface SqlServerAccess {
-  /** `name:password` */
-  readonly login?: string;
-  /** The trusted CAs; by default those of the platform. */
-  readonly ca?: string[];
-  /** If false, a trusted certificate is accepted for any host. */
-  readonly checksHost?: boolean;
-}
+const tokenCheckIntervalMs = 2000;
 
 export class SqlRestClient {
   readonly #http = createRealWorld({ logger: silentLogger }).http;
   readonly #url: URL;
-  readonly #access: SqlServerAccess;
+  readonly #access: ServerAccess;
   readonly #headers: Readonly<Record<string, string>>;
 
   /** `localhost:8088` is sufficient. Throws `StartError` if the address is invalid. */
-  constructor(address: string, access: SqlServerAccess = {}, headers: Readonly<Record<string, string>> = {}) {
+  constructor(address: string, access: ServerAccess = {}, headers: Readonly<Record<string, string>> = {}) {
     const written = /^https?:\/\//i.test(address) ? address : `http://${address}`;
     const url = URL.parse(written);
     if (url === null)
@@ -96,6 +89,7 @@ export class SqlRestClient {
   ): AsyncGenerator<readonly string[]> {
     const response = await this.#request("query?warnings=true", bodyOf(ksql, state), signal);
     if (response.status !== 200) await this.#contentOf(response);
+    using _renewal = this.#sendRenewedTokens();
     const decoder = new TextDecoder();
     let rest = "";
     try {
@@ -115,17 +109,32 @@ export class SqlRestClient {
     }
   }
 
+  /** A query ends with its OAuth token, unless the server has seen a newer one of the same user. */
+  #sendRenewedTokens(): Disposable | undefined {
+    const { token } = this.#access;
+    if (token === undefined) return undefined;
+    let sent: string | undefined;
+    const send = async (): Promise<void> => {
+      const current = await token();
+      if (current === sent) return;
+      sent = current;
+      if (!(await acceptsLogin(this.#url, this.#access, this.#headers).catch(() => false))) sent = undefined;
+    };
+    // If no attempt succeeds, the query reports the failure.
+    return setInterval(() => void send().catch(() => {}), tokenCheckIntervalMs).unref();
+  }
+
   async #requestJson(path: string, body: string | undefined, signal: AbortSignal): Promise<unknown> {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
-  #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStreamResponse> {
+  async #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStreamResponse> {
     const url = new URL(path, `${this.#url.href.replace(/\/$/, "")}/`);
-    const { login, ca, checksHost = true } = this.#access;
+    const { ca, checksHost = true } = this.#access;
     const headers = {
       ...this.#headers,
       "content-type": "application/json",
-      ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
+      ...(await authorizationHeader(this.#access)),
     };
     const method = body === undefined ? "GET" : "POST";
     return this.#http
@@ -142,6 +151,10 @@ export class SqlRestClient {
     if (response.status === 401) {
       const hasLogin = this.#access.login !== undefined || this.#url.username !== "";
       if (hasLogin) throw new StartError(`${this.address} rejected the user name or password.`);
+      if (this.#access.token !== undefined)
+        throw new StartError(
+          `${this.address} rejected the OAuth token. ${getJsonField(parsed(written), "message") ?? ""}`,
+        );
       throw new StartError(`${this.address} requires a login: --user NAME.`);
     }
     const content = parsed(written);

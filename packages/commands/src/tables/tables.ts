@@ -46,7 +46,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       printResult(terminal, options, chosen, () =>
         service === undefined || chosen.length === 0
           ? `There are no tables. ${creationHint()}\n`
-          : shown(chosen, attachLine(service.address, found?.user)),
+          : shown(chosen, attachLine(service.address, found?.user, found?.access.token !== undefined)),
       );
     },
   );
@@ -121,10 +121,11 @@ function shown(tables: readonly IcebergTableStatus[], duckdbLine: string): strin
 }
 
 /** What DuckDB needs to read the tables. */
-function attachLine(address: string, user: string | undefined): string {
+function attachLine(address: string, user: string | undefined, hasToken: boolean): string {
+  const withoutName = hasToken ? "TOKEN '…'" : "AUTHORIZATION_TYPE 'none'";
   const access =
     user === undefined
-      ? "AUTHORIZATION_TYPE 'none'"
+      ? withoutName
       : `CLIENT_ID '${user.replaceAll("'", "''")}', CLIENT_SECRET '…', OAUTH2_SERVER_URI '${address}/v1/oauth/tokens'`;
   const sql = `ATTACH 'samsa' AS samsa (TYPE iceberg, ENDPOINT '${address}', ${access}); SHOW ALL TABLES`;
   return `duckdb -c ${quoted(sql)}`;

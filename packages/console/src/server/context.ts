@@ -178,12 +178,11 @@ export interface TablesCatalog {
 }
 
 /** A user who has signed in. */
-export interface SignedInUser {
+export type SignedInUser = {
   readonly name: string;
-  readonly password: string;
   /** The user's IP address. */
   readonly address: string;
-}
+} & ({ readonly password: string } | { readonly token: () => Promise<string> });
 
 /** The clusters that one page shows, each below an address of its own. */
 export interface ClusterList {

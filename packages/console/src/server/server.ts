@@ -14,8 +14,9 @@ import type { ConsoleContext, SharedConsoleContext } from "./context.ts";
 import { registerOriginCheck } from "./guard.ts";
 import { readBrokerSimulatorBundle } from "./offline-introduction.ts";
 import { createSharedSessionResolver, requireSession } from "./sign-in/access.ts";
+import type { IdentityProviderSettings } from "./sign-in/identity-provider.ts";
 import { type Authenticator, SessionStore } from "./sign-in/sessions.ts";
-import { registerSignInRoutes } from "./sign-in/sign-in-routes.ts";
+import { registerSignInRoutes, type SingleSignOn } from "./sign-in/sign-in-routes.ts";
 
 /** Enough for a produced record with the brokers' default size limit, in base64. */
 const bodyBytesMax = 16 * 1024 * 1024;
@@ -57,6 +58,9 @@ interface OneLogin {
 interface OwnLogins {
   readonly authenticator: Authenticator;
   readonly shared: SharedConsoleContext;
+  /** Undefined without single sign-on. */
+  readonly identityProvider?: IdentityProviderSettings | undefined;
+  readonly takesOnlyTokens?: boolean | undefined;
 }
 
 export type ConsoleServerOptions = PageOptions & (OneLogin | OwnLogins);
@@ -79,7 +83,8 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   registerOriginCheck(server, allowedHosts);
   const sessions = "shared" in options ? new SessionStore(options.authenticator, options.shared) : options.context;
   const { clusters } = "shared" in options ? options.shared : options.context;
-  registerSignInRoutes(server, sessions instanceof SessionStore ? sessions : undefined, clusters);
+  const singleSignOn = "shared" in options ? await loadSingleSignOn(options) : undefined;
+  registerSignInRoutes(server, sessions instanceof SessionStore ? sessions : undefined, clusters, singleSignOn);
   await server.register(async (inside) => {
     registerClusterRoutes(
       inside,
@@ -104,6 +109,16 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
       : reply.code(404).send({}),
   );
   return server;
+}
+
+async function loadSingleSignOn({
+  identityProvider,
+  shared,
+  takesOnlyTokens = false,
+}: OwnLogins): Promise<SingleSignOn | undefined> {
+  if (identityProvider === undefined) return undefined;
+  const { IdentityProvider } = await import("./sign-in/identity-provider.ts");
+  return { provider: new IdentityProvider(identityProvider, shared.clock), isOnlyLogin: takesOnlyTokens };
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   parseWholeNumber,
   withKafka,
 } from "@samsa/commands/connection";
+import { readProperties, resolveConfigProviders } from "@samsa/commands/properties";
 import { formatAddress, type Terminal } from "@samsa/commands/terminal";
 import { buildOfflineTutorialHtml } from "@samsa/console/server";
 import { createRealWorld, splitCommaList } from "@samsa/env";
@@ -24,6 +25,7 @@ import { createHttpsServer } from "../http-security/https-server.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { createStdoutLogWriter } from "../process/log-lines.ts";
+import { identityProviderKeys, readIdentityProviderSettings } from "../settings/identity-provider.ts";
 import { clusterFileName, type NamedCluster, readClustersFile } from "./clusters-file.ts";
 import { createMultiClusterServer } from "./clusters-server.ts";
 import { consoleServer } from "./definition.ts";
@@ -130,6 +132,7 @@ async function pageOf(
 ): Promise<ConsoleProcess> {
   const server = await createConsoleHttpServer({
     login,
+    identityProvider: await identityProviderOf(options),
     isReadOnly: options.readOnly ?? false,
     inside: undefined,
     ...ofSeveral,
@@ -143,6 +146,17 @@ async function pageOf(
     tables: options.tables === undefined ? undefined : { url: options.tables },
   });
   return server.get("/healthz", async () => "ok\n");
+}
+
+async function identityProviderOf({
+  commandConfig,
+  signIn,
+}: ConsoleOptions): Promise<ConsoleHttpServerOptions["identityProvider"]> {
+  if (commandConfig === undefined || signIn === false) return undefined;
+  const properties = readProperties(commandConfig);
+  if (!identityProviderKeys.some(({ key }) => properties.has(key))) return undefined;
+  if (signIn === undefined) throw new StartError(`The single sign-on in ${commandConfig} needs --sign-in.`);
+  return resolveConfigProviders(properties, async (resolved) => readIdentityProviderSettings(resolved));
 }
 
 async function certificateOf({ httpsConfig }: ConsoleOptions): Promise<ServerCertificate | undefined> {

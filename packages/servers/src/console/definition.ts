@@ -1,12 +1,15 @@
 /** The console of a node. The node listens on its port, and the first connection starts its process. */
 import { StartError } from "@samsa/commands/calling";
+import type { IdentityProviderSettings } from "@samsa/console/server";
 import { defineServer } from "../definition/define-server.ts";
-import { findListenerForUsers } from "../http-security/login-listener.ts";
+import { findListenerForTokens, findListenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
+import { identityProviderKeys, readIdentityProviderSettings } from "../settings/identity-provider.ts";
 import { readBooleanSetting } from "../settings/setting-values.ts";
 
 export interface ConsoleSettings {
   readonly isReadOnly: boolean;
+  readonly identityProvider?: IdentityProviderSettings;
 }
 
 const readOnlyKey = "samsa.console.read.only";
@@ -19,15 +22,23 @@ export const consoleServer = defineServer<ConsoleSettings>({
   defaultPort: 9080,
   keys: [
     { key: readOnlyKey, defaultValue: false, description: "Whether the console refuses all changes to the cluster." },
+    ...identityProviderKeys,
   ],
   uses: ["registry", "connect", "sql", "tables"],
   actsAsNode: false,
-  settings: (properties) => ({ isReadOnly: readBooleanSetting(properties, readOnlyKey) }),
-  access(config, { host }) {
-    const listener = findListenerForUsers(config, host);
+  settings(properties) {
+    const identityProvider = readIdentityProviderSettings(properties);
+    return { isReadOnly: readBooleanSetting(properties, readOnlyKey), ...(identityProvider && { identityProvider }) };
+  },
+  access(config, { host }, { identityProvider }) {
+    const forTokens = identityProvider && findListenerForTokens(config);
+    if (identityProvider !== undefined && forTokens === undefined)
+      throw new StartError("single sign-on needs a listener with OAUTHBEARER and sasl.oauthbearer.jwks.endpoint.url");
+    const usual = findListenerForUsers(config, host);
+    const listener = usual?.requiresLogin ? usual : (forTokens ?? usual);
     if (listener === undefined)
       throw new StartError(
-        "no listener supports logins with a password. samsa console --command-config FILE runs one with a single user",
+        "no listener supports logins with a password. samsa.console.oidc.issuer enables single sign-on, and samsa console --command-config FILE runs one with a single user",
       );
     return { listener, isHttps: listener.withCertificate !== undefined && !isLoopback(host) };
   },

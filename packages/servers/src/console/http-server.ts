@@ -3,7 +3,12 @@
  * user.
  */
 import type { Kafka } from "@samsa/client";
-import { type BrokerStorageInspector, createConsoleServer, type SharedConsoleContext } from "@samsa/console/server";
+import {
+  type BrokerStorageInspector,
+  createConsoleServer,
+  type IdentityProviderSettings,
+  type SharedConsoleContext,
+} from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
 import { createHttpsServer } from "../http-security/https-server.ts";
@@ -20,6 +25,9 @@ const brokerTimeoutMs = 2000;
 export interface ConsoleHttpServerOptions {
   /** One client for all visitors, or the function that logs in each of them. */
   readonly login: Kafka | ClusterLoginFunction;
+  /** Undefined without single sign-on. */
+  readonly identityProvider?: IdentityProviderSettings | undefined;
+  readonly takesOnlyTokens?: boolean | undefined;
   readonly bootstrapServers: string;
   /** The certificate for HTTPS; undefined for HTTP. */
   readonly certificate: ServerCertificate | undefined;
@@ -42,7 +50,7 @@ export interface ConsoleHttpServerOptions {
 export async function createConsoleHttpServer(
   options: ConsoleHttpServerOptions,
 ): ReturnType<typeof createConsoleServer> {
-  const { login, certificate, pagesDirectory, allowedHosts } = options;
+  const { login, certificate, pagesDirectory, allowedHosts, identityProvider, takesOnlyTokens } = options;
   const { bootstrapServers, inside, isReadOnly, registry, connect, sql, tables, clusters, loginFile } = options;
   const { clock } = createRealWorld({ logger: silentLogger });
   const signsIn = typeof login === "function";
@@ -71,7 +79,13 @@ export async function createConsoleHttpServer(
   const page = { pagesDirectory, allowedHosts, createServer };
   if (typeof login === "function") {
     const sessions = new UserSessions({ clock, logIn: login });
-    const server = await createConsoleServer({ ...page, shared, authenticator: sessions });
+    const server = await createConsoleServer({
+      ...page,
+      shared,
+      identityProvider,
+      takesOnlyTokens,
+      authenticator: sessions,
+    });
     return server.addHook("onClose", () => sessions.close());
   }
   const context = {

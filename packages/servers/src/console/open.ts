@@ -13,13 +13,22 @@ import { consolePagesDirectory } from "./pages-directory.ts";
 /** More than a few browsers with many tabs need. */
 const connectionsMax = 500;
 
-export async function openServer(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenedServer> {
+export async function openServer(
+  context: ServerContext,
+  { isReadOnly, identityProvider }: ConsoleSettings,
+): Promise<OpenedServer> {
   const { node, world, users, voucher, certificate, siblings, hosts } = context;
   if (node === undefined) throw new Error("This console server can only run as part of a node.");
-  const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
+  const connection = (login?: "token"): KafkaOptions => ({
+    clientId: "samsa",
+    allowAutoTopicCreation: false,
+    ...users.connection(login),
+  });
   const [registry, connect, sql, tables] = ["registry", "connect", "sql", "tables"].map((name) => siblings.get(name));
   const server = await createConsoleHttpServer({
     login: users.requiresLogin ? createClusterLogin(connection, voucher) : new Kafka(connection()),
+    identityProvider,
+    takesOnlyTokens: users.takesOnlyTokens,
     isReadOnly,
     certificate,
     allowedHosts: hosts,

@@ -45,6 +45,13 @@ export interface ServerSetupMessage {
   readonly users:
     | { readonly brokers: string; readonly isEncrypted: boolean; readonly requiresLogin: boolean }
     | undefined;
+  /**
+   * The listener for users with OAuth tokens, if there is one. `ca`: its certificate and those that it trusts; undefined
+   * without TLS. `isOnlyLogin`: no listener takes passwords.
+   */
+  readonly tokenUsers:
+    | { readonly brokers: string; readonly ca: readonly string[] | undefined; readonly isOnlyLogin: boolean }
+    | undefined;
   readonly voucher: NodeCredential | undefined;
   readonly routes: readonly LocalListenerRoute[];
   /** The running servers among those that it uses, by name. */

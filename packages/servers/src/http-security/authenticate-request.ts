@@ -1,6 +1,5 @@
-/** Logs in the user of a request with HTTP Basic, against the cluster's own users. */
+/** Logs in the user of a request with HTTP Basic or an OAuth token, against the cluster's own users. */
 import type { FastifyRequest } from "fastify";
-import { parseBasicCredentials } from "./basic-credentials.ts";
 import type { Credentials } from "./cluster-login.ts";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { HttpError } from "./http-error.ts";
@@ -17,10 +16,10 @@ export interface RequestSession extends UserSession {
 export async function authenticateRequest(
   sessions: UserSessions,
   { headers, socket }: Pick<FastifyRequest, "headers" | "socket">,
-  credentials: Credentials | undefined = parseBasicCredentials(headers.authorization ?? ""),
+  credentials: Credentials | undefined = parseCredentials(headers.authorization ?? ""),
 ): Promise<RequestSession> {
   if (credentials === undefined)
-    throw new HttpError(401, "Log in with the name and the password of a user of the cluster.");
+    throw new HttpError(401, "Log in with the name and the password of a user of the cluster, or with an OAuth token.");
   const forwardedFor = headers[forwardedForHeader]?.toString();
   const session = await sessions
     .enter({ ...credentials, forwardedFor }, socket.remoteAddress)
@@ -34,4 +33,14 @@ export async function authenticateRequest(
     forwardedFor: sasl && "forwardedFor" in sasl ? sasl.forwardedFor : undefined,
     [Symbol.dispose]: () => session[Symbol.dispose](),
   };
+}
+
+/** Returns undefined if the header contains no credentials. */
+function parseCredentials(authorization: string): Credentials | undefined {
+  const [scheme = "", encoded = ""] = authorization.split(/ +/);
+  if (scheme.toLowerCase() === "bearer") return { token: encoded };
+  if (scheme.toLowerCase() !== "basic") return undefined;
+  const text = Buffer.from(encoded, "base64").toString();
+  const colon = text.indexOf(":");
+  return colon < 1 ? undefined : { name: text.slice(0, colon), password: text.slice(colon + 1) };
 }

@@ -1,6 +1,7 @@
 /** Users log in to a node with any mechanism that it supports, over TLS, trusting the node's own certificate. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Kafka } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
 import { createClusterLogin } from "./cluster-login.ts";
@@ -26,6 +27,11 @@ test("users log in with PLAIN and SCRAM, and get the same error for a wrong name
   warnings.length = 0;
   await (await logIn(ben, before)).kafka.close();
   assert.deepEqual(warnings, [], "the way that is known is tried first");
+  await kafka.admin().users.alter([{ ...ben, mechanism: "SCRAM-SHA-512" }]);
+  await kafka.admin().users.delete([{ name: "ben", mechanism: "SCRAM-SHA-256" }]);
+  await (await logIn(ben, before)).kafka.close();
+  await using afterMove = new Kafka(before.options);
+  await afterMove.connect();
   const refusals = [
     { name: "anna", password: "other" },
     { name: "nobody", password: "secret" },

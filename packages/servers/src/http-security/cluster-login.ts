@@ -1,13 +1,24 @@
-/** Logs a user in to the cluster with a name and a password, by any mechanism that the cluster supports. */
+/** Logs a user in to the cluster with an OAuth token, or with a password by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { type NodeCredential, signForwardedFor as proofOf } from "@samsa/client/connections";
 import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
 import { LoginError } from "./login-error.ts";
+import { logInWithToken } from "./oauth-login.ts";
 
-export interface Credentials {
+interface Password {
   readonly name: string;
   readonly password: string;
+}
+
+interface OAuthToken {
+  /** A function returns the current one of a series of tokens. */
+  readonly token: string | (() => Promise<string>);
+}
+
+export type Credentials = (Password | OAuthToken) & Origin;
+
+interface Origin {
   /** The IP address of the user. */
   readonly address?: string;
   /** The IP address that another server has reported, signed so that the brokers can verify it. */
@@ -32,7 +43,10 @@ export type ClusterLoginFunction = (credentials: Credentials, before?: LoginResu
  * `connection` returns how to connect to the cluster, and is called for each login. With `voucher`, ACLs for single
  * hosts apply to the user's address, otherwise to that of this machine.
  */
-export function createClusterLogin(connection: () => KafkaOptions, voucher?: NodeCredential): ClusterLoginFunction {
+export function createClusterLogin(
+  connection: (login?: "token") => KafkaOptions,
+  voucher?: NodeCredential,
+): ClusterLoginFunction {
   // Mechanisms that do not send the password come first, and before them the one that worked last.
   let mechanisms = ["SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN"] as const as readonly (
     | "SCRAM-SHA-512"
@@ -42,6 +56,16 @@ export function createClusterLogin(connection: () => KafkaOptions, voucher?: Nod
   const vouchFor = (username: string, address: string) =>
     voucher === undefined || address === "" ? undefined : proofOf(voucher, { username, address });
   return async (credentials, before) => {
+    if ("token" in credentials) {
+      const { token, address = "", forwardedFor } = credentials;
+      const current = typeof token === "string" ? async () => token : token;
+      return logInWithToken(
+        connection("token"),
+        current,
+        (name) => forwardedFor ?? vouchFor(name, address),
+        before?.name,
+      );
+    }
     const token = parseTokenUserName(credentials.name);
     const name = token?.owner ?? credentials.name;
     const { password, address = "", forwardedFor = vouchFor(name, address) } = credentials;
@@ -62,6 +86,8 @@ export function createClusterLogin(connection: () => KafkaOptions, voucher?: Nod
         if (token !== undefined && (await describeServers(kafka, "any")).ofBroker?.principal !== `User:${name}`)
           throw new KafkaError("SASL_AUTHENTICATION_FAILED", "The token belongs to another user.");
         mechanisms = [mechanism, ...mechanisms.filter((other) => other !== mechanism)];
+        // If the user has moved to another mechanism, the open client needs it for its next connections.
+        if (before?.options.sasl !== undefined) Object.assign(before.options.sasl, { mechanism });
         return { name, options, kafka };
       } catch (error) {
         await kafka.close();
@@ -70,10 +96,7 @@ export function createClusterLogin(connection: () => KafkaOptions, voucher?: Nod
       }
     }
     if (!isOffered)
-      throw new KafkaError(
-        "UNSUPPORTED_SASL_MECHANISM",
-        "The cluster has no listener for logins with a name and a password.",
-      );
+      throw new LoginError("WRONG_LOGIN", "The cluster has no listener for logins with a name and a password.");
     throw new LoginError("WRONG_LOGIN", "The user name or the password is wrong.");
   };
 }

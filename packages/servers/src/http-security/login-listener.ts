@@ -1,6 +1,7 @@
 /**
  * Chooses the listener for the users of the console and the SQL server: one that takes a user name and a password, or,
- * if no login is required, an open one. For web pages it is one that takes any login.
+ * if no login is required, an open one. OAuth tokens may have another listener.
+ * For web pages it is one that takes any login.
  */
 import {
   type BrokerConfig,
@@ -29,6 +30,20 @@ export interface LoginListener {
 /** `host`: where the server listens. Returns undefined if every listener requires a certificate or a token. */
 export function findListenerForUsers(config: BrokerConfig, host: string): LoginListener | undefined {
   return listenerWithLogins(config, host, (listener) => takesPasswords(config, listener));
+}
+
+/**
+ * Returns undefined if no listener takes OAuth tokens. Anybody can create unsigned ones, so a server does not open the
+ * way to a listener for these.
+ */
+export function findListenerForTokens(config: BrokerConfig): LoginListener | undefined {
+  const found = listenerWithLogins(
+    config,
+    "",
+    ({ name, securityProtocol }) =>
+      usesSasl(securityProtocol) && readListenerSaslConfig(config, name).tokens?.kind === "signed",
+  );
+  return found?.requiresLogin ? found : undefined;
 }
 
 /** Like `findListenerForUsers`, for web pages, which can also log in by token. */

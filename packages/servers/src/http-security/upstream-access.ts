@@ -6,15 +6,20 @@ import { isLoopback } from "./open-listener.ts";
 
 /**
  * A login in the address is for all users. Otherwise users who have logged in have their own, but their
- * passwords are not sent unencrypted to other machines.
+ * passwords and tokens are not sent unencrypted to other machines.
  */
 export function createServerAccessResolver(
   { username, password, protocol, hostname }: URL,
   tls: TlsOptions | undefined,
-): (user?: Pick<Credentials, "name" | "password">) => ServerAccess {
+): (user?: Credentials) => ServerAccess {
   const { ca, checksHost = true } = tls ?? {};
   const access = { checksHost, ...(ca === undefined ? {} : { ca: [ca].flat().map(String) }) };
   if (username !== "") return () => ({ ...access, login: decodeURIComponent(`${username}:${password}`) });
   const isSafe = protocol === "https:" || isLoopback(hostname);
-  return (user) => (user !== undefined && isSafe ? { ...access, login: `${user.name}:${user.password}` } : access);
+  return (user) => {
+    if (user === undefined || !isSafe) return access;
+    if (!("token" in user)) return { ...access, login: `${user.name}:${user.password}` };
+    const { token } = user;
+    return { ...access, token: typeof token === "string" ? () => token : token };
+  };
 }

@@ -13,7 +13,9 @@ function setUp() {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("server");
   const cluster = { passwords: new Map([["anna", "secret"]]), isThere: true, logins: 0 };
-  const logIn: ClusterLoginFunction = async ({ name, password }) => {
+  const logIn: ClusterLoginFunction = async (credentials) => {
+    assert("password" in credentials);
+    const { name, password } = credentials;
     cluster.logins++;
     if (!cluster.isThere) throw new KafkaError("CONNECTION_FAILED", "Nobody is there.");
     if (cluster.passwords.get(name) !== password) throw new LoginError("WRONG_LOGIN", "Wrong.");
@@ -92,4 +94,32 @@ test("successful logins and cluster outages do not count as failed logins", asyn
   }
   cluster.isThere = false;
   for (let at = 0; at < 30; at++) await assert.rejects(sessions.enter(anna), { code: "CONNECTION_FAILED" });
+});
+
+test("a new address replaces the idle client that was used longest ago, and never one in use", async () => {
+  const { sessions, cluster } = setUp();
+  const request = async (address: string) => {
+    using session = await sessions.enter(anna, address);
+    return session.user;
+  };
+  const open = await sessions.enter(anna, "open");
+  const [regular, idle] = [await request("regular"), await request("idle")];
+  for (let at = 0; at < 210; at++) await Promise.all([request(`${at}`), request("regular")]);
+  assert.deepEqual(
+    [open.user, regular, idle].map(({ ended }) => ended.aborted),
+    [false, false, true],
+  );
+  assert.equal(cluster.logins, 213);
+  const burst = await Promise.all(Array.from({ length: 300 }, (_, at) => request(`burst ${at}`)));
+  assert.equal(burst.filter(({ ended }) => !ended.aborted).length, 199);
+});
+
+test("while one user's open requests have all clients, that user is refused and another one logs in", async () => {
+  const { sessions, cluster, pass } = setUp();
+  for (let at = 0; at < 200; at++) await sessions.enter(anna, `${at}`);
+  const refused = assert.rejects(sessions.enter(anna, "late"), { code: "TOO_MANY_USERS" });
+  cluster.passwords.set("ben", "secret");
+  const other = sessions.enter({ name: "ben", password: "secret" });
+  await pass(1);
+  await Promise.all([refused, other]);
 });

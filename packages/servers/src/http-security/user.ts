@@ -1,6 +1,6 @@
 /** A user who has logged in to the cluster through one of Samsa's web servers. */
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import type { Clock } from "@samsa/env";
+import type { Clock, Timer } from "@samsa/env";
 import type { ClusterLoginFunction, Credentials, LoginResult } from "./cluster-login.ts";
 import { LoginError } from "./login-error.ts";
 
@@ -37,6 +37,7 @@ export class LoggedInUser implements ClusterUser {
   readonly options: KafkaOptions;
   readonly #options: LoggedInUserOptions;
   readonly #ending = new AbortController();
+  #timer: Timer | undefined;
   #sessions = 0;
   #emptyChecks = 0;
 
@@ -66,6 +67,8 @@ export class LoggedInUser implements ClusterUser {
 
   async end(): Promise<void> {
     if (this.ended.aborted) return;
+    // The timer would keep the closed client in memory.
+    this.#timer?.cancel();
     this.#options.left();
     this.#ending.abort();
     // Unsent records are lost; the cluster would reject them anyway.
@@ -73,7 +76,7 @@ export class LoggedInUser implements ClusterUser {
   }
 
   #checkLater(): void {
-    this.#options.clock.setTimer(checkMs, () => void this.#check(), { background: true });
+    this.#timer = this.#options.clock.setTimer(checkMs, () => void this.#check(), { background: true });
   }
 
   async #check(): Promise<void> {

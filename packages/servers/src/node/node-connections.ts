@@ -1,8 +1,9 @@
 /** How a server connects to its node: as the node itself, and for its users. */
 import { formatAddress } from "@samsa/commands/terminal";
+import type { TlsOptions } from "@samsa/env";
 import { readInterNodeLogins, readListeners } from "@samsa/metadata/configuration";
 import type { ServerSetupMessage } from "../definition/messages.ts";
-import type { LoginListener } from "../http-security/login-listener.ts";
+import { findListenerForTokens, findListenerForUsers, type LoginListener } from "../http-security/login-listener.ts";
 import { nodeCredentialOf } from "../http-security/node-credential.ts";
 import { locallyReachableAddress } from "../settings/machine-name.ts";
 import type { SidecarEnvironment } from "./node-server.ts";
@@ -11,14 +12,20 @@ export async function nodeConnectionOptions(
   environment: SidecarEnvironment,
   listener: LoginListener | undefined,
   actsAsNode: boolean,
-): Promise<Pick<ServerSetupMessage, "own" | "users" | "voucher" | "routes">> {
+): Promise<Pick<ServerSetupMessage, "own" | "users" | "tokenUsers" | "voucher" | "routes">> {
   const { node, config } = environment;
+  const forTokens = findListenerForTokens(config);
   return {
     own: actsAsNode ? await ownConnection(environment) : undefined,
     users: listener && {
       brokers: addressOf(environment, listener.name),
       isEncrypted: listener.isEncrypted,
       requiresLogin: listener.requiresLogin,
+    },
+    tokenUsers: forTokens && {
+      brokers: addressOf(environment, forTokens.name),
+      ca: forTokens.isEncrypted ? await trustedAt(environment, forTokens.name) : undefined,
+      isOnlyLogin: findListenerForUsers(config, "")?.requiresLogin !== true,
     },
     voucher: nodeCredentialOf(node, config),
     routes: node.listeners.map(({ advertised, host, port }) => ({
@@ -29,16 +36,25 @@ export async function nodeConnectionOptions(
 }
 
 async function ownConnection(environment: SidecarEnvironment): Promise<ServerSetupMessage["own"]> {
-  const { config, world, siblingToken } = environment;
+  const { config, siblingToken } = environment;
   const listeners = readListeners(config);
   const name = listeners.interBrokerListenerName;
   const own = { login: readInterNodeLogins(config, listeners).atBrokers, siblingToken };
   const brokers = addressOf(environment, name);
   if (listeners.protocolOf.get(name)?.endsWith("SSL") !== true) return { ...own, connection: { brokers } };
+  return { ...own, connection: { brokers, tls: await tlsOf(environment, name) } };
+}
+
+/** A store that was replaced by a dynamic setting may be gone, which must not stop the server. */
+async function trustedAt(environment: SidecarEnvironment, listener: string): Promise<string[]> {
+  const { ca = [], cert = [] } = await tlsOf(environment, listener).catch((): TlsOptions => ({}));
+  return [ca, cert].flat().map(String);
+}
+
+async function tlsOf({ config, world }: SidecarEnvironment, name: string): Promise<TlsOptions> {
   const { readClientTls } = await import("@samsa/metadata/tls");
   const prefix = `listener.name.${name.toLowerCase()}.`;
-  const tls = await readClientTls(world.files, (key) => config.texts.get(prefix + key) ?? config.texts.get(key));
-  return { ...own, connection: { brokers, tls } };
+  return readClientTls(world.files, (key) => config.texts.get(prefix + key) ?? config.texts.get(key));
 }
 
 function addressOf({ node }: SidecarEnvironment, listener: string): string {

@@ -1,5 +1,6 @@
 /** Runs a server with the setup that its node sends, and reports to the node. */
 
+import { rootCertificates } from "node:tls";
 import { KafkaError, type KafkaOptions } from "@samsa/client";
 import { isUserFacingError, StartError, unwrapSuppressedError } from "@samsa/commands/calling";
 import { saslOptionsFromLogin } from "@samsa/commands/logins";
@@ -80,16 +81,18 @@ function setupMessage(): Promise<ServerSetupMessage> {
 
 function setupOf(
   name: string,
-  { address, isHttps, isPortOptional, own, users, voucher, routes, siblings }: ServerSetupMessage,
+  { address, isHttps, isPortOptional, own, users, tokenUsers, voucher, routes, siblings }: ServerSetupMessage,
   certificate: ServerCertificate | undefined,
   logger: Logger,
 ): ServerSetup {
   const world = withLocalListenerRoutes(createRealWorld({ logger }), routes);
-  const connection = (): KafkaOptions => ({
-    world,
-    brokers: users?.brokers ?? "",
-    ...(users?.isEncrypted === true && certificate !== undefined ? { tls: certificate.clientTls } : {}),
-  });
+  const connection = (login?: "token"): KafkaOptions => {
+    const trusted = certificate?.clientTls;
+    if (login === undefined || tokenUsers === undefined)
+      return { world, brokers: users?.brokers ?? "", ...(users?.isEncrypted && trusted && { tls: trusted }) };
+    const { brokers, ca } = tokenUsers;
+    return { world, brokers, ...(ca && { tls: { ca: [trusted?.ca ?? rootCertificates, ca].flat().map(String) } }) };
+  };
   // On this machine the certificate may be for another name.
   const tls = () => certificate && { ...certificate.clientTls, checksHost: false };
   return {
@@ -102,7 +105,11 @@ function setupOf(
       own === undefined
         ? connection()
         : { ...own.connection, world, ...(own.login && { sasl: saslOptionsFromLogin(own.login) }) },
-    users: { connection, requiresLogin: users?.requiresLogin === true },
+    users: {
+      connection,
+      requiresLogin: users?.requiresLogin === true,
+      takesOnlyTokens: tokenUsers?.isOnlyLogin === true,
+    },
     certificate: isHttps ? certificate : undefined,
     node: { ...node, certificate, siblingToken: own?.siblingToken },
     siblings: new Map(

@@ -35,7 +35,11 @@ export interface ServerSetup extends ServerAddress {
   /** The server's own connection. */
   readonly own: KafkaOptions;
   /** `connection` returns the options for users, without their credentials. */
-  readonly users: { readonly connection: () => KafkaOptions; readonly requiresLogin: boolean };
+  readonly users: {
+    readonly connection: (login?: "token") => KafkaOptions;
+    readonly requiresLogin: boolean;
+    readonly takesOnlyTokens?: boolean;
+  };
   /** Undefined for HTTP without TLS. */
   readonly certificate: ServerCertificate | undefined;
   readonly siblings: ReadonlyMap<string, SiblingServer>;

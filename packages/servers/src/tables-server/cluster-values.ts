@@ -85,11 +85,12 @@ async function findRegistry(kafka: Kafka, { sasl, tls }: KafkaOptions): Promise<
     if (server === undefined) return undefined;
     const { url, requiresLogin } = server;
     if (!requiresLogin) return { url };
-    if (sasl === undefined || !("username" in sasl))
-      throw new Error(`${url} requires a password, and this node has none. Start the node with --registry.`);
+    if (sasl === undefined || !("username" in sasl || "token" in sasl))
+      throw new Error(`${url} requires a password or a token, and this node has none. Start the node with --registry.`);
     if (!url.startsWith("https:") && !isLoopback(new URL(url).hostname))
       throw new Error(`${url} does not use HTTPS, so no password is sent to it. Start the node with --registry.`);
-    return { url, username: sasl.username, password: sasl.password, ...(typeof tls === "object" ? { tls } : {}) };
+    const login = "token" in sasl ? { token: sasl.token } : { username: sasl.username, password: sasl.password };
+    return { url, ...login, ...(typeof tls === "object" ? { tls } : {}) };
   } catch (error) {
     throw new LakeError("waiting", `The table waits for the schema registry of the cluster: ${messageOf(error)}`);
   }

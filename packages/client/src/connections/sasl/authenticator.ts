@@ -40,6 +40,8 @@ export interface TokenLogin {
   readonly token: () => string | Promise<string>;
   /** An extension whose value is undefined is left out. */
   readonly extensions?: Readonly<Record<string, string>>;
+  /** As in `PasswordLogin`. */
+  readonly forwardedFor?: string;
 }
 
 export type SaslOptions = PasswordLogin | RenewedLogin | TokenLogin;

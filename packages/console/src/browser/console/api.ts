@@ -6,7 +6,7 @@ import type { Static } from "typebox";
 import type { ErrorDto } from "../../server/failure.ts";
 import type { LiveFeeds } from "../../server/live/index.ts";
 import type { ApiOperations } from "../../server/operations/index.ts";
-import type { CurrentUser, SignInResponse } from "../../server/sign-in/sign-in-routes.ts";
+import type { CurrentUser, SignInResponse, SignOnStartResponse } from "../../server/sign-in/sign-in-routes.ts";
 import { basePath } from "./root.ts";
 
 export type ApiInput<Name extends keyof ApiOperations> = Static<ApiOperations[Name]["input"]>;
@@ -43,6 +43,14 @@ export function fetchCurrentUser(): Promise<CurrentUser> {
 export async function signIn(name: string, password: string): Promise<string | null> {
   const { refusal } = await post<SignInResponse>("signIn", { name, password });
   return refusal;
+}
+
+export function beginSignOn(path: string): Promise<SignOnStartResponse> {
+  return post("beginSignOn", { path });
+}
+
+export function finishSignOn(path: string, checks: unknown): Promise<SignInResponse> {
+  return post("finishSignOn", { path, checks });
 }
 
 export async function signOut(): Promise<void> {

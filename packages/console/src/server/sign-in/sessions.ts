@@ -6,6 +6,7 @@
 import { randomBytes } from "node:crypto";
 import type { Kafka } from "@samsa/client";
 import type { ConsoleContext, SharedConsoleContext } from "../context.ts";
+import type { AccessTokens } from "./access-tokens.ts";
 
 /** Beyond this number, the oldest session ends. */
 const sessionsMax = 1000;
@@ -15,10 +16,7 @@ const checkMs = 60_000;
 /** How long the responses of other brokers wait for one that does not respond. */
 const brokerTimeoutMs = 2000;
 
-export interface Credentials {
-  readonly name: string;
-  readonly password: string;
-}
+export type Credentials = { readonly name: string; readonly password: string } | AccessTokens;
 
 /** An authenticated user of the cluster. */
 interface UserConnection extends Disposable {
@@ -44,6 +42,7 @@ export interface ConsoleSession {
 
 interface OpenSession extends ConsoleSession {
   readonly connection: UserConnection;
+  readonly tokens: AccessTokens | undefined;
   readonly ending: AbortController;
   readonly sinceMs: number;
   usedMs: number;
@@ -73,7 +72,7 @@ export class SessionStore {
     if (oldest !== undefined && this.#sessions.size >= sessionsMax) this.end(oldest);
     const secret = randomBytes(32).toString("base64url");
     const { clock, schemasFor, connectFor, tablesFor, registryFor, sqlFor } = this.#sharedContext;
-    const user = { ...credentials, address };
+    const user = { name: userName, ...credentials, address };
     const schemas = schemasFor?.(user) ?? this.#sharedContext.schemas;
     const connect = connectFor?.(user, kafka);
     const tables = tablesFor?.(user);
@@ -92,6 +91,7 @@ export class SessionStore {
         userName,
       },
       connection,
+      tokens: "token" in credentials ? credentials : undefined,
       ending,
       ended: ending.signal,
       sinceMs: nowMs,
@@ -105,6 +105,7 @@ export class SessionStore {
 
   /** Returns undefined if there is no such session, or if it has ended. */
   of(secret: string): ConsoleSession | undefined {
+    if (this.#sessions.get(secret)?.tokens?.hasEnded()) this.end(secret);
     const session = this.#sessions.get(secret);
     if (session !== undefined) session.usedMs = this.#sharedContext.clock.monotonicMs();
     return session;

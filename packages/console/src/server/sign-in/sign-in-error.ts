@@ -14,6 +14,11 @@ export function signInError(request: FastifyRequest): string | undefined {
   return isPrivate(request) ? undefined : `Signing in is disabled, because ${hint}`;
 }
 
+/** Single sign-on sends no password to the console, so a TLS proxy on another machine is sufficient. */
+export function allowsSingleSignOn(request: FastifyRequest): boolean {
+  return isPrivate(request) || request.headers.origin?.startsWith("https://") === true;
+}
+
 /** Returns undefined if the request may contain a password. */
 export function insecurePasswordError(request: FastifyRequest): string | undefined {
   return isPrivate(request) ? undefined : `Setting passwords is disabled, because ${hint}`;

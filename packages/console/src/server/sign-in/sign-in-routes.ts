@@ -1,17 +1,31 @@
-/** The routes for signing in. `/api/visitor` returns the current user, `/api/signIn` and `/api/signOut` change it. */
-import type { FastifyInstance } from "fastify";
+/** The routes for signing in. `/api/visitor` returns the current user, and the others change it. */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Type } from "typebox";
 import { Value } from "typebox/value";
 import type { ClusterList } from "../context.ts";
 import { toErrorDto } from "../failure.ts";
+import type { IdentityProvider, SignOnStart } from "./identity-provider.ts";
 import { readSessionCookie, sessionCookieHeader } from "./session-cookie.ts";
-import type { SessionStore } from "./sessions.ts";
-import { signInError } from "./sign-in-error.ts";
+import type { Credentials, SessionStore } from "./sessions.ts";
+import { allowsSingleSignOn, signInError } from "./sign-in-error.ts";
 
 const credentials = Type.Object({
   name: Type.String({ minLength: 1, maxLength: 1000 }),
   password: Type.String({ maxLength: 1000 }),
 });
+
+/** The page reports its path, because a proxy may hide a part of it. Codes of Entra ID have thousands of characters. */
+const path = Type.String({ pattern: "^/", maxLength: 16_384 });
+const check = Type.String({ minLength: 1, maxLength: 128 });
+const signOnStart = Type.Object({ path });
+const signOnEnd = Type.Object({ path, checks: Type.Object({ state: check, nonce: check, verifier: check }) });
+const invalidSignOn = "This sign-on was not started in this tab. Sign in again.";
+
+export interface SingleSignOn {
+  readonly provider: IdentityProvider;
+  /** The cluster takes no passwords. */
+  readonly isOnlyLogin: boolean;
+}
 
 export interface CurrentUser {
   /** False if all users share one login. */
@@ -19,6 +33,8 @@ export interface CurrentUser {
   readonly name: string | null;
   /** Why signing in is not possible. */
   readonly refusal: string | null;
+  readonly takesPasswords: boolean;
+  readonly hasSingleSignOn: boolean;
   /** Null if the page shows one cluster. */
   readonly clusters: ClusterList | null;
 }
@@ -28,16 +44,21 @@ export interface SignInResponse {
   readonly refusal: string | null;
 }
 
+export type SignOnStartResponse = SignOnStart | { readonly refusal: string };
+
 export function registerSignInRoutes(
   server: FastifyInstance,
   sessions: SessionStore | undefined,
   clusters: ClusterList | null = null,
+  singleSignOn?: SingleSignOn,
 ): void {
   server.post("/api/visitor", async (request): Promise<{ readonly result: CurrentUser }> => {
-    const refusal = signInError(request) ?? null;
+    const hasSingleSignOn = singleSignOn !== undefined && allowsSingleSignOn(request);
+    const takesPasswords = singleSignOn?.isOnlyLogin !== true && signInError(request) === undefined;
+    const refusal = hasSingleSignOn ? null : (signInError(request) ?? null);
     const name =
       refusal === null ? (sessions?.of(readSessionCookie(request, sessions.cluster))?.context.userName ?? null) : null;
-    return { result: { signsIn: sessions !== undefined, name, refusal, clusters } };
+    return { result: { signsIn: sessions !== undefined, name, refusal, takesPasswords, hasSingleSignOn, clusters } };
   });
   if (sessions === undefined) return;
   server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {
@@ -45,18 +66,48 @@ export function registerSignInRoutes(
     if (refusal !== undefined) return { result: { refusal } };
     const { body } = request;
     if (!Value.Check(credentials, body)) return { result: { refusal: "Enter a user name and a password." } };
-    try {
-      const secret = await sessions.signIn(body, request.socket.remoteAddress ?? "");
-      sessions.end(readSessionCookie(request, sessions.cluster));
-      reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
-      return { result: { refusal: null } };
-    } catch (error) {
-      return { result: { refusal: toErrorDto(error).message } };
-    }
+    return { result: await openSession(sessions, reply, async () => ({ name: body.name, password: body.password })) };
   });
+  if (singleSignOn !== undefined) registerSignOnRoutes(server, sessions, singleSignOn.provider);
   server.post("/api/signOut", async (request, reply) => {
     sessions.end(readSessionCookie(request, sessions.cluster));
     reply.header("set-cookie", sessionCookieHeader(request, "", sessions.cluster));
     return { result: {} };
   });
+}
+
+/** The provider redirects to the page, which posts the response. So the origin check and the strict cookie apply. */
+function registerSignOnRoutes(server: FastifyInstance, sessions: SessionStore, provider: IdentityProvider): void {
+  const urlOf = ({ headers }: FastifyRequest, ownPath: string): string => `${headers.origin}${ownPath}`;
+  server.post("/api/beginSignOn", async (request): Promise<{ readonly result: SignOnStartResponse }> => {
+    const { body } = request;
+    if (!allowsSingleSignOn(request) || !Value.Check(signOnStart, body)) return { result: { refusal: invalidSignOn } };
+    const refuse = (error: unknown): SignOnStartResponse => ({ refusal: toErrorDto(error).message });
+    return { result: await provider.begin(urlOf(request, body.path)).catch(refuse) };
+  });
+  server.post("/api/finishSignOn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {
+    const { body } = request;
+    if (!allowsSingleSignOn(request) || !Value.Check(signOnEnd, body)) return { result: { refusal: invalidSignOn } };
+    return {
+      result: await openSession(sessions, reply, () =>
+        provider.finish(new URL(urlOf(request, body.path)), body.checks),
+      ),
+    };
+  });
+}
+
+async function openSession(
+  sessions: SessionStore,
+  reply: FastifyReply,
+  obtain: () => Promise<Credentials>,
+): Promise<SignInResponse> {
+  const { request } = reply;
+  try {
+    const secret = await sessions.signIn(await obtain(), request.socket.remoteAddress ?? "");
+    sessions.end(readSessionCookie(request, sessions.cluster));
+    reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
+    return { refusal: null };
+  } catch (error) {
+    return { refusal: toErrorDto(error).message };
+  }
 }

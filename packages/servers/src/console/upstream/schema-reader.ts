@@ -28,7 +28,8 @@ export function registryOptionsForUser(
 ): RegistryOptions {
   const options = { url, logger: silentLogger, ...(tls === undefined ? {} : { tls }) };
   if (user === undefined || !takesUserLogins(url)) return options;
-  return { ...options, username: user.name, password: user.password, headers: forwardedHeaders(voucher, user) };
+  const login = "token" in user ? { token: user.token } : { username: user.name, password: user.password };
+  return { ...options, ...login, headers: forwardedHeaders(voucher, user) };
 }
 
 function takesUserLogins(url: string): boolean {

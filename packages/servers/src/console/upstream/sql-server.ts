@@ -51,7 +51,7 @@ export function createConsoleSqlClient({
     sqlFor(kafka, user) {
       const access = accessOf(user);
       if (user === undefined) return sqlServerAt([url.origin, access], async () => {});
-      const hasOwnLogin = url.username === "" && access.login !== undefined;
+      const hasOwnLogin = url.username === "" && (access.login ?? access.token) !== undefined;
       return sqlServerAt([url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {}], async () => {
         if (!hasOwnLogin || !(await requiresLogin(url, accessOf()))) await requireAlter(user.name, kafka);
       });

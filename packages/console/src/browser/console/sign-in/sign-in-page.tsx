@@ -8,11 +8,20 @@ import { PageHeading } from "../parts/heading.tsx";
 import { LabelledField } from "../parts/labelled.tsx";
 import { ErrorNotice } from "../parts/notices.tsx";
 import { basePath } from "../root.ts";
+import { goToProvider } from "./single-sign-on.ts";
 import "../app.css";
 import "../parts/parts.css";
 import "./sign-in.css";
 
-export function SignInPage({ refusal, clusters }: Pick<CurrentUser, "refusal" | "clusters">) {
+interface SignInPageProps {
+  readonly visitor: CurrentUser;
+  /** Why the single sign-on that led here has failed. */
+  readonly signOnRefusal: string | null;
+}
+
+export function SignInPage({ visitor, signOnRefusal }: SignInPageProps) {
+  const { refusal, clusters, hasSingleSignOn, takesPasswords } = visitor;
+  const login = hasSingleSignOn ? "your organization's account" : "your user name and password for the cluster";
   return (
     <>
       <header className="top">
@@ -23,17 +32,32 @@ export function SignInPage({ refusal, clusters }: Pick<CurrentUser, "refusal" | 
         {clusters !== null && <ClusterSelector clusters={clusters} />}
       </header>
       <main id="view" className="sign-in">
-        <PageHeading
-          title="Sign in"
-          about="Use your user name and password for the cluster. Your permissions determine what you see."
-        />
-        {refusal === null ? <SignInForm /> : <ErrorNotice error={{ message: refusal }} />}
+        <PageHeading title="Sign in" about={`Use ${login}. Your permissions determine what you see.`} />
+        {refusal !== null && <ErrorNotice error={{ message: refusal }} />}
+        {hasSingleSignOn && <SingleSignOn signOnRefusal={signOnRefusal} />}
+        {takesPasswords && <SignInForm isMain={!hasSingleSignOn} />}
       </main>
     </>
   );
 }
 
-function SignInForm() {
+function SingleSignOn({ signOnRefusal }: Pick<SignInPageProps, "signOnRefusal">) {
+  const [refusal, setRefusal] = useState(signOnRefusal);
+  const begin = (): void => {
+    setRefusal(null);
+    goToProvider().then(setRefusal, ({ message }: Error) => setRefusal(message));
+  };
+  return (
+    <div className="panel single-sign-on">
+      {refusal !== null && <ErrorNotice error={{ message: refusal }} />}
+      <button type="button" className="button main" onClick={begin}>
+        Continue with single sign-on
+      </button>
+    </div>
+  );
+}
+
+function SignInForm({ isMain }: { readonly isMain: boolean }) {
   const queries = useQueryClient();
   const password = useRef<HTMLInputElement>(null);
   const [isBusy, setBusy] = useState(false);
@@ -55,9 +79,17 @@ function SignInForm() {
   };
   return (
     <form className="panel" onSubmit={(event) => void submit(event)}>
+      {!isMain && <p>Or use a password of the cluster.</p>}
       <LabelledField title="Name">
-        {/* biome-ignore lint/a11y/noAutofocus: the page is there for this field alone */}
-        <input className="field" name="name" autoComplete="username" autoCapitalize="none" required autoFocus />
+        <input
+          className="field"
+          name="name"
+          autoComplete="username"
+          autoCapitalize="none"
+          required
+          // biome-ignore lint/a11y/noAutofocus: the page is there for this field alone
+          autoFocus={isMain}
+        />
       </LabelledField>
       <LabelledField title="Password">
         <input
@@ -70,7 +102,7 @@ function SignInForm() {
         />
       </LabelledField>
       {refusal !== null && <ErrorNotice error={{ message: refusal }} />}
-      <button type="submit" className="button main" disabled={isBusy}>
+      <button type="submit" className={isMain ? "button main" : "button"} disabled={isBusy}>
         {isBusy ? "Signing in …" : "Sign in"}
       </button>
     </form>

@@ -1,0 +1,58 @@
+/**
+ * The access tokens of one session, which are renewed when they are needed.
+ *
+ * Invariant: one renewal runs at a time, because providers revoke a refresh token that is used twice.
+ */
+import type { Clock } from "@samsa/env";
+
+/** With more time left than this, callers do not wait for the provider. */
+const urgentMs = 30_000;
+const retryPauseMs = 5000;
+
+export interface IssuedTokens {
+  readonly accessToken: string;
+  readonly lifetimeMs: number;
+  readonly refreshToken: string | undefined;
+}
+
+export interface AccessTokens {
+  /** Returns the newest token. It has expired if it could not be renewed. */
+  readonly token: () => Promise<string>;
+  /** Whether the last token has expired, and the provider will issue no other. */
+  readonly hasEnded: () => boolean;
+}
+
+/** `refresh` resolves to undefined if the provider has ended the session, and rejects if another attempt may work. */
+export function createAccessTokens(
+  clock: Clock,
+  first: IssuedTokens,
+  refresh: (refreshToken: string) => Promise<IssuedTokens | undefined>,
+): AccessTokens {
+  let { accessToken, refreshToken } = first;
+  let expiryMs = clock.nowMs() + first.lifetimeMs;
+  let renewalMs = expiryMs - first.lifetimeMs / 2;
+  let renewal: Promise<void> | undefined;
+  const renew = async (used: string): Promise<void> => {
+    const issued = await refresh(used);
+    refreshToken = issued && (issued.refreshToken ?? used);
+    if (issued === undefined) return;
+    accessToken = issued.accessToken;
+    expiryMs = clock.nowMs() + issued.lifetimeMs;
+    renewalMs = expiryMs - issued.lifetimeMs / 2;
+  };
+  return {
+    async token() {
+      if (refreshToken !== undefined && clock.nowMs() >= renewalMs)
+        renewal ??= renew(refreshToken)
+          .catch(() => {
+            renewalMs = clock.nowMs() + retryPauseMs;
+          })
+          .finally(() => {
+            renewal = undefined;
+          });
+      if (expiryMs - clock.nowMs() < urgentMs) await renewal;
+      return accessToken;
+    },
+    hasEnded: () => refreshToken === undefined && clock.nowMs() >= expiryMs,
+  };
+}

@@ -1,0 +1,35 @@
+/** The settings of the console's single sign-on. */
+import { StartError } from "@samsa/commands/calling";
+import type { IdentityProviderSettings } from "@samsa/console/server";
+import { type Properties, readStringSetting, type SettingDefinition } from "./setting-values.ts";
+
+const prefix = "samsa.console.oidc.";
+/** Entra ID, Okta and Auth0 issue a refresh token only for `offline_access`. */
+const defaultScope = "openid profile email offline_access";
+
+export const identityProviderKeys: readonly SettingDefinition[] = [
+  { key: `${prefix}issuer`, description: "The URL of the OpenID Connect provider for single sign-on." },
+  { key: `${prefix}client.id`, description: "The console's client id at the provider." },
+  { key: `${prefix}client.secret`, description: "The console's client secret. A public client has none." },
+  { key: `${prefix}scope`, defaultValue: defaultScope, description: "The requested scopes. `openid` is always added." },
+  { key: `${prefix}audience`, description: "The parameter `audience`, which Auth0 needs to issue a JWT." },
+];
+
+/** Returns undefined without single sign-on. Throws `StartError`. */
+export function readIdentityProviderSettings(properties: Properties): IdentityProviderSettings | undefined {
+  const read = (name: string): string | undefined => readStringSetting(properties, prefix + name);
+  const [issuer, clientId] = [read("issuer"), read("client.id")];
+  if (issuer === undefined && clientId === undefined) return undefined;
+  if (issuer === undefined || clientId === undefined)
+    throw new StartError(`Single sign-on needs both ${prefix}issuer and ${prefix}client.id`);
+  if (!/^https?:$/.test(URL.parse(issuer)?.protocol ?? ""))
+    throw new StartError(`Invalid value ${issuer} for configuration ${prefix}issuer: expected a URL with https://`);
+  const scopes = new Set(["openid", ...((read("scope") ?? defaultScope).match(/[^\s,"]+/g) ?? [])]);
+  return {
+    issuer,
+    clientId,
+    clientSecret: read("client.secret"),
+    scope: [...scopes].join(" "),
+    audience: read("audience"),
+  };
+}
