@@ -159,7 +159,10 @@ function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly r
       close={close}
     >
       {isOneself && <p className="notice warning">You are signed in as this user, and will be signed out.</p>}
-      <p>Nobody can log in as {name} any more. Existing connections stay open.</p>
+      <p>
+        Nobody can log in as {name} any more. Samsa also ends the connections, delegation tokens and SQL queries; Apache
+        Kafka keeps connections and tokens. ACLs remain.
+      </p>
       {rules.length > 0 && (
         <>
           <p>
