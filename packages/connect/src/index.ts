@@ -9,7 +9,7 @@ export { hasSecretName, isSecretReference, withoutSecrets } from "./configuratio
 export { type ConnectorPlugin, type ListedPlugin, PluginRegistry } from "./configuration/plugins.ts";
 export { noSecretProviders, type SecretProviders } from "./configuration/secrets.ts";
 export { ConnectError, messageWithCauses } from "./connect-error.ts";
-export type { RecordBytes, TopicTableOpener } from "./connector/rows/comparable.ts";
+export type { ComparedTable, CopiedColumn, StoredRow, TopicTableOpener } from "./connector/rows/comparable.ts";
 export { builtInConnectors } from "./connectors/built-in.ts";
 export type { WorkerAddress } from "./group/group-messages.ts";
 export { NotOwnerError } from "./group/worker-group.ts";

@@ -7,6 +7,7 @@ export {
   type HealthFinding,
   isActionableFinding,
 } from "./checks/finding.ts";
+export { formatCount } from "./checks/formatting.ts";
 export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
 export { withCompatibleSeverities } from "./compat/severities.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";

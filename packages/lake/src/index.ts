@@ -5,7 +5,7 @@ export { CatalogClient } from "./external-catalog/catalog-client.ts";
 export type { CatalogLogin } from "./external-catalog/catalog-tokens.ts";
 export { CatalogMetadataStore, type ObjectStoreConfig } from "./external-catalog/catalog-versions.ts";
 export { LakeError } from "./lake-error.ts";
-export type { RecordToCompare, RowDigest } from "./latest/compared-rows.ts";
+export type { ComparedPage, ComparedState } from "./latest/compared-rows.ts";
 export { FileMetadataStore } from "./table/file-metadata-store.ts";
 export type { TableSourceTopic } from "./table/table-metadata.ts";
 export type { TableMetadataStore } from "./table/table-versions.ts";

@@ -47,6 +47,8 @@ export interface PluginSetting {
 
 export type ConnectorConfig = Readonly<Record<string, string>>;
 
+export const connectorPath = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
+
 /** Where a worker describes the settings of a connector. */
 export function pluginConfigPath(connector: string): string {
   return `/connector-plugins/${encodeURIComponent(connector)}/config`;

@@ -12,6 +12,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import {
   type ConnectorStatus,
   ConnectRestClient,
+  connectorPath,
   type ListedConnector,
   type PluginSetting,
   pluginConfigPath,
@@ -68,7 +69,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
         // Kafka's workers ignore the parameter.
-        await service.request("PUT", `${pathOf(name)}/config${isClassFromFile ? "?converters=kafka" : ""}`, config);
+        await service.request(
+          "PUT",
+          `${connectorPath(name)}/config${isClassFromFile ? "?converters=kafka" : ""}`,
+          config,
+        );
         const status = await startedStatus(service, name);
         printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
         if (mostSevereConnectorState({ status }) === "FAILED") process.exitCode = 1;
@@ -88,7 +93,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
         if (options.dryRun) {
-          for (const name of names) await service.request("GET", pathOf(name));
+          for (const name of names) await service.request("GET", connectorPath(name));
           return printDryRun(
             terminal,
             options,
@@ -98,7 +103,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         }
         const lines: string[] = [];
         for (const name of names) {
-          const response = await service.request<Partial<ConnectorStatus> | undefined>(method, pathOf(name) + path);
+          const response = await service.request<Partial<ConnectorStatus> | undefined>(
+            method,
+            connectorPath(name) + path,
+          );
           // A restart does not resume stopped and paused connectors.
           const state = response?.connector?.state ?? "";
           const isIdle = state === "STOPPED" || state === "PAUSED";
@@ -123,9 +131,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
-      const path = `${pathOf(name)}/offsets`;
+      const path = `${connectorPath(name)}/offsets`;
       if (options.dryRun && (reset ?? set) !== undefined) {
-        const { connector } = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
+        const { connector } = await service.request<ConnectorStatus>("GET", `${connectorPath(name)}/status`);
         if (connector.state !== "STOPPED") throw new StartError(`${name} must be stopped before its offsets change.`);
         const planned = set === undefined ? [] : parseJsonArgument(set, "--set");
         return printDryRun(terminal, options, planned, [`${reset ? "delete" : "set"} the offsets of ${name}`]);
@@ -152,12 +160,12 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       if (options.dryRun) {
-        await service.request("GET", pathOf(name));
+        await service.request("GET", connectorPath(name));
         return printDryRun(terminal, options, { table, truncate }, [
           `request a snapshot of ${table}${truncate ? ", which first empties its copies" : ""}`,
         ]);
       }
-      const path = `${pathOf(name)}/snapshots`;
+      const path = `${connectorPath(name)}/snapshots`;
       const response = await service.request<{ readonly state: string; readonly warning?: string }>("POST", path, {
         table,
         truncate,
@@ -209,15 +217,11 @@ async function opened(called: Command, terminal: Terminal) {
   return { ...found, options, service: new ConnectRestClient(found.url, found.access) };
 }
 
-function pathOf(name: string): string {
-  return `/connectors/${encodeURIComponent(name)}`;
-}
-
 /** Waits until the connector runs, or until it is known why not. */
 async function startedStatus(service: ConnectRestClient, name: string): Promise<ConnectorStatus> {
   const endMs = Date.now() + startMsMax;
   for (;;) {
-    const status = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
+    const status = await service.request<ConnectorStatus>("GET", `${connectorPath(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
     if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
     await sleep(pollIntervalMs);

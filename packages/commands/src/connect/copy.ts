@@ -1,5 +1,7 @@
 /** `samsa connect copy`: creates a source with `profile=copy` and its sinks, and waits for the snapshot. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { formatCount } from "@samsa/health";
+import type { SourceSnapshots } from "@samsa/health/verification";
 import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -9,6 +11,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import {
   type ConnectorConfig,
   type ConnectRestClient,
+  connectorPath,
   type ListedConnector,
   type WorkerOpener,
   WorkerResponseError,
@@ -16,7 +19,7 @@ import {
 import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
-import { createProgressPrinter, formatCount } from "./progress.ts";
+import { createProgressPrinter } from "./progress.ts";
 
 interface CopyOptions {
   readonly to?: readonly string[];
@@ -29,8 +32,6 @@ interface Validation {
 
 const pollIntervalMs = 1000;
 const sinkStartPollsMax = 10;
-
-const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
 
 export function defineCopyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
   command
@@ -48,8 +49,9 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       const given = Object.fromEntries(propertiesFromPairsAndFile(pairs));
       await using worker = await open(called, terminal);
       const { options, service } = worker;
+      const stored = await storedConfigOf(service, name);
       // A later sink needs the topics that the source has.
-      const prefix = (await storedConfigOf(service, name))?.["topic.prefix"];
+      const prefix = stored?.["topic.prefix"];
       const plan = planCopy({
         name,
         url,
@@ -58,12 +60,12 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       });
       const all = await Promise.all(
         [plan.source, ...plan.sinks].map(async (each) =>
-          withStoredSettings(each, await storedConfigOf(service, each.name)),
+          withStoredSettings(each, each === plan.source ? stored : await storedConfigOf(service, each.name)),
         ),
       );
       const errors = (await Promise.all(all.map((each) => errorsOf(service, each)))).flat();
       if (errors.length > 0) throw new StartError(`Nothing was changed, because:\n${errors.join("\n")}`);
-      for (const each of all) await service.request("PUT", `${pathOf(each.name)}/config`, each.config);
+      for (const each of all) await service.request("PUT", `${connectorPath(each.name)}/config`, each.config);
       const names = all.map((each) => each.name);
       const tables = wait ? await waitForSnapshot(service, name, terminal) : undefined;
       if (tables !== undefined) await subscribeSinks(service, names.slice(1));
@@ -71,7 +73,7 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       const done =
         tables === undefined
           ? ""
-          : `The topics have the rows of ${formatCount(tables.length, "table")}. To compare the copies: ${commandLinePrefix()} connect verify ${name}\n`;
+          : `The topics have the rows of ${formatCount(tables.length, "table", "en")}. To compare the copies: ${commandLinePrefix()} connect verify ${name}\n`;
       printResult(terminal, options, connectors, () => formatConnectorTable(connectors, Date.now()) + done);
       const hasFailed = connectors.some((each) => mostSevereConnectorState(each) === "FAILED");
       if (hasFailed || (wait && tables === undefined)) process.exitCode = 1;
@@ -79,7 +81,7 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
 }
 
 function storedConfigOf(service: ConnectRestClient, name: string): Promise<ConnectorConfig | undefined> {
-  return service.request<ConnectorConfig>("GET", `${pathOf(name)}/config`).catch((error: unknown) => {
+  return service.request<ConnectorConfig>("GET", `${connectorPath(name)}/config`).catch((error: unknown) => {
     if (error instanceof WorkerResponseError && error.status === 404) return undefined;
     throw error;
   });
@@ -107,25 +109,22 @@ async function waitForSnapshot(
 ): Promise<readonly string[] | undefined> {
   const print = createProgressPrinter(terminal);
   for (; ; await sleep(pollIntervalMs)) {
-    const { tables, unfinished } = await service.request<Record<"tables" | "unfinished", readonly string[]>>(
-      "GET",
-      `${pathOf(name)}/snapshots`,
-    );
+    const { tables, unfinished } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
     const [source] = await connectorsNamed(service, [name]);
     const state = source && mostSevereConnectorState(source);
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
     if (unfinished.length === 0 && state === "RUNNING") return tables;
-    const rows = formatCount(source.progress?.records ?? 0, "row");
+    const rows = formatCount(source.progress?.records ?? 0, "row", "en");
     const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
     print(
-      `Snapshot: ${tables.length - unfinished.length} of ${formatCount(tables.length, "table")}, ${rows}.${reason}`,
+      `Snapshot: ${tables.length - unfinished.length} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
     );
   }
 }
 
 /** A sink would find the new topics only at its next refresh of the metadata. */
 async function subscribeSinks(service: ConnectRestClient, names: readonly string[]): Promise<void> {
-  for (const name of names) await service.request("POST", `${pathOf(name)}/restart?includeTasks=true`);
+  for (const name of names) await service.request("POST", `${connectorPath(name)}/restart?includeTasks=true`);
   for (let poll = 0; poll < sinkStartPollsMax && names.length > 0; poll++) {
     await sleep(pollIntervalMs);
     if ((await connectorsNamed(service, names)).every((each) => mostSevereConnectorState(each) === "RUNNING")) return;

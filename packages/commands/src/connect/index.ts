@@ -4,6 +4,7 @@ export { type ServerAccess, serverUrl } from "../sql-prompt/server-request.ts";
 export {
   type ConnectorConfig,
   ConnectRestClient,
+  connectorPath,
   type ListedConnector,
   type PluginSetting,
   pluginConfigPath,

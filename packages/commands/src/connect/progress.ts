@@ -12,6 +12,3 @@ export function createProgressPrinter(terminal: Terminal): (line: string) => voi
     terminal.writeMessage(line);
   };
 }
-
-export const formatCount = (count: number, noun: string): string =>
-  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;

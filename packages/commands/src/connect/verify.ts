@@ -1,36 +1,25 @@
 /** `samsa connect verify`: lets the worker compare a database with its copies, and prints the differences. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { formatCount } from "@samsa/health";
+import { type CopyResult, describeCopyResult, type VerificationReport } from "@samsa/health/verification";
 import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { printResult } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import type { WorkerOpener } from "./connect-service.ts";
-import { createProgressPrinter, formatCount } from "./progress.ts";
+import { connectorPath, type WorkerOpener } from "./connect-service.ts";
+import { createProgressPrinter } from "./progress.ts";
 
-interface CopyResult {
-  readonly table: string;
-  readonly copy: string;
-  readonly state: "equal" | "different" | "repaired" | "skipped" | "failed";
-  readonly reason?: string;
-  readonly rows?: number;
-  readonly differences?: readonly { readonly kind: string; readonly key: readonly string[] }[];
-  readonly has_more?: boolean;
-  readonly changing?: number;
-}
-
-interface Report {
-  readonly id: string;
-  readonly is_done: boolean;
-  readonly activity: string;
-  readonly rows: number;
-  readonly results: readonly CopyResult[];
-  readonly error?: string;
+interface VerifyOptions {
+  readonly repair?: boolean;
+  readonly strict?: boolean;
 }
 
 const pollIntervalMs = 200;
-const shownKeysMax = 20;
+
+const hasUndecidedRows = ({ state, changing = 0, has_more: hasMore = false }: CopyResult): boolean =>
+  state === "not compared" && (changing > 0 || hasMore);
 
 export function defineVerifyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
   command
@@ -38,16 +27,17 @@ export function defineVerifyCommand(command: Command, terminal: Terminal, open: 
     .argument("<name>", "the name of the source")
     .argument("[tables...]", "as SCHEMA.TABLE or DATABASE.TABLE; all by default")
     .option("--repair", "send the right rows and deletions through the topics")
-    .action(async (name: string, tables: string[], { repair = false }: { repair?: boolean }, called: Command) => {
+    .option("--strict", "exit code 1 also if a copy was skipped or not compared")
+    .action(async (name: string, tables: string[], { repair = false, strict }: VerifyOptions, called: Command) => {
       await using worker = await open(called, terminal);
       const { options, service } = worker;
-      const path = `/connectors/${encodeURIComponent(name)}/verifications`;
+      const path = `${connectorPath(name)}/verifications`;
       const print = createProgressPrinter(terminal);
-      let report = await service.request<Report>("POST", path, { repair, tables });
+      let report = await service.request<VerificationReport>("POST", path, { repair, tables });
       while (!report.is_done) {
-        print(`${formatCount(report.rows, "row")} read, ${report.activity}.`);
+        print(`${formatCount(report.rows, "row", "en")} read, ${report.activity}.`);
         await sleep(pollIntervalMs);
-        report = await service.request<Report>("GET", `${path}/${report.id}`);
+        report = await service.request<VerificationReport>("GET", `${path}/${report.id}`);
       }
       if (report.error !== undefined) throw new StartError(report.error);
       const { results } = report;
@@ -55,6 +45,8 @@ export function defineVerifyCommand(command: Command, terminal: Terminal, open: 
       const hint = `To repair them: ${commandLinePrefix()} connect verify ${[name, ...tables].join(" ")} --repair\n`;
       printResult(terminal, options, results, () => formatResults(results) + (has("different") && !repair ? hint : ""));
       if (has("different") || has("failed")) terminal.writeError("A copy differs, or its comparison has failed.");
+      else if (results.some(hasUndecidedRows) || (strict && (has("skipped") || has("not compared"))))
+        terminal.writeError("A copy was not compared completely.");
     });
 }
 
@@ -67,18 +59,9 @@ function formatResults(results: readonly CopyResult[]): string {
     RESULT: ({ state }) => state,
   });
   const details = results.flatMap((each) =>
-    detailsOf(each).map((line) => `${each.table}${each.copy && ` in ${each.copy}`}: ${line}\n`),
+    describeCopyResult(each, " (--json lists them)").map(
+      (line) => `${each.table}${each.copy && ` in ${each.copy}`}: ${line}\n`,
+    ),
   );
   return table + (details.length > 0 ? `\n${details.join("")}` : "");
-}
-
-function detailsOf({ reason, differences = [], has_more: hasMore, changing = 0 }: CopyResult): string[] {
-  const lines = [...Map.groupBy(differences, ({ kind }) => kind)].map(([kind, all]) => {
-    const keys = all.slice(0, shownKeysMax).map(({ key }) => (key.length === 1 ? key[0] : `(${key.join(", ")})`));
-    const more = all.length > keys.length ? ", … (--json lists them)" : "";
-    return `${formatCount(all.length, `${kind} row`)}: ${keys.join(", ")}${more}`;
-  });
-  if (hasMore) lines.push("The comparison has ended early, so more rows can differ.");
-  if (changing > 0) lines.push(`${formatCount(changing, "row")} kept changing, and could not be compared.`);
-  return reason === undefined ? lines : [...lines, reason];
 }

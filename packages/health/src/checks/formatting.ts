@@ -4,8 +4,9 @@ import type { TopicPartition } from "@samsa/client";
 const listedNamesMax = 5;
 
 /** Such as "1 partition" or "2 partitions". */
-export function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+/** With a locale, the digits are grouped. */
+export function formatCount(count: number, noun: string, locale?: "en"): string {
+  return `${locale ? count.toLocaleString(locale) : count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** Such as "a, b, c, d, e and 7 more". */

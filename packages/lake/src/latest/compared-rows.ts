@@ -1,107 +1,74 @@
-/** For `samsa connect verify`: the rows that a table has, and those that records would give it, in one form. */
-import { hash } from "node:crypto";
-import type { RawRecord } from "@samsa/client/internals";
-import {
-  type Cell,
-  type Column,
-  isKafkaMetadataColumn,
-  isSupportedColumn,
-  kafkaMetadataColumns,
-} from "../columns/column.ts";
-import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { toTableRows } from "../columns/table-rows.ts";
+/** For `samsa connect verify`: the rows that a reader of a table gets. */
+import { createValuePrinter } from "@samsa/values";
+import { type Column, isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "../columns/column.ts";
+import { valueTypeOfColumn } from "../columns/column-types.ts";
 import { readParquetInRowChunks } from "../files/read-parquet.ts";
 import { isDeleteManifest, readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
 import { fieldIdsFromNameMapping } from "../table/name-mapping.ts";
-import { currentSchema, type TableMetadata, typeMappingVersionOf } from "../table/table-metadata.ts";
+import {
+  committedOffsetsOf,
+  currentSchema,
+  keepsOnlyLatestRows,
+  type TableMetadata,
+  typeMappingVersionOf,
+} from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
-import { RecordDecoder, type RecordDecoderOptions } from "../values/record-decoder.ts";
 
-/** The text of `kafka_key`, and a hash of the values. */
-export type RowDigest = readonly [key: string, digest: string];
-
-export interface RecordToCompare {
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
-  readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[];
+export interface ComparedState {
+  readonly isLatest: boolean;
+  /** A table of an earlier release has the columns of Debezium's envelope instead. */
+  readonly hasRowColumns: boolean;
+  /** Before which the table has all records, by partition. */
+  readonly offsets: readonly [number, number][];
+  readonly columns: readonly Column[];
 }
 
-const pageRows = 5000;
-const [keyColumn, unfitColumn] = [kafkaMetadataColumns[3], kafkaMetadataColumns[5]];
-
-/** A long is a number or a bigint. */
-function textOf(cell: Cell | undefined): unknown {
-  if (cell === null || cell === undefined) return null;
-  if (typeof cell !== "object") return String(cell);
-  if (ArrayBuffer.isView(cell)) return Buffer.from(cell).toString("base64");
-  return Array.from(Symbol.iterator in cell ? (cell as Iterable<Cell>) : Object.values<Cell>(cell), textOf);
+export interface ComparedPage {
+  readonly columns: readonly Column[];
+  /** The texts of the columns, followed by `kafka_key` and `kafka_unfit`. Nested values are JSON, and bytes base64. */
+  readonly rows: readonly (readonly (string | null)[])[];
 }
 
-export class ComparedRows {
-  readonly #metadata: TableMetadata;
-  readonly #decoder: RecordDecoder;
+const pageRowsMax = 2000;
+const pageCharactersMax = 4 * 1024 * 1024;
 
-  constructor(metadata: TableMetadata, options: Pick<RecordDecoderOptions, "topic" | "values" | "listed">) {
-    this.#metadata = metadata;
-    this.#decoder = new RecordDecoder({ ...options, mapping: typeMappingVersionOf(metadata), isLatest: true });
+const columnsOf = (metadata: TableMetadata): Column[] =>
+  currentSchema(metadata).fields.filter((column) => isSupportedColumn(column) && !isKafkaMetadataColumn(column));
+
+export const comparedStateOf = (metadata: TableMetadata): ComparedState => ({
+  isLatest: keepsOnlyLatestRows(metadata),
+  hasRowColumns: typeMappingVersionOf(metadata) > 1,
+  offsets: [...committedOffsetsOf(metadata)],
+  columns: columnsOf(metadata),
+});
+
+export async function* readComparedRows(
+  metadata: TableMetadata,
+  warehouse: Warehouse,
+): AsyncGenerator<ComparedPage, void> {
+  const columns = columnsOf(metadata);
+  const read = [...columns, kafkaMetadataColumns[3], kafkaMetadataColumns[5]];
+  const printers = read.map(({ type }) => createValuePrinter(valueTypeOfColumn(type)));
+  const manifests = await readCurrentManifests(warehouse, metadata);
+  const deleted = await readDeletedRows(warehouse, manifests);
+  const mappedIds = () => fieldIdsFromNameMapping(metadata);
+  let rows: (string | null)[][] = [];
+  let characters = 0;
+  for (const { data_file: file } of manifests.flatMap((each) => (isDeleteManifest(each) ? [] : each.entries))) {
+    const gone = deleted?.get(file.file_path);
+    let position = 0;
+    for (const cells of readParquetInRowChunks(await warehouse.read(file.file_path), read, mappedIds))
+      for (let row = 0; row < (cells[0]?.length ?? 0); row++, position++) {
+        if (gone?.has(position)) continue;
+        const texts = printers.map((print, at) => {
+          const cell = cells[at]?.[row] ?? null;
+          return cell === null ? null : typeof cell === "number" && !Number.isFinite(cell) ? String(cell) : print(cell);
+        });
+        for (const text of texts) characters += text?.length ?? 0;
+        if (rows.push(texts) < pageRowsMax && characters < pageCharactersMax) continue;
+        yield { columns, rows };
+        [rows, characters] = [[], 0];
+      }
   }
-
-  /** Only the fields of `sample` are compared, because the table keeps columns that its source has dropped. */
-  async expected(sample: RecordToCompare | undefined, records: readonly RecordToCompare[]): Promise<RowDigest[]> {
-    const columns = currentSchema(this.#metadata).fields.filter(isSupportedColumn);
-    const indexes = (await this.#columnsOf(sample)).map(({ id }) => columns.findIndex((each) => each.id === id));
-    const { rows } = toTableRows(columns, await this.#decode(records));
-    return Array.from(rows, ({ cells }) => digestOf(indexes.map((at) => cells[at])));
-  }
-
-  async *stored(sample: RecordToCompare | undefined, warehouse: Warehouse): AsyncGenerator<RowDigest[], void> {
-    const columns = await this.#columnsOf(sample);
-    const manifests = await readCurrentManifests(warehouse, this.#metadata);
-    const deleted = await readDeletedRows(warehouse, manifests);
-    const mappedIds = () => fieldIdsFromNameMapping(this.#metadata);
-    let page: RowDigest[] = [];
-    for (const { data_file: file } of manifests.flatMap((each) => (isDeleteManifest(each) ? [] : each.entries))) {
-      const gone = deleted?.get(file.file_path);
-      let position = 0;
-      for (const cells of readParquetInRowChunks(await warehouse.read(file.file_path), columns, mappedIds))
-        for (let row = 0; row < (cells[0]?.length ?? 0); row++, position++) {
-          if (gone?.has(position) || page.push(digestOf(cells.map((column) => column[row]))) < pageRows) continue;
-          yield page;
-          page = [];
-        }
-    }
-    yield page;
-  }
-
-  /** The key comes first. A value without a column is in `kafka_unfit`. */
-  async #columnsOf(sample: RecordToCompare | undefined): Promise<Column[]> {
-    const [decoded] = await this.#decode(sample === undefined ? [] : [sample]);
-    const names = new Set(Array.from(decoded?.fields?.keys() ?? [], (name) => name.toLowerCase()));
-    const isCompared = (column: Column): boolean =>
-      isSupportedColumn(column) && !isKafkaMetadataColumn(column) && names.has(column.name.toLowerCase());
-    return [keyColumn, unfitColumn, ...currentSchema(this.#metadata).fields.filter(isCompared)];
-  }
-
-  async #decode(records: readonly RecordToCompare[]): Promise<DecodedRecord[]> {
-    const decoded: DecodedRecord[] = [];
-    for (const { key, value, headers } of records) {
-      const view = { headers } as RawRecord["headers"];
-      const raw = {
-        offset: 0,
-        timestamp: 0,
-        timestampType: "create",
-        leaderEpoch: 0,
-        key,
-        value,
-        headers: view,
-      } as const;
-      await this.#decoder.prepare(raw);
-      decoded.push(this.#decoder.decode(0, raw));
-    }
-    return decoded;
-  }
-}
-
-function digestOf([key, ...values]: readonly (Cell | undefined)[]): RowDigest {
-  return [String(key), hash("sha1", JSON.stringify(values.map(textOf)), "base64")];
+  yield { columns, rows };
 }

@@ -6,18 +6,11 @@ import type { Kafka } from "@samsa/client";
 import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
 import { canAcknowledge, ownedBy, type ProblemSource } from "@samsa/health/problems";
 import { LakeError } from "../lake-error.ts";
-import { ComparedRows } from "../latest/compared-rows.ts";
+import { type ComparedPage, type ComparedState, comparedStateOf, readComparedRows } from "../latest/compared-rows.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
-import {
-  committedOffsetsOf,
-  keepsOnlyLatestRows,
-  type TableSourceTopic,
-  topicOfTable,
-} from "../table/table-metadata.ts";
+import { type TableSourceTopic, topicOfTable } from "../table/table-metadata.ts";
 import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
-import { valueReaderForTable } from "../values/registry-use.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import { parseDeclaredTypes } from "./declared-types.ts";
 import type { CatalogPermissions } from "./permissions.ts";
 import { buildTableState, errorToTableProblem, type TableProblem, type TableState } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
@@ -191,21 +184,14 @@ export class TableService {
     return this.load(name);
   }
 
-  /** Like `loadForReader`. Returns the offsets before which the table has all records, by partition. */
-  async comparedState(name: string): Promise<{ readonly isLatest: boolean; readonly offsets: [number, number][] }> {
-    const { metadata } = await this.loadForReader(name);
-    return { isLatest: keepsOnlyLatestRows(metadata), offsets: [...committedOffsetsOf(metadata)] };
+  /** Commits first, like `loadForReader`. */
+  async comparedState(name: string): Promise<ComparedState> {
+    return comparedStateOf((await this.loadForReader(name)).metadata);
   }
 
-  async comparedRows(name: string): Promise<ComparedRows> {
-    const { table, writer } = this.#find(name);
-    const { metadata } = writer.versions.last ?? (await this.load(name));
-    const values = valueReaderForTable(name, metadata, this.#options.values);
-    return new ComparedRows(metadata, {
-      topic: table.topic,
-      values,
-      listed: parseDeclaredTypes(table.listedColumns ?? ""),
-    });
+  async *comparedRows(name: string): AsyncGenerator<ComparedPage, void> {
+    const { versions } = this.#find(name).writer;
+    yield* readComparedRows((versions.last ?? (await this.load(name))).metadata, versions.warehouse);
   }
 
   /** Returns the table as it is. */

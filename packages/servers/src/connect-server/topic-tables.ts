@@ -1,42 +1,55 @@
 /** Reads Iceberg tables for verifications, through the tables server of the same node. */
 
-import type { RecordBytes, TopicTableOpener } from "@samsa/connect";
+import type { ComparedTable, CopiedColumn, StoredRow, TopicTableOpener } from "@samsa/connect";
 import type { World } from "@samsa/env";
-import type { RowDigest } from "@samsa/lake";
+import type { ComparedPage, ComparedState } from "@samsa/lake";
 import { isPlainObject, parseExactJson, printUnquotedJson } from "@samsa/values";
 import type { SiblingServer } from "../server-setup/setup.ts";
-import type { ComparisonRequest, RecordAsJson } from "../tables-server/compared-tables.ts";
+import type { ComparisonRequest } from "../tables-server/compared-tables.ts";
 
-/** Well below the server's limit for a body. */
-const requestBytesMax = 4 * 1024 * 1024;
 const responseBytesMax = 64 * 1024 * 1024;
 const timeoutMs = 60_000;
 
-type Page = { readonly rows: readonly RowDigest[]; readonly cursor?: string };
-type State = { readonly isLatest: boolean; readonly offsets: readonly [number, number][] };
+type Page = ComparedPage & { readonly cursor?: string };
+type Column = ComparedPage["columns"][number];
 
-const textOf = (bytes: Buffer | null): string | null => bytes?.toString("base64") ?? null;
-const rowsOf = ({ rows }: Page) => rows.map(([name, content]) => ({ name, content }));
-
-const toJson = ({ key, value, headerList }: RecordBytes): RecordAsJson => [
-  textOf(key),
-  textOf(value),
-  headerList.map((header) => [header.key, textOf(header.value)]),
+const categoriesByType: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^(?:int|long|float|double|decimal)/, ["number"]],
+  [/^(?:date|timestamp)/, ["date"]],
+  [/^boolean/, ["boolean"]],
 ];
 
-function* inChunks(records: readonly RecordBytes[]): Generator<readonly RecordBytes[]> {
-  let [start, bytes] = [0, 0];
-  for (const [at, { key, value, headerList }] of records.entries()) {
-    for (const part of [key, value, ...headerList.map((header) => header.value)]) bytes += part?.length ?? 0;
-    if (bytes < requestBytesMax && at < records.length - 1) continue;
-    yield records.slice(start, at + 1);
-    [start, bytes] = [at + 1, 0];
-  }
+const describe = ({ type }: Column): CopiedColumn =>
+  typeof type === "string"
+    ? { type, categories: categoriesByType.find(([types]) => types.test(type))?.[1] }
+    : { type: type.type, categories: undefined };
+
+/** Engines ignore the case of names. */
+const counterpartsOf = (table: ComparedTable, columns: readonly Column[]): (Column | undefined)[] =>
+  table.columns.map(({ name, alias }) =>
+    [name, alias].flatMap((wanted) => columns.filter((each) => each.name.toLowerCase() === wanted.toLowerCase())).at(0),
+  );
+
+/** The source can have bytes in another notation than base64. */
+function withBytes(text: string | null, type: Column["type"] | undefined): unknown {
+  if (text === null) return null;
+  if (typeof type === "object" && type.type === "list" && type.element === "binary")
+    return (JSON.parse(text) as (string | null)[]).map((item) => withBytes(item, "binary"));
+  return type === "binary" ? Buffer.from(text, "base64") : text;
 }
 
-/** A key that is not JSON stays in base64. */
-function keyValuesOf(name: string): string[] {
-  if (!name.startsWith("{")) return [name];
+function rowsOf({ columns, rows }: Page, table: ComparedTable): StoredRow[] {
+  const positions = counterpartsOf(table, columns).map((column) => (column ? columns.indexOf(column) : -1));
+  return rows.map((texts) => ({
+    values: positions.map((at) => withBytes(texts[at] ?? null, columns[at]?.type)),
+    keyTexts: keyValuesOf(texts.at(-2) ?? ""),
+    isUnfit: texts.at(-1) !== null,
+  }));
+}
+
+/** Returns undefined for a key that is not JSON. */
+function keyValuesOf(name: string): string[] | undefined {
+  if (!name.startsWith("{")) return undefined;
   const key = parseExactJson(name);
   const fields = isPlainObject(key) && "schema" in key && isPlainObject(key.payload) ? key.payload : key;
   return Object.values(fields as object).map((value) => printUnquotedJson(value));
@@ -60,26 +73,23 @@ export function createTopicTableOpener(server: SiblingServer, { http }: Pick<Wor
         throw new Error(`The tables server responds: ${response.body.toString("utf8", 0, 500)}`);
       return JSON.parse(response.body.toString()) as Response;
     };
+    const state = (): Promise<ComparedState> => request("state", {});
     return {
-      offsets: async () => new Map((await request<State>("state", {})).offsets),
-      async open(first) {
-        if (!(await request<State>("state", {})).isLatest) return "It has each change, not the latest rows.";
-        const sample = first && toJson(first);
+      offsets: async () => new Map((await state()).offsets),
+      async open(table) {
+        const { isLatest, hasRowColumns } = await state();
+        if (!isLatest) return "It has each change, not the latest rows.";
+        if (!hasRowColumns) return "An earlier release has created it with the columns of the envelope.";
         return {
-          async expected(records) {
-            const pages: Page[] = [];
-            for (const chunk of inChunks(records))
-              pages.push(await request("expected", { sample, records: chunk.map(toJson) }));
-            return pages.flatMap(rowsOf);
-          },
+          form: "column",
+          columns: async () => counterpartsOf(table, (await state()).columns).map((each) => each && describe(each)),
           async *stored() {
             let page: Page | undefined;
             do {
-              page = await request<Page>("stored", { sample, cursor: page?.cursor });
-              yield rowsOf(page);
+              page = await request<Page>("stored", { cursor: page?.cursor });
+              yield rowsOf(page, table);
             } while (page.cursor !== undefined);
           },
-          keyOf: keyValuesOf,
         };
       },
     };

@@ -60,7 +60,10 @@ async function verify(args: readonly string[], exitCode = 0): Promise<string[]> 
   assert(results.length > 0);
   return results.flatMap(({ table, copy, state, reason, differences = [] }) => {
     const details = reason ?? differences.map(({ kind, key }) => `${kind} ${key}`).join(", ");
-    return state === "equal" ? [] : `${table} ${copy} ${state}: ${details}`;
+    // MongoDB stores only milliseconds.
+    const isCut =
+      state === "not compared" && /^The copy has only the milliseconds of t, u\..*Nothing else/.test(details);
+    return state === "equal" || isCut ? [] : `${table} ${copy} ${state}: ${details}`;
   });
 }
 
@@ -276,7 +279,7 @@ test("--repair sends what the binlog lacks, and cures documents and keys of seve
   await inMysql("SET sql_log_bin = 0; UPDATE crm.people SET n = 77 WHERE id = 1; DELETE FROM crm.people WHERE id = 2");
   assert.match(
     await samsa(["connect", "verify", "crm"], 1),
-    /crm.people in crm-redis: 1 changed row: 1\ncrm.people in crm-redis: 1 extra row: 2\nTo repair them/,
+    /crm.people in crm-redis: 1 changed row: 1\ncrm.people in crm-redis: 1 extra row: 2\n.*Values differ in: n\nTo repair them/,
   );
   assert.deepEqual(await verify(["crm", "--repair"]), ["crm.people crm-postgresql repaired: changed 1, extra 2"]);
   await collection("copy", "carts").insertOne({ _id: 999 });

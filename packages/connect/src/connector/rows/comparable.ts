@@ -1,6 +1,13 @@
 /** What sources and targets provide for a verification. It is not public. */
 import { type SourceConnector, type SourceDefinition, source } from "../connector.ts";
-import type { ConnectorContext, Schema, SettingDefinitions, SourceContext, SourceRecord } from "../index.ts";
+import type {
+  ConnectorContext,
+  Schema,
+  SchemaField,
+  SettingDefinitions,
+  SourceContext,
+  SourceRecord,
+} from "../index.ts";
 import type { SourceTable } from "./source-table.ts";
 
 export type OffsetReader = SourceContext<SettingDefinitions>["offsetOf"];
@@ -8,6 +15,12 @@ export type OffsetReader = SourceContext<SettingDefinitions>["offsetOf"];
 export interface TableRows {
   /** Undefined if the table has no key. */
   readonly keySchema: Schema | undefined;
+  /** Of a row. */
+  readonly fields: readonly SchemaField[];
+  /** As in `source.columns`. */
+  readonly columnTypes: string | undefined;
+  /** A sentence for each column that the records lack, or whose values `read` has changed. */
+  readonly losses?: ReadonlySet<string>;
   /** As the `source` of its envelopes names it. */
   readonly source: SourceTable | undefined;
   /** Yields the current rows as the records of a snapshot. */
@@ -32,14 +45,20 @@ export interface ComparableSource<Definitions extends SettingDefinitions = Setti
   openTables(context: ConnectorContext<Definitions>): Promise<DatabaseTables>;
 }
 
-/** A row as its target has it, or should have it. */
-export interface TargetRow {
-  /** Identifies the row in its target. */
-  readonly name: string;
-  /** Equal rows have equal texts. */
-  readonly content: string;
+/** A row as a reader of the copy gets it. */
+export interface StoredRow {
+  /** In the order of the source's columns. */
+  readonly values: readonly unknown[];
+  /** For a copy with `names`. */
+  readonly name?: string;
+  /** The values of the key, if the copy has them apart from the columns. */
+  readonly key?: readonly unknown[];
+  /** The key in the copy's own notation. */
+  readonly keyTexts?: readonly string[] | undefined;
+  /** It has a value outside its columns. */
+  readonly isUnfit?: boolean;
   /** It has a name like the table's rows, but may belong to another program. So it is never an extra row. */
-  readonly mayBeForeign?: boolean;
+  readonly mayBeForeign?: boolean | undefined;
 }
 
 /** A record as a topic has it. */
@@ -49,51 +68,75 @@ export interface RecordBytes {
   readonly headerList: readonly { readonly key: string; readonly value: Buffer | null }[];
 }
 
-export interface TargetTableRows<Input> {
-  /** Reads the target's columns. Called before each pass over both sides. */
-  refresh?(): Promise<void>;
+/** `column`: any value can be a text. `document`: values have JSON's types. `hash`: a document's values as texts. */
+export type ValueForm = "column" | "document" | "hash";
+
+export interface CopiedColumn {
+  readonly type: string;
+  /** What it is meant for: `number`, `date`, or the kinds of other types. Undefined if only its values can show that. */
+  readonly categories: readonly string[] | undefined;
+}
+
+export interface CopiedRows {
+  readonly form: ValueForm;
+  /** Its timestamps have only milliseconds. */
+  readonly cutsTimes?: boolean;
   /** `stored` can yield a row twice. */
   readonly mayRepeatRows?: boolean;
-  /** Returns a row for each input, in the same order. Only the name of a deletion counts. */
-  expected(inputs: readonly Input[]): Promise<readonly TargetRow[]> | readonly TargetRow[];
+  /** For a copy that stores a row under the text of its key. */
+  readonly names?: { of(keyText: string): string; keyOf(name: string): readonly string[] };
+  /** Returns the counterparts of the source's columns, none for documents, or undefined if the table is missing. */
+  columns?(): Promise<readonly (CopiedColumn | undefined)[] | undefined>;
+  /** Returns the values of a source's row in another notation, which loses nothing. */
+  rewriteSource?(values: readonly unknown[]): readonly unknown[];
   /** Yields all rows, in any order. */
-  stored(): AsyncIterable<readonly TargetRow[]>;
-  /** Returns the values of the key of a stored row, as texts. */
-  keyOf(name: string): readonly string[];
+  stored(): AsyncIterable<readonly StoredRow[]>;
+}
+
+export interface ComparedColumn {
+  readonly name: string;
+  /** Its name in Avro and Protobuf. */
+  readonly alias: string;
+  readonly schema: Schema;
+  readonly sqlType: string | undefined;
 }
 
 export interface ComparedTable {
   readonly topic: string;
   readonly source: SourceTable | undefined;
-  readonly key: readonly string[];
+  readonly key: readonly ComparedColumn[];
   /** Other columns of the target are not compared. */
-  readonly columns: readonly string[];
+  readonly columns: readonly ComparedColumn[];
+  /** The same object for all tables of a verification. */
+  readonly verification: { readonly topics: readonly string[] };
 }
 
-/** `Change` is what a record means for a row. */
-export interface SinkTarget<Change = never> extends AsyncDisposable {
+export interface SinkTarget extends AsyncDisposable {
   /** Such as the name of a table, or the pattern of keys. */
   nameOf(table: Pick<ComparedTable, "topic" | "source">): string;
   /** Rejects if the target cannot be reached or written. */
   check?(): Promise<unknown>;
   /** Whether rows without a key can be compared. */
   readonly comparesKeylessRows?: boolean;
-  open(table: ComparedTable): Promise<TargetTableRows<Change>> | TargetTableRows<Change>;
+  open(table: ComparedTable): CopiedRows;
 }
 
-export interface ComparableSink<Definitions extends SettingDefinitions = SettingDefinitions, Change = never> {
-  openTarget(context: ConnectorContext<Definitions>): Promise<SinkTarget<Change>> | SinkTarget<Change>;
+export interface ComparableSink<Definitions extends SettingDefinitions = SettingDefinitions> {
+  openTarget(context: ConnectorContext<Definitions>): Promise<SinkTarget> | SinkTarget;
 }
 
 /** The Iceberg table of a topic. */
 export interface TopicTable {
   /** Returns the offsets before which the table has all records, by their partitions. */
   offsets(): Promise<ReadonlyMap<number, number>>;
-  /** `sample`: a row of the source, unless it is empty. Returns why the table cannot be compared, if it cannot. */
-  open(sample: RecordBytes | undefined): Promise<TargetTableRows<RecordBytes> | string>;
+  /** Returns why the table cannot be compared, if it cannot. */
+  open(table: ComparedTable): Promise<CopiedRows | string>;
 }
 
 export type TopicTableOpener = (name: string) => TopicTable;
+
+export const rowFieldsOf = (envelope: Schema): readonly SchemaField[] =>
+  envelope.fields?.find(({ field }) => field === "after")?.fields ?? [];
 
 export function databaseSource<const Definitions extends SettingDefinitions>(
   definition: SourceDefinition<Definitions> & ComparableSource<Definitions>,

@@ -1,6 +1,12 @@
 /** Reads the tables of a MySQL or MariaDB source for a verification. */
 import type { ConnectorContext } from "../../connector/index.ts";
-import type { DatabaseTable, DatabaseTables, OffsetReader, TableRows } from "../../connector/rows/comparable.ts";
+import {
+  type DatabaseTable,
+  type DatabaseTables,
+  type OffsetReader,
+  rowFieldsOf,
+  type TableRows,
+} from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
@@ -25,15 +31,19 @@ export async function openMysqlTables(
   // An idle connection could expire, and one with an unfinished query cannot be used again.
   const connect = (): Promise<MysqlDatabase> =>
     MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
-  // The task reports the problems of these tables.
-  const createParts = () => createMysqlRecordParts(context, { flavor, version, raise: () => {} });
 
   async function open(table: CatalogTable): Promise<TableRows> {
+    const losses = new Set<string>();
+    const createParts = () =>
+      createMysqlRecordParts(context, { flavor, version, raise: ({ details }) => void losses.add(details.join(" ")) });
     await using catalog = await connect();
     const columns = await readCatalogColumns(catalog, table);
     const shape = buildMysqlTableMapping(table, columns, table.roles, createParts().shapeSettings);
     return {
       keySchema: shape.keySchema,
+      fields: rowFieldsOf(shape.envelope),
+      columnTypes: shape.columnTypes,
+      losses,
       source: undefined,
       async *read() {
         await using database = await connect();

@@ -1,38 +1,22 @@
 /** Reads the index of a table for a verification. */
-import { getOwnField } from "@samsa/values";
-import type { ComparedTable, TargetTableRows } from "../../connector/rows/comparable.ts";
-import type { RowChange } from "../../connector/rows/row-change.ts";
-import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
-import { documentContentOf, splitKeyText, unescapeKeyText } from "../row-names/compared-documents.ts";
+import type { ComparedTable, CopiedRows } from "../../connector/rows/comparable.ts";
+import { documentValuesOf, splitKeyText, unescapeKeyText } from "../row-names/compared-documents.ts";
 import { documentIdOfKey } from "./document-names.ts";
-import { toSearchableValue } from "./field-types.ts";
-import type { IndexMapping, OpenSearchApi } from "./search-api.ts";
+import type { OpenSearchApi } from "./search-api.ts";
 
-export function openComparedIndex(api: OpenSearchApi, index: string, table: ComparedTable): TargetTableRows<RowChange> {
-  let mapping: IndexMapping | undefined;
+export function openComparedIndex(api: OpenSearchApi, index: string, table: ComparedTable): CopiedRows {
+  const exists = async (): Promise<boolean> => (await api.mapping(index)) !== undefined;
   return {
-    async refresh() {
-      mapping = await api.mapping(index);
-    },
-    expected: (changes) =>
-      changes.map(({ key = new Map(), row = new Map() }) => {
-        const entries = Object.entries(rowToDocument(row).fields).map(([field, value]) => [
-          field,
-          toSearchableValue(value, row.get(field)?.type, getOwnField(mapping?.properties ?? {}, field), field),
-        ]);
-        return {
-          name: documentIdOfKey(formatRowKey(key)),
-          content: documentContentOf(Object.fromEntries(entries), table),
-        };
-      }),
+    form: "document",
+    names: { of: documentIdOfKey, keyOf: (name) => splitKeyText(name, table) },
+    columns: async () => ((await exists()) ? [] : undefined),
     async *stored() {
-      if (mapping === undefined) return;
+      if (!(await exists())) return;
       for await (const page of api.versions(index, { withSource: true }))
-        yield page.map(({ id, source }) => ({
+        yield page.map(({ id, source = {} }) => ({
           name: unescapeKeyText(id, table),
-          content: documentContentOf(source, table),
+          values: documentValuesOf(source, table),
         }));
     },
-    keyOf: (name) => splitKeyText(name, table),
   };
 }

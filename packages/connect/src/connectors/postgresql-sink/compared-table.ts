@@ -1,47 +1,109 @@
-/** Reads a table for a verification. PostgreSQL converts the source's values to the types of its columns, as in a write. */
+/** Reads a table for a verification, as the texts that any client gets. */
 import type { Sql } from "postgres";
-import type { ComparedTable, TargetRow, TargetTableRows } from "../../connector/rows/comparable.ts";
-import type { RowChange } from "../../connector/rows/row-change.ts";
+import type { Schema } from "../../connector/index.ts";
+import type { ComparedTable, CopiedRows, StoredRow } from "../../connector/rows/comparable.ts";
 import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
-import { rowsAsRecordset } from "./row-statements.ts";
-import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
-import { readTargetColumns, type TargetColumn } from "./target-columns.ts";
+import { bitsCodec, pointCodec } from "../postgresql/values/binary.ts";
+import type { ValueHandlingModes } from "../postgresql/values/codec.ts";
+import { arrayCodec, hstoreCodec } from "../postgresql/values/composed.ts";
+import { intervalCodec } from "../postgresql/values/times.ts";
+import { truncatePostgresIdentifier } from "./stored-names.ts";
+import { readTargetColumns } from "./target-columns.ts";
 
-const cursorRows = 2000;
-const textColumn = { name: "text", typeText: "text", length: undefined } as TargetColumn;
+const pageRowsMax = 2000;
+const pageCharactersMax = 4 * 1024 * 1024;
 
-export async function openComparedTable(
-  sql: Sql,
-  name: TableName,
-  table: ComparedTable,
-): Promise<TargetTableRows<RowChange>> {
-  const key = table.key.map(truncatePostgresIdentifier);
-  /** A repair can create the table and its columns, so each comparison reads them again. */
-  let existing = await readTargetColumns(sql, name);
-  const columnsOf = () => {
-    const all = [...new Set([...key, ...table.columns.map(truncatePostgresIdentifier)])];
-    return all.filter((each) => key.includes(each) || !existing.get(each)?.isGenerated);
+const categoriesByType: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^(?:int[248]|float[48]|numeric)$/, ["number"]],
+  [/^(?:text|varchar|bpchar)$/, ["string", "uuid", "bytes"]],
+  [/^(?:date|timestamp|timestamptz)$/, ["date"]],
+  [/^jsonb?$/, ["json", "list", "map", "struct"]],
+  // MySQL's booleans are numbers.
+  [/^bool$/, ["boolean", "number"]],
+];
+
+/** Parses the notations that only PostgreSQL has. `schema` is that of the source's column. */
+function parserOf(type: string, schema: Schema): (text: string) => unknown {
+  if (type.startsWith("_")) {
+    const items = schema.items ?? schema;
+    return arrayCodec({ schema, read: parserOf(items.items ? type : type.slice(1), items) }).read;
+  }
+  const isText = schema.type === "string";
+  switch (type) {
+    case "bool":
+      return (text) => (schema.type.startsWith("int") ? Number(text === "t") : String(text === "t"));
+    case "bytea":
+      return (text) => Buffer.from(text.slice(2), "hex");
+    case "money":
+      return (text) => text.replaceAll(/[$,]/g, "");
+    case "bit":
+    case "varbit":
+      return isText ? String : bitsCodec(schema.type === "boolean" ? 1 : 0, true).read;
+    case "point":
+      return isText ? String : pointCodec.read;
+    case "hstore":
+      return hstoreCodec({ "hstore.handling.mode": "json" } as ValueHandlingModes).read;
+    case "interval":
+      return intervalCodec({ "interval.handling.mode": isText ? "string" : "numeric" } as ValueHandlingModes).read;
+    default:
+      // The source has the text of an unknown type as bytes.
+      return schema.type === "bytes" && schema.name === undefined ? (text) => Buffer.from(text) : String;
+  }
+}
+
+/** `sql` must have one connection. The pages grow while their rows are small. */
+async function* readTexts(sql: Sql, query: string): AsyncGenerator<(string | null)[][]> {
+  try {
+    await sql.unsafe(`BEGIN READ ONLY; SET LOCAL lc_monetary = 'C'; DECLARE compared NO SCROLL CURSOR FOR ${query}`);
+    for (let count = 4; ; ) {
+      const rows = await sql.unsafe(`FETCH ${count} FROM compared`).values();
+      yield rows;
+      if (rows.length < count) return;
+      let characters = 1;
+      for (const row of rows) for (const text of row) characters += text?.length ?? 0;
+      count = Math.min(pageRowsMax, count * 4, Math.ceil((count * pageCharactersMax) / characters));
+    }
+  } finally {
+    await sql.unsafe("ROLLBACK");
+  }
+}
+
+export function openComparedTable(sql: Sql, name: TableName, table: ComparedTable): CopiedRows {
+  const findColumns = async () => {
+    const existing = await readTargetColumns(sql, name);
+    if (existing.size === 0) return undefined;
+    return table.columns.map(({ name, alias, schema }) => {
+      const stored = [name, alias].map(truncatePostgresIdentifier).find((each) => existing.has(each)) ?? "";
+      const column = existing.get(stored);
+      if (column === undefined) return undefined;
+      const categories = categoriesByType.find(([types]) => types.test(column.name))?.[1];
+      return {
+        quoted: quoteIdentifier(stored),
+        type: column.typeText,
+        categories,
+        parse: parserOf(column.name, schema),
+      };
+    });
   };
-  /** A missing column counts as null, because the sink adds it only with the first row that has it. */
-  const selection = (isStored: boolean): string => {
-    const valuesOf = (names: readonly string[]): string[] =>
-      names.map((each) => (isStored && !existing.has(each) ? "NULL::text" : `k.${quoteIdentifier(each)}`));
-    const identity = valuesOf(key.length > 0 ? key : columnsOf()).map((value) => `to_json(${value}) #>> '{}'`);
-    return `SELECT to_json(ARRAY[${identity}]::text[])::text AS name, md5(ROW(${valuesOf(columnsOf())})::text) AS content`;
-  };
+  const keyPositions = table.key.map((column) => table.columns.indexOf(column));
   return {
-    async refresh() {
-      existing = await readTargetColumns(sql, name);
-    },
-    async expected(changes) {
-      const rows = withTruncatedColumnNames(changes).map(({ row, key }) => row ?? key ?? new Map());
-      const { given, parameter } = rowsAsRecordset(columnsOf(), rows, (each) => existing.get(each) ?? textColumn);
-      return await sql.unsafe<TargetRow[]>(`${selection(false)} FROM ${given}`, [parameter]);
-    },
+    form: "column",
+    columns: findColumns,
     async *stored() {
-      if (existing.size === 0) return;
-      yield* sql.unsafe<TargetRow[]>(`${selection(true)} FROM ${quoteTableName(name)} k`).cursor(cursorRows);
+      const columns = await findColumns();
+      if (columns === undefined) return;
+      // A cast to text has another notation for some types, such as inet and char.
+      const texts = columns.map((each) =>
+        each ? `CASE WHEN num_nulls(${each.quoted}) = 0 THEN concat(${each.quoted}) END` : "NULL",
+      );
+      const keys = keyPositions.map((at) => `to_json(${columns[at]?.quoted ?? "NULL::text"}) #>> '{}'`);
+      for await (const rows of readTexts(sql, `SELECT ${[...texts, ...keys]} FROM ${quoteTableName(name)}`))
+        yield rows.map(
+          (row): StoredRow => ({
+            values: columns.map((column, at) => (typeof row[at] === "string" ? column?.parse(row[at]) : null)),
+            keyTexts: keys.length > 0 ? row.slice(columns.length).map(String) : undefined,
+          }),
+        );
     },
-    keyOf: (text) => (JSON.parse(text) as (string | null)[]).map(String),
   };
 }

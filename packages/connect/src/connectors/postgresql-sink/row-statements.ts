@@ -84,7 +84,7 @@ interface Recordset {
   readonly objects: readonly Readonly<Record<string, unknown>>[];
 }
 
-export function rowsAsRecordset(
+function rowsAsRecordset(
   names: readonly string[],
   rows: readonly Row[],
   columnOf: (name: string) => TargetColumn,

@@ -1,6 +1,12 @@
 /** Reads the tables of a PostgreSQL source for a verification. */
 import type { ConnectorContext } from "../../connector/index.ts";
-import type { DatabaseTable, DatabaseTables, OffsetReader } from "../../connector/rows/comparable.ts";
+import {
+  type DatabaseTable,
+  type DatabaseTables,
+  type OffsetReader,
+  rowFieldsOf,
+} from "../../connector/rows/comparable.ts";
+import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
@@ -15,6 +21,32 @@ import { Publication } from "./replication/publication.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
 
 const rowsMax = 1000;
+const walPollMs = 20;
+
+/**
+ * An asynchronous commit is visible before it is written, for up to three times `wal_writer_delay`. The insert position
+ * itself is no goal, because nothing may ever write up to it.
+ */
+async function readCommittedWalEnd(
+  database: PostgresDatabase,
+  { clock, signal }: Pick<ConnectorContext<typeof postgresSettingDefinitions>, "clock" | "signal">,
+): Promise<bigint> {
+  const lsnOf = async (position: string): Promise<bigint> => {
+    const [row] = await database.query<{ lsn: string }>(
+      `SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE ${position} END)::text AS lsn`,
+    );
+    return parseLsn(row?.lsn ?? "0/0");
+  };
+  const inserted = await lsnOf("pg_current_wal_insert_lsn()");
+  const [delay] = await database.query<{ ms: string }>(
+    "SELECT setting AS ms FROM pg_settings WHERE name = 'wal_writer_delay'",
+  );
+  for (let leftMs = 3 * Number(delay?.ms ?? 0); ; leftMs -= walPollMs) {
+    const written = await lsnOf("pg_current_wal_lsn()");
+    if (written >= inserted || leftMs <= 0) return written;
+    await sleepOrThrow(clock, walPollMs, signal);
+  }
+}
 
 export async function openPostgresTables(
   context: ConnectorContext<typeof postgresSettingDefinitions>,
@@ -29,10 +61,14 @@ export async function openPostgresTables(
   const raise = (): void => {};
   const settings = tableMappingSettingsOf(config, prefix, await readMoneyScale(address, name));
   const shapes = new CatalogTableMappings({ database, settings, raise });
-  const records = createPostgresRecordBuilder(context, { address, version, raise });
   const publication = await new Publication(database, config["publication.name"]).state();
 
-  async function* read(table: DiscoveredTable) {
+  async function* read(table: DiscoveredTable, losses: Set<string>) {
+    const records = createPostgresRecordBuilder(context, {
+      address,
+      version,
+      raise: ({ details }) => void losses.add(details.join(" ")),
+    });
     await using transaction = await PostgresDatabase.beginReading(address, name, context.clock);
     const snapshot = await TableSnapshot.begin(transaction);
     let hasEnded = false;
@@ -56,8 +92,23 @@ export async function openPostgresTables(
       name: formatTableName(table),
       topic: sanitizeTopicName(`${prefix}.${formatTableName(table)}`),
       async open() {
-        const { keySchema } = await shapes.ofCatalog(table, await listColumns(database, [table.id]));
-        return { keySchema, source: { schema: table.schema, table: table.table }, read: () => read(table) };
+        const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
+          table,
+          await listColumns(database, [table.id]),
+        );
+        const omitted = columns.filter(
+          ({ name, codec }) => !codec && settings.isIncluded(`${formatTableName(table)}.${name}`),
+        );
+        const losses = new Set(omitted.map(({ name }) => `The source leaves out the column ${name}.`));
+        const source = { schema: table.schema, table: table.table };
+        return {
+          keySchema,
+          fields: rowFieldsOf(envelope),
+          columnTypes,
+          losses,
+          source,
+          read: () => read(table, losses),
+        };
       },
     };
   });
@@ -67,10 +118,8 @@ export async function openPostgresTables(
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     async mark() {
-      const [end] = await database.query<{ lsn: string }>(
-        "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END)::text AS lsn",
-      );
-      return (offsetOf) => (positionIn(offsetOf)?.lsn ?? 0n) >= parseLsn(end?.lsn ?? "0/0");
+      const end = await readCommittedWalEnd(database, context);
+      return (offsetOf) => (positionIn(offsetOf)?.lsn ?? 0n) >= end;
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };

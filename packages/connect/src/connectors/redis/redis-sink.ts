@@ -76,8 +76,7 @@ export const redisSink = rowSink(
       const redis = await connect(context);
       return {
         nameOf: (table) => expandTableNameFormat(format, table),
-        open: (table) =>
-          openComparedKeys(redis, { keys: expandTableNameFormat(format, table), isHash: type === "hash" }, table),
+        open: (table) => openComparedKeys(redis, { sink: context.name, format, isHash: type === "hash" }, table),
         [Symbol.asyncDispose]: async () => redis.disconnect(),
       };
     },

@@ -12,8 +12,22 @@ export async function readRedisRow(redis: Redis, name: string, isHash: boolean):
   });
   if (reply === unreadableDocument || reply === forbiddenDocument) return reply;
   if (typeof reply !== "string") return reply === null || Object.keys(reply).length === 0 ? undefined : reply;
-  const row = parseIfJson(reply);
+  return parseRow(reply);
+}
+
+function parseRow(text: string): DocumentFields {
+  const row = parseIfJson(text);
   return isPlainObject(row) ? row : unreadableDocument;
+}
+
+/** MGET can be forbidden, and does not say why a key has no text. Such keys are read one by one. */
+export async function readRedisRows(
+  redis: Redis,
+  names: readonly string[],
+  isHash: boolean,
+): Promise<(DocumentFields | undefined)[]> {
+  const texts = isHash || names.length === 0 ? [] : await redis.mget([...names]).catch(() => []);
+  return Promise.all(names.map((name, at) => (texts[at] ? parseRow(texts[at]) : readRedisRow(redis, name, isHash))));
 }
 
 /** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */

@@ -1,11 +1,11 @@
 /** What the verifications of targets share that store a row under the text of its key. */
-import { getOwnField, printJson } from "@samsa/values";
+import { getOwnField } from "@samsa/values";
 import type { ComparedTable } from "../../connector/rows/comparable.ts";
 import type { DocumentFields } from "./row-writes.ts";
 
 /** A missing field counts as null, because a new column without a default changes no stored document. */
-export const documentContentOf = (document: DocumentFields | undefined, { columns }: ComparedTable): string =>
-  printJson(columns.map((column) => getOwnField(document ?? {}, column) ?? null));
+export const documentValuesOf = (document: DocumentFields, { columns }: Pick<ComparedTable, "columns">): unknown[] =>
+  columns.map(({ name, alias }) => getOwnField(document, Object.hasOwn(document, name) ? name : alias));
 
 /** Returns the plain text of a key, which is escaped if another key has the same. */
 export function unescapeKeyText(text: string, { key }: ComparedTable): string {

@@ -1,13 +1,20 @@
 /** Comparisons of a table with a copy that is behind, differs, or changes meanwhile. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { RecordBytes } from "../../connector/rows/comparable.ts";
-import { compareTable, differencesMax, type TableAndCopy, withoutChangedRows } from "./compare-table.ts";
+import {
+  compareTable,
+  differencesMax,
+  type SourceRow,
+  type TableAndCopy,
+  withoutChangedRows,
+} from "./compare-table.ts";
+import { hashOf } from "./row-buckets.ts";
 
-const recordOf = ([key, value]: readonly [string, string]): RecordBytes => ({
-  key: Buffer.from(key),
-  value: Buffer.from(value),
-  headerList: [],
+const rowOf = ([name, value]: readonly [string, string]): SourceRow => ({
+  name,
+  hashes: [hashOf(value)],
+  record: { key: { value: name }, value: { value } },
+  size: value.length,
 });
 
 /** A change reaches the topic, and then the copy, only when the comparison waits for that. */
@@ -22,14 +29,10 @@ function openTable(rows: number) {
   const sides: TableAndCopy = {
     async *readSource() {
       hooks.beforeRead();
-      yield Array.from(source, recordOf);
+      yield Array.from(source, rowOf);
     },
-    copy: {
-      expected: (records) => records.map(({ key, value }) => ({ name: String(key), content: String(value) })),
-      async *stored() {
-        yield Array.from(copy, ([name, content]) => ({ name, content }));
-      },
-      keyOf: (name) => [name],
+    async *readCopy() {
+      yield Array.from(copy, rowOf);
     },
     async waitForCopy() {
       for (const [key, value] of topic.slice(applied)) copy.set(key, value);
@@ -41,7 +44,7 @@ function openTable(rows: number) {
       return end();
     },
     async *readTopic([from]) {
-      yield topic.slice(from?.offset).map(recordOf);
+      yield topic.slice(from?.offset).map(rowOf);
     },
   };
   const change = (key: string, value: string): void => {
@@ -62,23 +65,34 @@ test("a comparison names changed, missing and extra rows, and two rows that have
   assert.deepEqual(await differencesOf(sides), ["changed 5", "changed 6", "extra x", "missing 7"]);
 });
 
-test("a row that changes during each attempt is counted, and hides no real difference", async () => {
+test("a row that changes during each attempt is right if the copy follows it, and hides no real difference", async () => {
   const { sides, copy, change, hooks } = openTable(10);
   let version = 0;
   hooks.beforeRead = () => change("1", String(version++));
   copy.delete("2");
   const { differences, changing } = await compareTable(sides);
-  assert.deepEqual([differences.map(({ name }) => name), changing], [["2"], 1]);
+  assert.deepEqual([differences.map(({ name }) => name), changing], [["2"], 0]);
+});
+
+test("a row that changes during each attempt stays undecided if the copy keeps an old version", async () => {
+  const { sides, change, hooks } = openTable(1);
+  let version = 0;
+  hooks.beforeRead = () => change("0", String(version++));
+  sides.readCopy = async function* () {
+    yield [rowOf(["0", "0"])];
+  };
+  const { differences, changing } = await compareTable(sides);
+  assert.deepEqual([differences, changing], [[], 1]);
 });
 
 test("a repair leaves out a row that has changed since its comparison", async () => {
   const { sides, copy, change } = openTable(2);
   copy.clear();
-  const { differences, position } = await compareTable(sides);
+  const comparison = await compareTable(sides);
   change("0", "newer");
   await sides.waitForSource();
   assert.deepEqual(
-    (await withoutChangedRows(sides, differences, position)).map(({ name }) => name),
+    (await withoutChangedRows(sides, comparison)).map(({ name }) => name),
     ["1"],
   );
 });
@@ -92,9 +106,11 @@ test("a comparison with too many differences ends, and says that it is not compl
 
 test("a second row with the key of a source's row is extra, and has that row's record, so a repair deletes no right row", async () => {
   const { sides } = openTable(1);
-  sides.copy.stored = async function* () {
-    yield ["old", "other"].map((content) => ({ name: "0", content }));
+  sides.readCopy = async function* () {
+    yield ["old", "other"].map((content) => rowOf(["0", content]));
   };
   const { differences } = await compareTable(sides);
-  assert.deepEqual(differences, [{ kind: "extra", name: "0", record: recordOf(["0", "old"]) }]);
+  assert.deepEqual(differences, [
+    { kind: "extra", name: "0", source: rowOf(["0", "old"]), copy: rowOf(["0", "other"]) },
+  ]);
 });

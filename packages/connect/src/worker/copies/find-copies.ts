@@ -3,10 +3,9 @@ import {
   type ConnectorConfiguration,
   readConnectorConfiguration,
 } from "../../configuration/connector-configuration.ts";
-import type { SettingDefinitions } from "../../connector/index.ts";
-import type { ComparableSink, ComparedTable, RecordBytes, TargetTableRows } from "../../connector/rows/comparable.ts";
-import type { RowChange } from "../../connector/rows/row-change.ts";
+import type { ComparableSink, ComparedTable, CopiedRows, RecordBytes } from "../../connector/rows/comparable.ts";
 import { fetchGroupOffsets } from "../../connector/topics/group-offsets.ts";
+import { formatRowKey } from "../../connectors/row-changes/document.ts";
 import { sinkGroupId } from "../../tasks/sink-task.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { compileRegex } from "../../transforms/patterns.ts";
@@ -14,7 +13,9 @@ import type { WorkerContext } from "../connector-setup.ts";
 import { createRowDecoder } from "./record-bytes.ts";
 
 export interface OpenCopy extends AsyncDisposable {
-  readonly rows: TargetTableRows<RecordBytes>;
+  readonly rows: CopiedRows;
+  /** Returns the names of the records' rows, if the copy has `names`. */
+  readonly namesOf?: ((records: readonly RecordBytes[]) => Promise<(string | undefined)[]>) | undefined;
 }
 
 export interface Copy {
@@ -23,17 +24,21 @@ export interface Copy {
   readonly hide: (text: string) => string;
   /** Returns the offsets before which the copy has all records, by their partitions. */
   offsets(): Promise<ReadonlyMap<number, number>>;
-  /** `sample`: a row of the table, unless it is empty. Returns why the copy cannot be compared, if it cannot. */
-  open(table: ComparedTable, sample: RecordBytes | undefined): Promise<OpenCopy | string>;
+  /** Throws if it cannot catch up. */
+  requireRunning?(): void;
+  /** Returns why the copy cannot be compared, if it cannot. */
+  open(table: ComparedTable): Promise<OpenCopy | string>;
 }
 
 export interface SkippedCopy {
   readonly name: string;
   readonly reason: string;
+  readonly state?: "different";
 }
 
 export async function findCopies(
   setup: WorkerContext,
+  source: ConnectorConfiguration,
   topic: string,
   signal: AbortSignal,
 ): Promise<(Copy | SkippedCopy)[]> {
@@ -48,7 +53,7 @@ export async function findCopies(
     if (reason !== undefined) copies.push({ name, reason });
     else copies.push(sinkCopy(setup, { name, sink, topic, signal, isStarted: target === "STARTED" }));
   }
-  return [...copies, ...(await tableCopies(setup, topic))];
+  return [...copies, ...(await tableCopies(setup, topic, source.own["iceberg.tables"] === true))];
 }
 
 function reasonToSkip({ connector, framework, own }: ConnectorConfiguration): string | undefined {
@@ -74,13 +79,12 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
       const all = await fetchGroupOffsets(setup.kafka, sinkGroupId(name, sink.framework));
       return new Map(all.flatMap((each) => (each.topic === topic ? [[each.partition, each.offset]] : [])));
     },
-    async open(table, sample) {
+    requireRunning: () => requireNotFailed(setup, name),
+    async open(table) {
       if (sink.errors.length > 0) throw new Error("Its configuration has errors.");
       const context = createConnectorContext({ ...setup, configuration: sink, connectorName: name, signal });
       await using stack = new AsyncDisposableStack();
-      const target = stack.use(
-        await (sink.connector as unknown as ComparableSink<SettingDefinitions, RowChange>).openTarget(context),
-      );
+      const target = stack.use(await (sink.connector as unknown as ComparableSink).openTarget(context));
       if (table.key.length === 0 && !target.comparesKeylessRows) return "The table has no key.";
       const own = target.nameOf(table);
       const other = topicsOfTarget(setup, name).find(
@@ -88,17 +92,22 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
       );
       if (other !== undefined) return `The topic ${other} also writes to ${own}.`;
       const decode = createRowDecoder(sink, table);
-      // Converters can change the names of columns.
-      const [first] = await decode(sample === undefined ? [] : [sample]);
-      const key = [...(first?.key?.keys() ?? table.key)];
-      const rows = await target.open({ ...table, key, columns: [...(first?.row?.keys() ?? key)] });
+      const rows = target.open(table);
+      const { names } = rows;
       const owned = stack.move();
       return {
-        rows: { ...rows, expected: async (records) => rows.expected(await decode(records)) },
+        rows,
+        namesOf:
+          names && (async (records) => (await decode(records)).map(({ key }) => key && names.of(formatRowKey(key)))),
         [Symbol.asyncDispose]: () => owned.disposeAsync(),
       };
     },
   };
+}
+
+export function requireNotFailed({ storage: { statuses } }: WorkerContext, name: string): void {
+  const failed = [statuses.connector(name), ...statuses.tasks(name).values()].find((each) => each?.state === "FAILED");
+  if (failed !== undefined) throw new Error(`${name} has failed: ${failed.trace?.split("\n")[0]}`);
 }
 
 /** Those of the sink, and of others with the same target and names. A repair would delete their rows as extra ones. */
@@ -112,16 +121,20 @@ function topicsOfTarget({ storage: { configurations, statuses } }: WorkerContext
   return configurations.names.flatMap((name) => (targetOf(name) === targetOf(sink) ? statuses.topics(name) : []));
 }
 
-async function tableCopies({ kafka, openTopicTable }: WorkerContext, topic: string): Promise<(Copy | SkippedCopy)[]> {
+async function tableCopies(
+  { kafka, openTopicTable }: WorkerContext,
+  topic: string,
+  isExpected: boolean,
+): Promise<(Copy | SkippedCopy)[]> {
   const keys = ["samsa.table.name"];
   const [found] = await kafka.admin().configs.describe([{ type: "topic", name: topic }], { keys });
   const tableName = found?.error === undefined ? found?.configs[0]?.value : undefined;
-  if (!tableName) return [];
   const name = "tables";
+  if (!tableName) return isExpected ? [{ name, reason: "The table is missing.", state: "different" }] : [];
   const table = openTopicTable?.(tableName);
   if (table === undefined) return [{ name, reason: "The node of this worker runs no tables server." }];
-  const open: Copy["open"] = async ({ key }, sample) => {
-    const rows = key.length === 0 ? "The table has no key." : await table.open(sample);
+  const open: Copy["open"] = async (compared) => {
+    const rows = compared.key.length === 0 ? "The table has no key." : await table.open(compared);
     return typeof rows === "string" ? rows : { rows, [Symbol.asyncDispose]: async () => {} };
   };
   return [{ name, hide: String, offsets: table.offsets, open }];

@@ -1,4 +1,4 @@
-/** Takes the rows of a verification the way of all others: through the source's converters, and back through a sink's. */
+/** Encodes the keys and repairs of a verification with the source's converters, and decodes the records of its topic. */
 import { typesHeaderName } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { Schema, SourceRecord } from "../../connector/index.ts";

@@ -1,28 +1,39 @@
 /** Finds where two sets of rows differ, in any order and in constant memory. Rows are divided into buckets by their names. */
-import { crc32c } from "@samsa/protocol/records";
-import type { TargetRow } from "../../connector/rows/comparable.ts";
+
+export interface RowDigest {
+  readonly name: string;
+  /** One for each column. */
+  readonly hashes: readonly number[];
+}
 
 const bucketCount = 2 ** 18;
 
-/** A CRC is linear, so the differences of several rows could cancel each other without this step of MurmurHash3. */
-function hashOf(text: string): number {
-  let hash = crc32c(Buffer.from(text));
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+/** It is not linear, so the differences of several values or rows do not cancel each other. */
+function mix(hash: number, input: number): number {
+  const mixed = Math.imul(hash ^ input, 0x85ebca6b);
+  const spread = Math.imul(mixed ^ (mixed >>> 15), 0xc2b2ae35);
+  return spread ^ (spread >>> 16);
 }
 
-export const bucketOf = (name: string): number => hashOf(name) % bucketCount;
+/** A call of a native hash would take longer than this does for a usual value. */
+export function hashOf(text: string | null): number {
+  if (text === null) return 0;
+  let hash = mix(-1, text.length);
+  for (let at = 0; at < text.length; at++) hash = mix(hash, text.charCodeAt(at));
+  return hash;
+}
+
+export const bucketOf = (name: string): number => hashOf(name) & (bucketCount - 1);
 
 export class RowBuckets {
   /** The hashes of the source's rows minus those of the target's, modulo 2^32. */
   readonly #sums = new Uint32Array(bucketCount);
   readonly #rows = new Uint32Array(bucketCount);
 
-  add(rows: readonly TargetRow[], side: "source" | "target"): void {
-    for (const { name, content } of rows) {
+  add(rows: readonly RowDigest[], side: "source" | "target"): void {
+    for (const { name, hashes } of rows) {
       const bucket = bucketOf(name);
-      const hash = hashOf(`${name}\0${content}`);
+      const hash = hashes.reduce(mix, mix(hashOf(name), 1));
       this.#sums[bucket] = (this.#sums[bucket] ?? 0) + (side === "source" ? hash : -hash);
       this.#rows[bucket] = (this.#rows[bucket] ?? 0) + 1;
     }

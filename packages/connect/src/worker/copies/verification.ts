@@ -1,8 +1,12 @@
 /** One run of `samsa connect verify`: compares each table of a source with each of its copies, and repairs them on request. */
+
+import type { CopyResult } from "@samsa/health/verification";
+import { printJson } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { messageWithCauses } from "../../connect-error.ts";
-import type { Schema } from "../../connector/index.ts";
+import type { Schema, SourceRecord } from "../../connector/index.ts";
 import type {
+  ComparedTable,
   DatabaseTable,
   DatabaseTables,
   OffsetReader,
@@ -14,27 +18,81 @@ import { noteKeys } from "../../storage/notes.ts";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import type { WorkerContext } from "../connector-setup.ts";
 import { requestSnapshot } from "../request-snapshot.ts";
-import { compareTable, type TableAndCopy, type TableComparison, withoutChangedRows } from "./compare-table.ts";
-import { type Copy, findCopies, type SkippedCopy } from "./find-copies.ts";
-import { createRecordEncoder, type RecordEncoder, tombstoneOf } from "./record-bytes.ts";
-import type { CopyResult } from "./verification-report.ts";
+import {
+  compareTable,
+  type RowDifference,
+  type SourceRow,
+  type TableAndCopy,
+  type TableComparison,
+  withoutChangedRows,
+} from "./compare-table.ts";
+import { comparedColumnsOf, findSchemaDifferences } from "./compared-columns.ts";
+import { type Copy, findCopies, type OpenCopy, requireNotFailed, type SkippedCopy } from "./find-copies.ts";
+import { createRecordEncoder, createRowDecoder, type RecordEncoder, tombstoneOf } from "./record-bytes.ts";
+import { RowDigests } from "./row-digests.ts";
 
 const pollMs = 100;
 /** A source or copy that is behind may stand still for so long. A table commits once a minute. */
 const standstillMsMax = 90_000;
 const repairRoundsMax = 100;
+/** A migration just before the start of a verification may take so long to reach the copies. */
+const migrationMsMax = 15_000;
 
 export interface VerificationOptions {
   readonly setup: WorkerContext;
   readonly name: string;
   readonly source: ConnectorConfiguration;
   readonly database: DatabaseTables;
+  readonly topics: readonly string[];
+  readonly startedMs: number;
   readonly repairs: boolean;
   readonly signal: AbortSignal;
   readonly progress: { activity: string; rows: number };
 }
 
 type Outcome = Omit<CopyResult, "table" | "topic" | "copy">;
+
+interface Sides extends TableAndCopy {
+  readonly rows: TableRows;
+  readonly table: ComparedTable;
+  readonly digests: RowDigests;
+  digest(records: readonly SourceRecord[]): Promise<SourceRow[]>;
+  compareSchemas(): Promise<string[]>;
+}
+
+type Comparison = TableComparison & { readonly schema: readonly string[] };
+
+const differs = ({ differences, schema }: Comparison): boolean => differences.length + schema.length > 0;
+
+const keyTextsOf = ({ digests }: Sides, { name, copy }: RowDifference): readonly string[] =>
+  copy?.keyTexts ?? digests.keyTextsOf(name);
+
+function detailsOf(sides: Sides, { rows, differences, isComplete, changing, schema }: Comparison): Partial<Outcome> {
+  const changed = differences.filter(({ kind }) => kind === "changed");
+  const columns = [...sides.table.columns.map(({ name }) => name), "kafka_unfit"].filter((_, at) =>
+    changed.some(({ source, copy }) => source?.hashes[at] !== copy?.hashes[at]),
+  );
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  return {
+    ...{ rows, changing, has_more: !isComplete },
+    differences: differences
+      .toSorted((a, b) => compare(a.name, b.name))
+      .map((each) => ({ kind: each.kind, key: keyTextsOf(sides, each) })),
+    ...(columns.length > 0 && { columns }),
+    ...(schema.length > 0 && { schema_differences: schema }),
+  };
+}
+
+/** Returns why a comparison without differences does not prove that the copy is equal. */
+function doubtsOf({ rows, digests }: Sides, { changing, isComplete }: Comparison): string[] {
+  const doubts = [...(rows.losses ?? [])];
+  if (digests.cutColumns.size > 0)
+    doubts.push(
+      `The copy has only the milliseconds of ${[...digests.cutColumns].join(", ")}. The sink's time.handling.mode=string keeps all digits.`,
+    );
+  if (changing > 0 || !isComplete) return [...doubts, "Try again when the table has fewer writes."];
+  return doubts.length > 0 ? [...doubts, "Nothing else differs."] : [];
+}
 
 export async function verifyTable(options: VerificationOptions, table: DatabaseTable): Promise<CopyResult[]> {
   const { setup, source, signal } = options;
@@ -47,14 +105,14 @@ export async function verifyTable(options: VerificationOptions, table: DatabaseT
   if (source.framework.transforms.length > 0)
     return [resultOf("", { state: "skipped", reason: "The source transforms the rows." })];
   const verifyCopy = async (copy: Copy | SkippedCopy): Promise<CopyResult> => {
-    if ("reason" in copy) return resultOf(copy.name, { state: "skipped", reason: copy.reason });
+    if ("reason" in copy) return resultOf(copy.name, { state: copy.state ?? "skipped", reason: copy.reason });
     const outcome = await new CopyVerification(options, table, copy).run().catch((error: unknown): Outcome => {
       signal.throwIfAborted();
       return { state: "failed", reason: source.hide(copy.hide(messageWithCauses(error))) };
     });
     return resultOf(copy.name, outcome);
   };
-  const copies = await findCopies(setup, table.topic, signal);
+  const copies = await findCopies(setup, source, table.topic, signal);
   const results: CopyResult[] = [];
   for (const copy of copies) results.push(await verifyCopy(copy));
   // A key that is extra in one copy can be that of a right row in another, such as 7.0 and 7.00.
@@ -62,7 +120,7 @@ export async function verifyTable(options: VerificationOptions, table: DatabaseT
   for (const [at, copy] of copies.entries()) {
     if (!options.repairs || at >= deletedAt || results[at]?.state === "failed") continue;
     const again = await verifyCopy(copy);
-    if (again.state !== "equal") results[at] = again;
+    if (again.state !== "equal" && again.state !== "not compared") results[at] = again;
   }
   return results.length > 0 ? results : [resultOf("", { state: "skipped", reason: "No sink or table has its topic." })];
 }
@@ -83,72 +141,126 @@ class CopyVerification {
   }
 
   async run(): Promise<Outcome> {
-    const { setup, repairs, signal } = this.#options;
-    const { topic } = this.#table;
     await this.#waitForSnapshot();
     await this.#waitForCopy();
     const rows = await this.#table.open();
-    const key = rows.keySchema?.fields?.map(({ field }) => field) ?? [];
-    const opened = await this.#copy.open({ topic, source: rows.source, key, columns: key }, await this.#firstOf(rows));
+    const table = {
+      topic: this.#table.topic,
+      source: rows.source,
+      verification: this.#options,
+      ...comparedColumnsOf(rows),
+    };
+    const opened = await this.#copy.open(table);
     if (typeof opened === "string") return { state: "skipped", reason: opened };
     await using copy = opened;
-    const sides: TableAndCopy = {
-      copy: copy.rows,
-      readSource: () => this.#read(rows),
-      readTopic: (from) => readTopicFrom(setup.kafka, topic, from, signal),
+    const sides = this.#sidesOf(rows, table, copy);
+    const first = await this.#compare(sides);
+    if (differs(first) && printJson((await this.#table.open()).fields) !== printJson(rows.fields))
+      throw new Error("The table was altered meanwhile.");
+    if (differs(first) && !this.#options.repairs) return { state: "different", ...detailsOf(sides, first) };
+    const last = differs(first) ? await this.#repair(sides, first) : first;
+    if (differs(last)) {
+      const reason = "The repair has not removed these differences. Change the rows in the copy.";
+      return { state: "different", ...detailsOf(sides, last), reason };
+    }
+    const reason = doubtsOf(sides, last).join(" ");
+    if (last.changing > 0 || !last.isComplete) return { state: "not compared", ...detailsOf(sides, last), reason };
+    const state = differs(first) ? "repaired" : reason ? "not compared" : "equal";
+    return { state, ...detailsOf(sides, first), ...(reason && { reason }) };
+  }
+
+  get #followsDefinitions(): boolean {
+    return this.#options.source.own.profile === "copy";
+  }
+
+  #sidesOf(rows: TableRows, table: ComparedTable, { rows: copy, namesOf }: OpenCopy): Sides {
+    const { setup, source, progress, signal } = this.#options;
+    const digests = new RowDigests(table, copy, source.own["unavailable.value.placeholder"] as string | undefined);
+    const decode = createRowDecoder(source, table);
+    const digest: Sides["digest"] = async (records) => {
+      const refused = records.find((record) => record.refused !== undefined)?.refused;
+      if (refused !== undefined) throw new Error(refused);
+      const names = await namesOf?.(await this.#encode(records.map(({ key }) => ({ key, value: { value: null } }))));
+      return records.map((record, at) => digests.ofSource(record, names?.[at]));
+    };
+    return {
+      ...{ rows, table, digests, digest, mayRepeatRows: copy.mayRepeatRows },
+      compareSchemas: async () =>
+        copy.columns ? findSchemaDifferences(table.columns, await copy.columns(), this.#followsDefinitions) : [],
+      async *readSource() {
+        for await (const records of rows.read()) {
+          signal.throwIfAborted();
+          progress.rows += records.length;
+          yield await digest(records);
+        }
+      },
+      async *readCopy() {
+        for await (const page of copy.stored()) {
+          signal.throwIfAborted();
+          yield page.map((row) => digests.ofCopy(row));
+        }
+      },
+      async *readTopic(from) {
+        for await (const records of readTopicFrom(setup.kafka, table.topic, from, signal)) {
+          const names = await namesOf?.(records);
+          yield (await decode(records)).flatMap((change, at) => digests.ofChange(change, names?.[at]));
+        }
+      },
       waitForCopy: () => this.#waitForCopy(),
       waitForSource: () => this.#waitForSource(),
     };
-    const outcomeOf = (state: Outcome["state"], { rows, differences, isComplete, changing }: TableComparison) => ({
-      ...{ state, rows, changing, has_more: !isComplete },
-      differences: differences
-        .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }))
-        .map(({ kind, name }) => ({ kind, key: sides.copy.keyOf(name) })),
-    });
-    const first = await compareTable(sides);
-    if (first.differences.length === 0) return outcomeOf("equal", first);
-    if (!repairs) return outcomeOf("different", first);
-    const last = await this.#repair(sides, rows.keySchema, first);
-    if (last.differences.length === 0) return outcomeOf("repaired", first);
-    const reason = "The repair has not removed these differences. Change the rows in the copy.";
-    return { ...outcomeOf("different", last), reason };
+  }
+
+  async #compare(sides: Sides): Promise<Comparison> {
+    const { setup, startedMs, signal } = this.#options;
+    const { clock } = setup.world;
+    const mayFollow = (): boolean => this.#followsDefinitions && clock.monotonicMs() < startedMs + migrationMsMax;
+    while (mayFollow() && (await sides.compareSchemas()).length > 0) await sleepOrThrow(clock, 5 * pollMs, signal);
+    return { ...(await compareTable(sides)), schema: await sides.compareSchemas() };
   }
 
   /** Returns the comparison after the last repair. */
-  async #repair(sides: TableAndCopy, keySchema: Schema | undefined, first: TableComparison): Promise<TableComparison> {
+  async #repair(sides: Sides, first: Comparison): Promise<Comparison> {
+    const { keySchema } = sides.rows;
     const namesOf = ({ differences }: TableComparison): string =>
       String(differences.map(({ kind, name }) => kind + name).sort());
     const { connector } = this.#options.source;
     let last = first;
-    if (keySchema === undefined || (!first.isComplete && "checkSnapshotRequest" in connector)) {
+    if (
+      keySchema === undefined ||
+      ((!first.isComplete || first.schema.length > 0) && "checkSnapshotRequest" in connector)
+    ) {
       await this.#takeSnapshot(keySchema === undefined);
-      last = await compareTable(sides);
+      last = await this.#compare(sides);
     }
     for (let round = 0; keySchema && last.differences.length > 0 && round < repairRoundsMax; round++) {
       await this.#send(sides, keySchema, last);
       const before = namesOf(last);
-      last = await compareTable(sides);
+      last = await this.#compare(sides);
       if (namesOf(last) === before) break;
     }
     return last;
   }
 
   /** The source's task writes the rows between two of its transactions, except those that have changed by then. */
-  async #send(sides: TableAndCopy, keySchema: Schema, { differences, position }: TableComparison): Promise<void> {
+  async #send(sides: Sides, keySchema: Schema, comparison: Comparison): Promise<void> {
     const { setup, name: connector, progress } = this.#options;
     const { topic } = this.#table;
     progress.activity = `repairing ${this.#table.name} in ${this.#copy.name}`;
-    const repairs: { readonly name: string; readonly record: RecordBytes }[] = [];
-    for (const { name, record: row } of differences) {
-      const record = row ?? (await this.#deletionOf(sides, keySchema, name).catch(() => undefined));
-      if (record !== undefined) repairs.push({ name, record });
-    }
+    const repairs = new Map<RowDifference, readonly RecordBytes[]>();
+    for (const each of comparison.differences)
+      repairs.set(
+        each,
+        await (each.source
+          ? this.#encode([each.source.record])
+          : this.#deletionOf(sides, keySchema, each).catch(() => [])),
+      );
     const write = setup.sourceWriters.get(connector);
     if (write === undefined) throw new Error(`The source ${connector} no longer runs on this worker.`);
     await write(async (send) => {
-      const current = await withoutChangedRows(sides, repairs, position);
+      const current = (await withoutChangedRows(sides, comparison)).flatMap((each) => repairs.get(each) ?? []);
       await send(
-        current.map(({ record: { key, value, headerList } }) => ({
+        current.map(({ key, value, headerList }) => ({
           topic,
           record: { key, value, headers: headerList },
         })),
@@ -156,10 +268,10 @@ class CopyVerification {
     });
   }
 
-  /** Returns undefined unless the key that is made from the row's name leads to that name again. */
-  async #deletionOf({ copy }: TableAndCopy, keySchema: Schema, name: string): Promise<RecordBytes | undefined> {
-    const records = await this.#encode([tombstoneOf(keySchema, copy.keyOf(name))]);
-    return (await copy.expected(records))[0]?.name === name ? records[0] : undefined;
+  /** Returns no record unless the key that is made from the row's texts leads to its name again. */
+  async #deletionOf(sides: Sides, keySchema: Schema, row: RowDifference): Promise<RecordBytes[]> {
+    const records = [tombstoneOf(keySchema, keyTextsOf(sides, row))];
+    return (await sides.digest(records))[0]?.name === row.name ? this.#encode(records) : [];
   }
 
   async #takeSnapshot(truncate: boolean): Promise<void> {
@@ -169,21 +281,6 @@ class CopyVerification {
     await requestSnapshot(setup, connector, { table: this.#table.name, truncate });
     await setup.storage.ofSources.caughtUp();
     await this.#waitForSnapshot();
-  }
-
-  async #firstOf(rows: TableRows): Promise<RecordBytes | undefined> {
-    for await (const records of rows.read())
-      if (records.length > 0) return (await this.#encode(records.slice(0, 1)))[0];
-    return undefined;
-  }
-
-  async *#read(rows: TableRows): AsyncGenerator<readonly RecordBytes[]> {
-    const { progress, signal } = this.#options;
-    for await (const records of rows.read()) {
-      signal.throwIfAborted();
-      progress.rows += records.length;
-      yield await this.#encode(records);
-    }
   }
 
   #waitForSnapshot(): Promise<void> {
@@ -210,6 +307,7 @@ class CopyVerification {
     const { setup, name, signal } = this.#options;
     return this.#wait(subject, async () => {
       if (isReached()) return undefined;
+      requireNotFailed(setup, name);
       if (!setup.sourceWriters.has(name)) return "failed";
       const offsets = setup.storage.offsets.of(name).map(({ offset }) => offset);
       return JSON.stringify([offsets, await fetchStableEnds(setup.kafka, setup.storage.ofSources.topic, signal)]);
@@ -222,7 +320,9 @@ class CopyVerification {
     await this.#wait(`the copy ${this.#copy.name}`, async () => {
       const offsets = await this.#copy.offsets();
       const isReached = ends.every(({ partition, offset }) => (offsets.get(partition) ?? 0) >= offset);
-      return isReached ? undefined : String([...offsets]);
+      if (isReached) return undefined;
+      this.#copy.requireRunning?.();
+      return String([...offsets]);
     });
     return ends;
   }

@@ -1,5 +1,6 @@
 /** The verifications of a worker, one for each source. Clients poll them, because they can take hours. */
 import type { Timer } from "@samsa/env";
+import type { CopyResult, VerificationReport } from "@samsa/health/verification";
 import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../../connect-error.ts";
 import type { ComparableSource, DatabaseTables } from "../../connector/rows/comparable.ts";
@@ -8,7 +9,6 @@ import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
 import type { WorkerContext } from "../connector-setup.ts";
 import { type VerificationOptions, verifyTable } from "./verification.ts";
-import type { CopyResult, VerificationReport } from "./verification-report.ts";
 
 /** A verification ends, and its result is dropped, if nobody asks for it for so long. */
 const unpolledMsMax = 60_000;
@@ -53,7 +53,18 @@ export class Verifications {
     const report: Running["report"] = { id, is_done: false, activity: "starting", rows: 0, results: [] };
     this.#running.set(name, { report, topics, stop });
     const { repairs } = request;
-    const options = { setup: this.#setup, name, source, database, repairs, signal: stop.signal, progress: report };
+    const startedMs = this.#setup.world.clock.monotonicMs();
+    const options = {
+      setup: this.#setup,
+      name,
+      source,
+      database,
+      topics,
+      startedMs,
+      repairs,
+      signal: stop.signal,
+      progress: report,
+    };
     const owned = stack.move();
     const run = async (): Promise<void> => {
       await using _ = owned;

@@ -63,13 +63,15 @@ const topicsCollection = "samsa_connect_topics";
 const connect = ({ config, signal }: ConnectorContext<typeof definitions>): Promise<MongoConnection> =>
   connectToMongo(config.url, { ca: config["ssl.truststore.certificates"] }, signal);
 
+const writesDates = (config: Context["config"]): boolean => config["time.handling.mode"].toLowerCase() === "date";
+
 const createDocumentConverter = (
   { driver }: MongoConnection,
   config: Context["config"],
   report: (problem: Problem) => void,
 ): RowToDocumentConverter =>
   new RowToDocumentConverter(driver, {
-    writesDates: config["time.handling.mode"].toLowerCase() === "date",
+    writesDates: writesDates(config),
     isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
     report,
   });
@@ -98,14 +100,15 @@ export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
       const connection = await connect(context);
       const { driver, client } = connection;
       const nameOf: SinkTarget["nameOf"] = (table) => expandTableNameFormat(config["collection.format"], table);
-      // The task reports the problems of these rows.
-      const documents = createDocumentConverter(connection, config, () => {});
       return {
         nameOf,
         open: (table) =>
           openComparedCollection(
             driver,
-            { collection: client.db(databaseOfMongoUrl(config.url)).collection(nameOf(table)), documents },
+            {
+              collection: client.db(databaseOfMongoUrl(config.url)).collection(nameOf(table)),
+              writesDates: writesDates(config),
+            },
             table,
           ),
         [Symbol.asyncDispose]: async () => await connection[Symbol.asyncDispose](),

@@ -32,6 +32,8 @@ const jsonField = (field: string): SchemaField => ({
   version: 1,
 });
 
+export const documentRowFields: readonly SchemaField[] = [idField, jsonField("document")];
+
 const ownSourceFields = [
   createSchemaField("collection", "string", false),
   createSchemaField("ord", "int32", false),
@@ -64,7 +66,7 @@ const updateDescriptionField: SchemaField = {
 function rowEnvelope(topic: string): Schema {
   const names = ["schema", "table"].map((name) => createSchemaField(name, "string", false));
   const source = createSourceInfoField("mongo", [...ownSourceFields, ...names], true);
-  return createEnvelopeSchema(topic, [idField, jsonField("document")], source);
+  return createEnvelopeSchema(topic, documentRowFields, source);
 }
 
 function stringEnvelope(topic: string): Schema {

@@ -2,7 +2,7 @@
 import type { ConnectorContext } from "../../../connector/index.ts";
 import type { DatabaseTable, DatabaseTables } from "../../../connector/rows/comparable.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { MongoRecordBuilder } from "./change-records.ts";
+import { documentRowFields, MongoRecordBuilder } from "./change-records.ts";
 import { compareOplogTimes, sourceOffsetToOplogPosition } from "./position.ts";
 import { MongoReplicaSet } from "./replica-set.ts";
 import { connectToMongoSource, formatMongoNamespace, type mongoSourceSettings } from "./settings.ts";
@@ -23,6 +23,8 @@ export async function openMongoCollections(
       topic: records.topicOf(namespace),
       open: async () => ({
         keySchema: records.keySchemaOf(namespace),
+        fields: documentRowFields,
+        columnTypes: undefined,
         source: { schema: namespace.db, table: namespace.coll, connector: "mongodb" },
         async *read() {
           const time = await server.lastWriteTime();
