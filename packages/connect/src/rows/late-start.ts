@@ -1,6 +1,6 @@
-/** A copy that begins after its topic's first records were deleted lacks the rows that have not changed since. */
+/** Reports the tables that a sink begins to read without their first records. */
 import { formatTopicPartition } from "@samsa/client/internals";
-import { createProblem } from "@samsa/health/problems";
+import { createProblem, findLateStarts, lateStartDetail } from "@samsa/health/problems";
 import type { SinkPartition } from "../connector/connector.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
@@ -17,10 +17,6 @@ export async function reportLateStart(
   const ofTables = assigned.filter(({ topic }) => isOfDatabase(topic));
   const begun = new Set((await fetchGroupOffsets(kafka, group, ofTables)).map(formatTopicPartition));
   const partitions = ofTables.filter((each) => !begun.has(formatTopicPartition(each)));
-  if (partitions.length === 0) return;
-  for (const start of await kafka.admin({ brokerTimeoutMs }).records.offsets(partitions, "earliest")) {
-    if (start.error !== undefined || start.offset === 0) continue;
-    const detail = `The first records of ${start.topic} were deleted before the sink began, so its target lacks the rows that have not changed since. Give the source profile=copy, which keeps them, and run samsa connect snapshot.`;
-    problems.raise(createProblem("records-missed", start.topic, detail));
-  }
+  for (const topic of await findLateStarts(kafka.admin({ brokerTimeoutMs }), partitions))
+    problems.raise(createProblem("records-missed", topic, lateStartDetail("sink", topic)));
 }

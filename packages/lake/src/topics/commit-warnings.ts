@@ -1,6 +1,6 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
 
-import { type Problem, problemIfAny } from "@samsa/health/problems";
+import { lateStartDetail, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
@@ -71,10 +71,7 @@ export function commitProblemsOf(metadata: TableMetadata): Problem[] {
       properties[mergedTruncationProperty] &&
         "A source table was truncated or read again. Its earlier rows were kept, because several tables write to the topic. Delete those that no longer exist in an engine.",
     ]),
-    problemIfAny("records-missed", "", [
-      properties[lateStartProperty] &&
-        "The topic's first records were deleted before the table began, so it lacks the rows that have not changed since. Give a database's source profile=copy, which keeps them, and run samsa connect snapshot.",
-    ]),
+    problemIfAny("records-missed", "", [properties[lateStartProperty] && lateStartDetail("table", "the topic")]),
     problemIfAny("table-altered", "", [
       missing &&
         `The column ${missing} was dropped. If a key has records in several partitions, an older one can replace a newer one. A truncate record stops the table.`,

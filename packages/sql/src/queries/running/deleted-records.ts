@@ -1,5 +1,6 @@
 /** The reports of a query whose next records or offsets were deleted, or whose topic was created again. */
 import type { DeletedRecords, Kafka } from "@samsa/client";
+import { findLateStarts, lateStartDetail } from "@samsa/health/problems";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ProcessingError } from "../../graph/graph-context.ts";
@@ -62,15 +63,14 @@ export async function lateStartErrors(
     kind === "TABLE" && envelope !== undefined && !query.starts?.has(topic) ? [topic] : [],
   );
   if (names.length === 0) return [];
-  const { groups, topics, records } = kafka.admin();
+  const { groups, topics } = kafka.admin();
   const committed = await groups.offsets(applicationId, options);
   const partitions = (await topics.describe(names, options)).flatMap(({ name: topic, partitions = [] }) =>
     committed.some((each) => each.topic === topic) ? [] : partitions.map(({ partition }) => ({ topic, partition })),
   );
-  const starts = partitions.length === 0 ? [] : await records.offsets(partitions, "earliest", options);
-  return [...new Set(starts.flatMap(({ topic, offset = 0 }) => (offset > 0 ? [topic] : [])))].map((topic) => ({
+  return (await findLateStarts(kafka.admin(), partitions, options)).map((topic) => ({
     code: "records-missed",
     doing: `starting to read ${topic}`,
-    reason: `The first records of ${topic} were deleted before the query began, so its result lacks the rows that have not changed since. Give the source profile=copy, which keeps them, and run samsa connect snapshot.`,
+    reason: lateStartDetail("query", topic),
   }));
 }
