@@ -19,6 +19,7 @@
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- search           records a second that the console searches; [quick]
  *   npm run bench -- connect          what a changed row costs from PostgreSQL or MySQL to its topic, beside Debezium; [quick]
+ *   npm run bench -- copy             the snapshot and the verification of a table, and of ten times its rows; [ROWS]
  *   npm run bench -- diskless         latency, requests and the start of a diskless node; [quick]
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
  *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]
@@ -132,6 +133,11 @@ switch (name) {
   case "connect": {
     const { runConnectBench } = await import("./connect.ts");
     await runConnectBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "copy": {
+    const { runCopyBench } = await import("./copy.ts");
+    await runCopyBench(words.map(Number).find((rows) => rows > 0));
     break;
   }
   case "diskless": {
