@@ -22,6 +22,7 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   shop: ["examples/shop"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
+  copies: ["postgres-server"],
   "remote-storage": ["tiered-plug-in"],
   shop: ["postgres-server", "redis"],
 };

@@ -1,7 +1,9 @@
 /** The dependencies of the console's operations. */
+
 import type { Admin, Kafka, RecordOrigin } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
+import type { TableCopies, VerificationReport } from "@samsa/health/verification";
 import type { SchemaRegistry } from "./schema-registry.ts";
 import type { SqlServer } from "./sql-server.ts";
 
@@ -139,6 +141,10 @@ export interface ConnectWorker {
   /** Returns the settings of a connector without its passwords. */
   read(connector: string): Promise<EditedConnector>;
   edit(requested: EditedConnector): Promise<void>;
+  /** Empty unless it is a database source of one of Samsa's workers. */
+  copies(connector: string): Promise<readonly TableCopies[]>;
+  /** Starts a verification, or polls the one with this id. */
+  verify(connector: string, id: string | undefined): Promise<VerificationReport>;
 }
 
 /** The table of a topic. */

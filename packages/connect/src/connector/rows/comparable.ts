@@ -35,7 +35,7 @@ export interface DatabaseTable {
 
 export interface DatabaseTables extends AsyncDisposable {
   readonly tables: readonly DatabaseTable[];
-  /** Returns the tables whose snapshot is not complete. */
+  /** Returns the tables whose snapshot is not complete. It needs no connection. */
   unfinished(offsetOf: OffsetReader): readonly string[];
   /** Returns a test of whether the source has committed all changes that the database has now. */
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;

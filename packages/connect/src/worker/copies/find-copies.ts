@@ -36,6 +36,46 @@ export interface SkippedCopy {
   readonly state?: "different";
 }
 
+type Sink = Pick<SinkOfTopic, "name" | "sink" | "isStarted"> & { reads(topic: string): boolean };
+
+async function readSinks(setup: WorkerContext): Promise<Sink[]> {
+  const sinks: Sink[] = [];
+  for (const name of setup.storage.configurations.names.toSorted()) {
+    const { config = {}, target } = setup.storage.configurations.get(name) ?? {};
+    if (setup.plugins.connector(config["connector.class"] ?? "")?.type !== "sink") continue;
+    const sink = await readConnectorConfiguration(config, setup);
+    const { topics = [], "topics.regex": regex } = sink.framework;
+    const pattern = regex ? compileRegex(regex) : undefined;
+    sinks.push({
+      name,
+      sink,
+      isStarted: target === "STARTED",
+      reads: (topic) => pattern?.matches(topic) ?? topics.includes(topic),
+    });
+  }
+  return sinks;
+}
+
+/** Returns the names of the Iceberg tables by their topics. */
+async function readTableNames(
+  kafka: WorkerContext["kafka"],
+  topics: readonly string[],
+): Promise<ReadonlyMap<string, string | null | undefined>> {
+  const resources = topics.map((name) => ({ type: "topic", name }) as const);
+  const found =
+    topics.length === 0 ? [] : await kafka.admin().configs.describe(resources, { keys: ["samsa.table.name"] });
+  return new Map(found.map(({ name, configs }) => [name, configs?.[0]?.value]));
+}
+
+/** Returns a list for each topic. */
+export async function listCopyNames(setup: WorkerContext, topics: readonly string[]): Promise<string[][]> {
+  const [sinks, tables] = [await readSinks(setup), await readTableNames(setup.kafka, topics)];
+  return topics.map((topic) => [
+    ...sinks.flatMap(({ name, reads }) => (reads(topic) ? name : [])),
+    ...(tables.get(topic) ? ["tables"] : []),
+  ]);
+}
+
 export async function findCopies(
   setup: WorkerContext,
   source: ConnectorConfiguration,
@@ -43,15 +83,11 @@ export async function findCopies(
   signal: AbortSignal,
 ): Promise<(Copy | SkippedCopy)[]> {
   const copies: (Copy | SkippedCopy)[] = [];
-  for (const name of setup.storage.configurations.names.toSorted()) {
-    const { config = {}, target } = setup.storage.configurations.get(name) ?? {};
-    if (setup.plugins.connector(config["connector.class"] ?? "")?.type !== "sink") continue;
-    const sink = await readConnectorConfiguration(config, setup);
-    const { topics = [], "topics.regex": regex } = sink.framework;
-    if (!(regex ? compileRegex(regex).matches(topic) : topics.includes(topic))) continue;
+  for (const { name, sink, isStarted, reads } of await readSinks(setup)) {
+    if (!reads(topic)) continue;
     const reason = reasonToSkip(sink);
     if (reason !== undefined) copies.push({ name, reason });
-    else copies.push(sinkCopy(setup, { name, sink, topic, signal, isStarted: target === "STARTED" }));
+    else copies.push(sinkCopy(setup, { name, sink, topic, signal, isStarted }));
   }
   return [...copies, ...(await tableCopies(setup, topic, source.own["iceberg.tables"] === true))];
 }
@@ -126,9 +162,7 @@ async function tableCopies(
   topic: string,
   isExpected: boolean,
 ): Promise<(Copy | SkippedCopy)[]> {
-  const keys = ["samsa.table.name"];
-  const [found] = await kafka.admin().configs.describe([{ type: "topic", name: topic }], { keys });
-  const tableName = found?.error === undefined ? found?.configs[0]?.value : undefined;
+  const tableName = (await readTableNames(kafka, [topic])).get(topic);
   const name = "tables";
   if (!tableName) return isExpected ? [{ name, reason: "The table is missing.", state: "different" }] : [];
   const table = openTopicTable?.(tableName);

@@ -1,6 +1,6 @@
 /** The verifications of a worker, one for each source. Clients poll them, because they can take hours. */
 import type { Timer } from "@samsa/env";
-import type { CopyResult, VerificationReport } from "@samsa/health/verification";
+import type { CopyResult, SourceSnapshots, TableCopies, VerificationReport } from "@samsa/health/verification";
 import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../../connect-error.ts";
 import type { ComparableSource, DatabaseTables } from "../../connector/rows/comparable.ts";
@@ -8,10 +8,15 @@ import type { ConfiguredConnector } from "../../storage/configurations.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
 import type { WorkerContext } from "../connector-setup.ts";
+import { listCopyNames } from "./find-copies.ts";
 import { type VerificationOptions, verifyTable } from "./verification.ts";
 
-/** A verification ends, and its result is dropped, if nobody asks for it for so long. */
-const unpolledMsMax = 60_000;
+/** A verification ends, and its result is dropped, if nobody asks for it for so long. A hidden page polls once a minute. */
+const unpolledMsMax = 90_000;
+/** During a snapshot, the list of tables is used again for so long. */
+const listingMsMax = 60_000;
+
+type Listing = Pick<DatabaseTables, "tables" | "unfinished"> & { readonly expiresMs: number };
 
 export interface VerificationRequest {
   readonly repairs: boolean;
@@ -31,6 +36,7 @@ interface Running {
 export class Verifications {
   readonly #setup: WorkerContext;
   readonly #running = new Map<string, Running>();
+  readonly #listings = new WeakMap<ConfiguredConnector["config"], Listing>();
 
   constructor(setup: WorkerContext) {
     this.#setup = setup;
@@ -91,15 +97,43 @@ export class Verifications {
     return running;
   }
 
-  /** Returns the source's tables, and those whose snapshot is not complete. Rejects with ConnectError. */
-  async snapshotsOf(connector: ConfiguredConnector): Promise<Record<"tables" | "unfinished", readonly string[]>> {
-    await using database = (await this.#open(connector, new AbortController().signal)).database;
-    const unfinished = database.unfinished((partition) => this.#setup.storage.offsets.get(connector.name, partition));
-    return { tables: database.tables.map(({ name }) => name), unfinished };
+  /** Rejects with ConnectError. */
+  async snapshotsOf(connector: ConfiguredConnector): Promise<SourceSnapshots> {
+    const { tables, unfinished } = await this.#list(connector);
+    return { tables: tables.map(({ name }) => name), unfinished };
+  }
+
+  /** Rejects with ConnectError. */
+  async copiesOf(connector: ConfiguredConnector): Promise<TableCopies[]> {
+    const { tables, unfinished } = await this.#list(connector);
+    const copies = await listCopyNames(
+      this.#setup,
+      tables.map(({ topic }) => topic),
+    );
+    return tables.map(({ name, topic }, at) => ({
+      table: name,
+      topic,
+      is_snapshot_done: !unfinished.includes(name),
+      copies: copies[at] ?? [],
+    }));
   }
 
   close(): void {
     for (const name of this.#running.keys()) this.#end(name);
+  }
+
+  async #list(connector: ConfiguredConnector): Promise<Pick<Listing, "tables"> & Pick<SourceSnapshots, "unfinished">> {
+    const { storage, world } = this.#setup;
+    const stateOf = ({ tables, unfinished }: Listing) => ({
+      tables,
+      unfinished: unfinished((partition) => storage.offsets.get(connector.name, partition)),
+    });
+    const last = this.#listings.get(connector.config);
+    if (last && world.clock.monotonicMs() < last.expiresMs && stateOf(last).unfinished.length > 0) return stateOf(last);
+    await using database = (await this.#open(connector, new AbortController().signal)).database;
+    const listing = { ...database, expiresMs: world.clock.monotonicMs() + listingMsMax };
+    this.#listings.set(connector.config, listing);
+    return stateOf(listing);
   }
 
   async #open(

@@ -25,6 +25,7 @@ import { editConnector } from "./connectors/edit-connector.ts";
 import { listConnectorPlugins } from "./connectors/list-connector-plugins.ts";
 import { listConnectors } from "./connectors/list-connectors.ts";
 import { readConnector } from "./connectors/read-connector.ts";
+import { listCopies, verifyCopies } from "./connectors/source-copies.ts";
 import { countLag } from "./groups/count-lag.ts";
 import { deleteGroup } from "./groups/delete-group.ts";
 import { deleteGroupOffsets } from "./groups/delete-group-offsets.ts";
@@ -112,6 +113,7 @@ export const apiOperations = {
   findPositions,
   listConnectorPlugins,
   listConnectors,
+  listCopies,
   listGroups,
   listOpenTransactions,
   listQueries,
@@ -134,6 +136,7 @@ export const apiOperations = {
   planReset,
   produceRecord,
   readConnector,
+  verifyCopies,
   readDataFlow,
   readGroupLags,
   readHealth,

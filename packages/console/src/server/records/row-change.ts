@@ -1,5 +1,5 @@
 /** A change event of a database as the row that it inserts, updates or deletes. */
-import { isPlainObject, type PlainObject, printJson } from "@samsa/values";
+import { defaultUnavailablePlaceholder, isPlainObject, type PlainObject, printJson } from "@samsa/values";
 import { parseJsonWithBigints } from "./record-value.ts";
 
 export interface RowFieldDto {
@@ -28,7 +28,7 @@ const eventBytesMax = 256 * 1024;
 const fieldsMax = 200;
 const valueLengthMax = 200;
 /** PostgreSQL does not send a large value that an update leaves unchanged. */
-const unavailableValue = '"__debezium_unavailable_value"';
+const unavailableValue = printJson(defaultUnavailablePlaceholder);
 
 interface ChangeEvent {
   readonly operation: RowChangeDto["operation"];

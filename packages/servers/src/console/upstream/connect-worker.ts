@@ -7,6 +7,7 @@ import {
   type ConnectorConfig,
   ConnectRestClient,
   connectorFailureReasons,
+  connectorPath,
   countTasksByWorker,
   type ListedConnector,
   mostSevereConnectorState,
@@ -27,6 +28,7 @@ import {
 } from "@samsa/connect";
 import type { ConnectWorker, SharedConsoleContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
+import type { TableCopies } from "@samsa/health/verification";
 import {
   allowAllAuthorizer,
   type ConnectAuthorizer,
@@ -135,7 +137,7 @@ function workerAt(
     change: (connector, action) =>
       permitted("ALTER", async () => {
         const [method, path] = requests[action];
-        await service.request(method, `/connectors/${encodeURIComponent(connector)}${path}`);
+        await service.request(method, `${connectorPath(connector)}${path}`);
       }),
     plugins: () =>
       permitted("DESCRIBE", async () => {
@@ -159,6 +161,18 @@ function workerAt(
       permitted("ALTER", async () => {
         await service.request("POST", "/connectors", { name, config: { ...given, "connector.class": plugin } });
       }),
+    copies: (name) =>
+      permitted("DESCRIBE", () =>
+        service.request<TableCopies[]>("GET", `${connectorPath(name)}/copies`).catch((error: unknown) => {
+          if (error instanceof WorkerResponseError && [400, 404].includes(error.status)) return [];
+          throw error;
+        }),
+      ),
+    verify: (name, id) =>
+      permitted("ALTER", () => {
+        const path = `${connectorPath(name)}/verifications`;
+        return id === undefined ? service.request("POST", path, {}) : service.request("GET", `${path}/${id}`);
+      }),
     read: (name) => permitted("ALTER", () => readConnector(service, name)),
     edit: (requested) =>
       permitted("ALTER", async () => {
@@ -168,7 +182,7 @@ function workerAt(
 }
 
 function configPath(connector: string): string {
-  return `/connectors/${encodeURIComponent(connector)}/config`;
+  return `${connectorPath(connector)}/config`;
 }
 
 async function readConnector(service: ConnectRestClient, connector: string): Promise<Edited> {

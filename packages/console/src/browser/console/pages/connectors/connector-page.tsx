@@ -11,6 +11,7 @@ import { type ConnectorAction, ConnectorActionDialog } from "./change-connector.
 import { ConnectorStateBadge } from "./connector-state.tsx";
 import { ConnectorActions } from "./connectors-page.tsx";
 import { formatConnectorLag } from "./format-connector.ts";
+import { SourceCopies } from "./source-copies.tsx";
 import { useConnectors } from "./use-connectors.ts";
 
 export function ConnectorPage() {
@@ -46,6 +47,7 @@ export function ConnectorPage() {
           {connector.workers.length > 0 && (
             <p className="quiet">It runs on {connector.workers.map(({ worker }) => worker).join(", ")}.</p>
           )}
+          {connector.type === "source" && <SourceCopies key={name} connector={name} all={data ?? []} />}
         </div>
       )}
       {action !== undefined && (
