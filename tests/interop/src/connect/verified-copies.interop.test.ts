@@ -1,9 +1,12 @@
 /**
  * `samsa connect copy` and `verify` through a week with migrations that change rows, TRUNCATE, expired retention, a late
  * sink and kills. The copies are also read with their own clients. The tests build on each other.
+ *
+ * `SAMSA_SEED` chooses other random migrations, and `SAMSA_MIGRATIONS` their number.
  */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { run } from "../processes.ts";
 import { TableFixture } from "../tables/table-fixture.ts";
@@ -11,6 +14,8 @@ import { openReaders } from "../tables/table-readers.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
 import { BinlogServer } from "./binlog-server.ts";
 import { eventually } from "./copied-database.ts";
+import { findDifferences, mongoClient, redisClient, searchClient, sqlClient } from "./migrations/copy-clients.ts";
+import { createPicker, MigratedDatabase, type Query } from "./migrations/migrated-database.ts";
 import { MongodbServer } from "./mongodb/mongodb-server.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
@@ -20,8 +25,14 @@ interface Result {
   readonly copy: string;
   readonly state: string;
   readonly reason?: string;
+  readonly schema_differences?: readonly string[];
   readonly differences?: readonly { readonly kind: string; readonly key: readonly string[] }[];
 }
+
+const seed = Number(process.env.SAMSA_SEED ?? 1);
+const migrations = Number(process.env.SAMSA_MIGRATIONS ?? 16);
+const writeIntervalMs = 20;
+const sinkKinds = ["mongodb", "opensearch", "postgresql", "redis"];
 
 const [connectPort, sqlPort] = await freePorts(2);
 const [postgres, mysql, mongo, sinks] = await Promise.all([
@@ -58,8 +69,8 @@ const copy = (name: string, url: string, targets: readonly string[], ...settings
 async function verify(args: readonly string[], exitCode = 0): Promise<string[]> {
   const results: Result[] = JSON.parse(await samsa(["connect", "verify", ...args, "--json"], exitCode));
   assert(results.length > 0);
-  return results.flatMap(({ table, copy, state, reason, differences = [] }) => {
-    const details = reason ?? differences.map(({ kind, key }) => `${kind} ${key}`).join(", ");
+  return results.flatMap(({ table, copy, state, reason, differences = [], schema_differences: schema = [] }) => {
+    const details = reason ?? [...schema, ...differences.map(({ kind, key }) => `${kind} ${key}`)].join(", ");
     // MongoDB stores only milliseconds.
     const isCut =
       state === "not compared" && /^The copy has only the milliseconds of t, u\..*Nothing else/.test(details);
@@ -254,23 +265,19 @@ test("verify names exactly the rows that were changed by hand while writes conti
       catalog: node.catalog,
       sql: sql.replace("$", 'samsa.kafka."shop.public.orders"'),
     });
-  let isWriting = true;
-  const writing = (async () => {
-    while (isWriting) await inPostgres("shop", "UPDATE orders SET n = n + 1 WHERE id > 2; SELECT pg_sleep(0.02)");
-  })();
-  try {
-    assert.deepEqual(await verify(["shop", "public.orders"], 1), [
-      "public.orders shop-mongodb different: changed 1, missing 2, extra 903",
-      "public.orders shop-opensearch different: changed 1, missing 2, extra 902",
-      "public.orders shop-postgresql different: changed 1, missing 2, extra 900",
-      "public.orders shop-redis different: missing 1, changed 2, extra 901",
-      "public.orders tables different: changed 1, missing 2",
-    ]);
-    await verify(["shop", "public.orders", "--repair"]);
-  } finally {
-    isWriting = false;
-    await writing;
-  }
+  await whileWriting(
+    () => inPostgres("shop", "UPDATE orders SET n = n + 1 WHERE id > 2"),
+    async () => {
+      assert.deepEqual(await verify(["shop", "public.orders"], 1), [
+        "public.orders shop-mongodb different: changed 1, missing 2, extra 903",
+        "public.orders shop-opensearch different: changed 1, missing 2, extra 902",
+        "public.orders shop-postgresql different: changed 1, missing 2, extra 900",
+        "public.orders shop-redis different: missing 1, changed 2, extra 901",
+        "public.orders tables different: changed 1, missing 2",
+      ]);
+      await verify(["shop", "public.orders", "--repair"]);
+    },
+  );
   assert.equal(await redis.getdel("orders:count"), "3");
   await untilCopiesAreEqual(["copy", "late"]);
 });
@@ -318,3 +325,197 @@ test("a table without a key is compared by its rows, and a sink with transforms 
   ]);
   assert.deepEqual(await inPostgres("copy", "TABLE log"), ["a", "a"]);
 });
+
+async function whileWriting(write: () => Promise<unknown>, run: () => Promise<void>): Promise<void> {
+  let isWriting = true;
+  const writing = async (): Promise<void> => {
+    for (; isWriting; await sleep(writeIntervalMs)) await write();
+  };
+  await Promise.all([
+    writing(),
+    run().finally(() => {
+      isWriting = false;
+    }),
+  ]);
+}
+
+test("verify finds rounded values, a missing column and rows that are missing among inserts, and does not wait for a failed sink", async () => {
+  for (const name of ["bank", "lossy"]) await inPostgres("postgres", `CREATE DATABASE ${name}`);
+  await inPostgres("lossy", "CREATE TABLE rates (id int PRIMARY KEY CHECK (id < 9), rate numeric(9,1), note text)");
+  await inPostgres(
+    "bank",
+    `CREATE TABLE rates (id int PRIMARY KEY, rate numeric(9,3), note text); INSERT INTO rates VALUES (1, 1.234), (2, 1.2);
+     CREATE TABLE history (n serial); ALTER TABLE history REPLICA IDENTITY FULL; INSERT INTO history VALUES (-1), (-2)`,
+  );
+  await eventually(() =>
+    samsa([
+      "connect",
+      "add",
+      "bank",
+      "postgresql",
+      `url=${postgres.url("bank")}`,
+      "topic.creation.default.retention.ms=-1",
+    ]),
+  );
+  await samsa([
+    "connect",
+    "add",
+    "lossy",
+    "postgresql-sink",
+    `url=${postgres.url("lossy")}`,
+    "topics=bank.public.rates,bank.public.history",
+  ]);
+  await eventually(async () => assert.equal((await inPostgres("lossy", "SELECT 1 FROM rates, history")).length, 4));
+  await inPostgres(
+    "lossy",
+    "ALTER TABLE rates DROP note, ALTER rate TYPE numeric(9,1); DELETE FROM history WHERE n = -1",
+  );
+  await whileWriting(
+    () => inPostgres("bank", "SET synchronous_commit = off; INSERT INTO history DEFAULT VALUES"),
+    async () =>
+      assert.deepEqual(await verify(["bank"], 1), [
+        "public.history lossy different: missing -1",
+        "public.rates lossy different: The column note is missing., changed 1",
+      ]),
+  );
+  await inPostgres("bank", "INSERT INTO rates VALUES (9)");
+  assert.match(String(await verify(["bank", "public.rates"], 1)), /failed: lossy has failed: .*rates_id_check/);
+  await samsa(["connect", "remove", "bank", "lossy"]);
+});
+
+test("verify finds unusual types equal with each notation of the source", async () => {
+  await inPostgres("postgres", "CREATE DATABASE rare");
+  const setups = {
+    usual: [],
+    numbers: [
+      "decimal.handling.mode=precise",
+      "time.precision.mode=adaptive",
+      "interval.handling.mode=numeric",
+      "binary.handling.mode=hex",
+      "hstore.handling.mode=map",
+    ],
+  };
+  await inPostgres("postgres", "CREATE DATABASE rare_copy");
+  for (const name of ["rare", "rare_copy"])
+    await inPostgres(
+      name,
+      "CREATE EXTENSION hstore; CREATE TYPE pair AS (a int, b text); CREATE TYPE mood AS ENUM ('ok')",
+    );
+  const values = `'a'::char(3), '10.0.0.1'::inet, 1234.5::money, B'00101'::bit(5), B'1'::bit(1), B'101'::varbit, point(1.5, 2), 'a=>1, b=>NULL'::hstore,
+    '(1,x)'::pair, 'ok'::mood, '[1,5)'::int4range, '<a/>'::xml, 'a b'::tsvector, '10:00:01.5+00'::timetz, '3 days 1.5 seconds'::interval, '0044-03-15 BC'::date,
+    'NaN'::float8, '-Infinity'::real, 100.50::numeric, 12.30::numeric(6,2), '"1"'::jsonb, 'null'::jsonb, '{"n":  12345678901234567890.5}'::json, '\\x00ff'::bytea,
+    ARRAY['{"a": 1}'::jsonb], ARRAY[1.50::numeric(4,2), NULL], ARRAY['2026-01-01'::date], ARRAY['\\x01'::bytea], ARRAY[true], ARRAY['NaN'::float8], '10:00'::time, '2026-01-01 10:00:00.5'::timestamp`;
+  const targets = [postgres.url("rare_copy"), sinks.redisUrl, sinks.searchUrl, mongo.url("rare"), "tables"];
+  for (const [name, settings] of Object.entries(setups)) {
+    await inPostgres(
+      "rare",
+      `CREATE TABLE ${name} AS VALUES ('2026-01-02'::date, 7.50::numeric(4,2), ${values}); ALTER TABLE ${name} ADD PRIMARY KEY (column1, column2)`,
+    );
+    await copy(name, postgres.url("rare"), targets, `table.include.list=public.${name}`, ...settings);
+    await samsa([
+      "connect",
+      "add",
+      `${name}-hash`,
+      "redis",
+      `url=${sinks.redisUrl}/2`,
+      `topics=${name}.public.${name}`,
+      "value.type=hash",
+    ]);
+    assert.deepEqual(await verify([name]), []);
+    await samsa(["connect", "remove", name, ...[...sinkKinds, "hash"].map((kind) => `${name}-${kind}`)]);
+  }
+});
+
+for (const dialect of ["postgres", "mysql"] as const)
+  test(`seed ${seed}: copies of ${dialect} follow random migrations under writes and kills, and verify agrees with their own clients`, async (t) => {
+    const name = `random_${dialect}`;
+    const [schema, url] = dialect === "mysql" ? [name, mysql.url(name)] : ["public", postgres.url(name)];
+    for (const each of [name, `${name}_copy`]) await inPostgres("postgres", `CREATE DATABASE ${each}`);
+    await inMysql(`CREATE DATABASE ${name}`);
+    const [pool, target, connection] = [
+      postgres.connect(name),
+      postgres.connect(`${name}_copy`),
+      await mysql.connect(name),
+    ];
+    t.after(() => Promise.all([pool.end({ timeout: 0 }), target.end(), connection.end()]));
+    const session = await pool.reserve();
+    const query: Query = async (sql) =>
+      dialect === "mysql"
+        ? ((await connection.query({ sql, rowsAsArray: true }))[0] as never)
+        : session.unsafe(sql).values();
+    const database = new MigratedDatabase(dialect, query, seed);
+    const clients = Object.entries({
+      [`${name}-mongodb`]: mongoClient(mongo.client.db(name)),
+      [`${name}-opensearch`]: searchClient(sinks.searchUrl),
+      [`${name}-postgresql`]: sqlClient(
+        "postgres",
+        (sql) => target.unsafe(sql).values(),
+        (table) => `${schema}.${table}`,
+      ),
+      [`${name}-redis`]: redisClient(redis),
+      tables: sqlClient(
+        "duckdb",
+        (sql) => readers.query({ engine: "duckdb", catalog: node.catalog, sql }),
+        (table) => `samsa.kafka."${name}.${schema}.${table}"`,
+      ),
+    });
+    const compare = async (): Promise<string[]> => {
+      const lines: string[] = [];
+      for (const [table, columns] of database.tables)
+        for (const [copy, client] of clients) {
+          const found = await findDifferences(sqlClient(dialect, query), client, table, columns).catch((error) => [
+            error,
+          ]);
+          if (found.length > 0) lines.push(`${schema}.${table} ${copy} different: ${found.join(", ")}`);
+        }
+      return lines;
+    };
+    const untilEqual = (): Promise<void> =>
+      eventually(async () => assert.deepEqual(await compare(), [])).catch(async (error) => {
+        t.diagnostic(await samsa(["connect"]).catch(String));
+        throw error;
+      });
+    const typed = await database.createTable(database.types);
+    const columns = [...(database.tables.get(typed)?.keys() ?? [])];
+    for (const id of [...columns.keys(), 100])
+      await query(
+        `INSERT INTO ${typed} VALUES (${id}, ${database.types.map(({ values }) => values[id === 100 ? 1 : 0])})`,
+      );
+    for (let count = 0; count < 2; count++) await database.createTable(database.types, { getsWrites: true });
+    await eventually(() => samsa(["connect"]));
+
+    const killedAt = createPicker(`kill ${name} ${seed}`)([...Array(migrations).keys()]);
+    await whileWriting(
+      () => database.write(),
+      async () => {
+        await copy(
+          name,
+          url,
+          [postgres.url(`${name}_copy`), sinks.redisUrl, sinks.searchUrl, mongo.url(name), "tables"],
+          "topic.creation.default.partitions=2",
+        );
+        for (let step = 0; step < migrations; step++) {
+          t.diagnostic(await database.migrate());
+          for (let count = 0; count < 20; count++) await database.write().then(() => sleep(writeIntervalMs));
+          if (step % 10 !== killedAt % 10) continue;
+          await node.broker.kill();
+          t.diagnostic(await database.migrate());
+          await node.startBroker();
+        }
+      },
+    );
+    await untilEqual();
+
+    for (const [, client] of clients)
+      for (const [id, column] of columns.entries()) await client.damage(typed, column, id, 100);
+    const all = columns.map((_, id) => `changed ${id}`).join(", ");
+    const planted = clients.map(([copy]) => `${schema}.${typed} ${copy} different: ${all}`);
+    assert.deepEqual(await compare(), planted);
+    await whileWriting(
+      () => database.write(),
+      async () => assert.deepEqual(await verify([name], 1), planted),
+    );
+    await verify([name, "--repair", "--strict"]);
+    await untilEqual();
+    await samsa(["connect", "remove", name, ...sinkKinds.map((kind) => `${name}-${kind}`)]);
+  });
