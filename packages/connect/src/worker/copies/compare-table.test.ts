@@ -79,7 +79,7 @@ test("a row that changes during each attempt stays undecided if the copy keeps a
   let version = 0;
   hooks.beforeRead = () => change("0", String(version++));
   sides.readCopy = async function* () {
-    yield [rowOf(["0", "0"])];
+    yield [rowOf(["0", "old"])];
   };
   const { differences, changing } = await compareTable(sides);
   assert.deepEqual([differences, changing], [[], 1]);

@@ -25,7 +25,7 @@ export interface Copy {
   /** Returns the offsets before which the copy has all records, by their partitions. */
   offsets(): Promise<ReadonlyMap<number, number>>;
   /** Throws if it cannot catch up. */
-  requireRunning?(): void;
+  requireRunning?(table: string): void;
   /** Returns why the copy cannot be compared, if it cannot. */
   open(table: ComparedTable): Promise<OpenCopy | string>;
 }
@@ -115,7 +115,7 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
       const all = await fetchGroupOffsets(setup.kafka, sinkGroupId(name, sink.framework));
       return new Map(all.flatMap((each) => (each.topic === topic ? [[each.partition, each.offset]] : [])));
     },
-    requireRunning: () => requireNotFailed(setup, name),
+    requireRunning: (table) => requireNotFailed(setup, name, table),
     async open(table) {
       if (sink.errors.length > 0) throw new Error("Its configuration has errors.");
       const context = createConnectorContext({ ...setup, configuration: sink, connectorName: name, signal });
@@ -141,7 +141,10 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
   };
 }
 
-export function requireNotFailed({ storage: { statuses } }: WorkerContext, name: string): void {
+export function requireNotFailed({ storage: { statuses } }: WorkerContext, name: string, table: string): void {
+  const problems = [...statuses.tasks(name).values()].flatMap(({ problems = [] }) => problems);
+  const own = problems.find(({ code, subject }) => code === "table-failed" && subject === table);
+  if (own !== undefined) throw new Error(own.details.join(" "));
   const failed = [statuses.connector(name), ...statuses.tasks(name).values()].find((each) => each?.state === "FAILED");
   if (failed !== undefined) throw new Error(`${name} has failed: ${failed.trace?.split("\n")[0]}`);
 }

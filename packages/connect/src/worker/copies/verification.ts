@@ -3,6 +3,7 @@
 import type { CopyResult } from "@samsa/health/verification";
 import { printJson } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import { hasCopyProfile, publishesDefinitions } from "../../configuration/copy-profile.ts";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
 import type {
@@ -13,6 +14,7 @@ import type {
   RecordBytes,
   TableRows,
 } from "../../connector/rows/comparable.ts";
+import { parseDefinitionNote } from "../../connector/rows/table-definition.ts";
 import { fetchStableEnds, readTopicFrom, type TopicPosition } from "../../rows/topic-keys.ts";
 import { noteKeys } from "../../storage/notes.ts";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
@@ -94,6 +96,28 @@ function doubtsOf({ rows, digests }: Sides, { changing, isComplete }: Comparison
   return doubts.length > 0 ? [...doubts, "Nothing else differs."] : [];
 }
 
+async function waitForMigration(
+  { setup, source, startedMs, progress, signal }: VerificationOptions,
+  hasArrived: () => Promise<boolean>,
+): Promise<void> {
+  const { clock } = setup.world;
+  while (
+    publishesDefinitions(source.written) &&
+    clock.monotonicMs() < startedMs + migrationMsMax &&
+    !(await hasArrived())
+  ) {
+    progress.activity = "waiting for a migration";
+    await sleepOrThrow(clock, 5 * pollMs, signal);
+  }
+}
+
+async function isDefinitionCurrent({ setup, name }: VerificationOptions, table: DatabaseTable): Promise<boolean> {
+  const defined = parseDefinitionNote(setup.storage.offsets.get(name, noteKeys.definition(table.topic)))?.columns;
+  if (!defined?.length) return defined !== undefined;
+  const { columns } = comparedColumnsOf(await table.open());
+  return columns.every(({ name, sqlType }) => defined.some((each) => each.name === name && each.sqlType === sqlType));
+}
+
 export async function verifyTable(options: VerificationOptions, table: DatabaseTable): Promise<CopyResult[]> {
   const { setup, source, signal } = options;
   const resultOf = (copy: string, outcome: Outcome): CopyResult => ({
@@ -112,6 +136,8 @@ export async function verifyTable(options: VerificationOptions, table: DatabaseT
     });
     return resultOf(copy.name, outcome);
   };
+  // The comparison reports why a table cannot be opened.
+  await waitForMigration(options, () => isDefinitionCurrent(options, table).catch(() => true));
   const copies = await findCopies(setup, source, table.topic, signal);
   const results: CopyResult[] = [];
   for (const copy of copies) results.push(await verifyCopy(copy));
@@ -169,10 +195,6 @@ class CopyVerification {
     return { state, ...detailsOf(sides, first), ...(reason && { reason }) };
   }
 
-  get #followsDefinitions(): boolean {
-    return this.#options.source.own.profile === "copy";
-  }
-
   #sidesOf(rows: TableRows, table: ComparedTable, { rows: copy, namesOf }: OpenCopy): Sides {
     const { setup, source, progress, signal } = this.#options;
     const digests = new RowDigests(table, copy, source.own["unavailable.value.placeholder"] as string | undefined);
@@ -186,7 +208,7 @@ class CopyVerification {
     return {
       ...{ rows, table, digests, digest, mayRepeatRows: copy.mayRepeatRows },
       compareSchemas: async () =>
-        copy.columns ? findSchemaDifferences(table.columns, await copy.columns(), this.#followsDefinitions) : [],
+        copy.columns ? findSchemaDifferences(table.columns, await copy.columns(), hasCopyProfile(source)) : [],
       async *readSource() {
         for await (const records of rows.read()) {
           signal.throwIfAborted();
@@ -212,10 +234,7 @@ class CopyVerification {
   }
 
   async #compare(sides: Sides): Promise<Comparison> {
-    const { setup, startedMs, signal } = this.#options;
-    const { clock } = setup.world;
-    const mayFollow = (): boolean => this.#followsDefinitions && clock.monotonicMs() < startedMs + migrationMsMax;
-    while (mayFollow() && (await sides.compareSchemas()).length > 0) await sleepOrThrow(clock, 5 * pollMs, signal);
+    await waitForMigration(this.#options, async () => (await sides.compareSchemas()).length === 0);
     return { ...(await compareTable(sides)), schema: await sides.compareSchemas() };
   }
 
@@ -307,7 +326,7 @@ class CopyVerification {
     const { setup, name, signal } = this.#options;
     return this.#wait(subject, async () => {
       if (isReached()) return undefined;
-      requireNotFailed(setup, name);
+      requireNotFailed(setup, name, this.#table.name);
       if (!setup.sourceWriters.has(name)) return "failed";
       const offsets = setup.storage.offsets.of(name).map(({ offset }) => offset);
       return JSON.stringify([offsets, await fetchStableEnds(setup.kafka, setup.storage.ofSources.topic, signal)]);
@@ -321,7 +340,7 @@ class CopyVerification {
       const offsets = await this.#copy.offsets();
       const isReached = ends.every(({ partition, offset }) => (offsets.get(partition) ?? 0) >= offset);
       if (isReached) return undefined;
-      this.#copy.requireRunning?.();
+      this.#copy.requireRunning?.(this.#table.name);
       return String([...offsets]);
     });
     return ends;

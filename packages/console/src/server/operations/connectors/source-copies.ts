@@ -1,9 +1,10 @@
 /** The tables of a database source with their copies, and verifications of these. */
-import type { VerificationReport } from "@samsa/health/verification";
+
+import { permittedTopics } from "@samsa/client/internals";
+import type { CopyResult, VerificationReport } from "@samsa/health/verification";
 import { Type } from "typebox";
 import { requireConnectWorker } from "../../connect-worker.ts";
 import { defineApiOperation } from "../../operation.ts";
-import { hiddenTopics, permittedTopics } from "../../platform/topic-permissions.ts";
 
 const connector = Type.String({ minLength: 1 });
 
@@ -13,11 +14,9 @@ export const listCopies = defineApiOperation({
   needs: () => ({ cluster: ["Describe"] }),
   async handle(context, { connector }) {
     const tables = await requireConnectWorker(context).copies(connector);
-    const hidden = await hiddenTopics(
-      context.admin,
-      tables.map(({ topic }) => topic),
-    );
-    return tables.filter(({ topic }) => !hidden.has(topic));
+    const topics = tables.map(({ topic }) => topic);
+    const visible = await permittedTopics(context.kafka, topics, "DESCRIBE", { includeMissing: true });
+    return tables.filter(({ topic }) => visible.has(topic));
   },
 });
 
@@ -29,13 +28,12 @@ export const verifyCopies = defineApiOperation({
   async handle(context, { connector, id }): Promise<VerificationReport> {
     const report = await requireConnectWorker(context).verify(connector, id);
     const topics = report.results.map(({ topic }) => topic);
-    const hidden = await hiddenTopics(context.admin, topics);
-    const readable = await permittedTopics(context.admin, topics, "READ");
-    const results = report.results.flatMap((result) => {
-      // The details have the keys of rows.
-      const { table, topic, copy, state, schema_differences = [] } = result;
-      return hidden.has(topic) ? [] : readable.has(topic) ? result : { table, topic, copy, state, schema_differences };
-    });
+    // The results have the keys of rows, and the worker can have one login for all users.
+    const readable = await permittedTopics(context.kafka, topics, "READ", { includeMissing: true });
+    const results = report.results.map(
+      (result): CopyResult =>
+        readable.has(result.topic) ? result : { table: "", topic: "", copy: "", state: result.state },
+    );
     return { ...report, results };
   },
 });
