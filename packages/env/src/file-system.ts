@@ -99,6 +99,12 @@ export interface ReplaceFileOptions {
   readonly nameLater?: boolean;
 }
 
+/** New files and directories are for their owner only, and for the group if their folder was set up for one. */
+export interface CreationOptions {
+  /** They are output, such as a table, which all users may read who can read its folder. */
+  readonly isForOtherPrograms?: boolean | undefined;
+}
+
 export interface FileLock {
   release(): Promise<void>;
 }
@@ -111,9 +117,9 @@ export interface FileSystem {
    * `write`, but fails with EEXIST if it exists. `append`: like `write`, for files that other processes append to.
    * Callers use `writeNow` with the size as the position; it writes at the end even if the file has grown meanwhile.
    */
-  open(path: string, mode: "read" | "write" | "create" | "append"): Promise<File>;
+  open(path: string, mode: "read" | "write" | "create" | "append", options?: CreationOptions): Promise<File>;
   /** Synchronous `open`. */
-  openNow(path: string, mode: "read" | "write" | "create" | "append"): File;
+  openNow(path: string, mode: "read" | "write" | "create" | "append", options?: CreationOptions): File;
   /** Returns undefined if the path does not exist. */
   status(path: string): Promise<FileStatus | undefined>;
   /** Synchronous `status`. */
@@ -132,7 +138,7 @@ export interface FileSystem {
   /** Resolves all symbolic links in the path. A file system without links lacks it. */
   realPath?(path: string): Promise<string>;
   /** Creates missing parents, too. Does nothing if the directory exists. */
-  makeDirectory(path: string): Promise<void>;
+  makeDirectory(path: string, options?: CreationOptions): Promise<void>;
   /** Atomic. Replaces an existing file at `to`. */
   rename(from: string, to: string): Promise<void>;
   /** Synchronous `rename`. */

@@ -16,6 +16,7 @@ export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } fr
 export { type DiskLatency, slowDiskCallMs } from "./disk-latency.ts";
 export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";
 export {
+  type CreationOptions,
   completed,
   type File,
   type FileLock,

@@ -5,6 +5,7 @@
  * Invariant: a file has its final name only when its content is durable.
  */
 import {
+  type CreationOptions,
   checkObjectKey,
   completed,
   type File,
@@ -24,8 +25,10 @@ const unfinishedSuffix = ".unfinished";
 export class FolderStore implements ObjectStore {
   readonly location: string;
   readonly #files: FileSystem;
+  readonly #creation: CreationOptions;
 
-  constructor(files: FileSystem, folder: string) {
+  constructor(files: FileSystem, folder: string, creation: CreationOptions = {}) {
+    this.#creation = creation;
     this.#files = files;
     this.location = folder;
   }
@@ -69,7 +72,9 @@ export class FolderStore implements ObjectStore {
   /** A power failure must not lose a new directory with its objects. */
   async #makeDirectory(directory: string): Promise<void> {
     if ((await this.#files.status(directory)) !== undefined) return;
-    await this.#files.makeDirectory(directory);
+    // Only a folder that the user has made can open its objects to everybody.
+    if (this.#creation.isForOtherPrograms) await this.#files.makeDirectory(this.location);
+    await this.#files.makeDirectory(directory, this.#creation);
     for (let path = directory; path.length > this.location.length; path = parentOf(path))
       await this.#files.syncDirectory(parentOf(path) || "/");
   }
@@ -78,7 +83,7 @@ export class FolderStore implements ObjectStore {
   async #ownUnfinished(path: string): Promise<File> {
     for (let number = 1; ; number++) {
       try {
-        return await this.#files.open(unfinishedPath(path, number), "create");
+        return await this.#files.open(unfinishedPath(path, number), "create", this.#creation);
       } catch (error) {
         if (!(error instanceof FileSystemError) || error.code !== "EEXIST") throw error;
       }

@@ -1,7 +1,7 @@
 /** Chooses an object store by the scheme of its URL. A text without a scheme is the path of a folder. */
 // biome-ignore lint/style/noRestrictedImports: the URL of a folder must stay valid for readers in other directories
 import { resolve } from "node:path";
-import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { type CreationOptions, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { fileUrlOfFolder, folderOfFileUrl } from "@samsa/env/platform";
 import { FolderStore } from "./folder-store.ts";
 import {
@@ -25,7 +25,7 @@ export interface StoreLocation {
   open(world: World): ObjectStore;
 }
 
-export interface StoreLocationOptions {
+export interface StoreLocationOptions extends CreationOptions {
   /** Has the variables of AWS's tools. */
   readonly environment: EnvironmentVariables;
   /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
@@ -37,13 +37,18 @@ export interface StoreLocationOptions {
 /** Throws `ObjectStoreError` for another scheme, and for invalid settings. Sends no request. */
 export function parseStoreLocation(
   text: string,
-  { environment, s3 = () => ({}), outage }: StoreLocationOptions,
+  { environment, s3 = () => ({}), outage, isForOtherPrograms }: StoreLocationOptions,
 ): StoreLocation {
   const plain = folderOfFileUrl(text);
   const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(plain) ?? [];
   if (scheme === undefined) {
     const folder = resolve(plain);
-    return { url: fileUrlOfFolder(folder), folder, prefix: "", open: ({ files }) => new FolderStore(files, folder) };
+    return {
+      url: fileUrlOfFolder(folder),
+      folder,
+      prefix: "",
+      open: ({ files }) => new FolderStore(files, folder, { isForOtherPrograms }),
+    };
   }
   const [bucket = "", ...path] = rest.split("/");
   if (scheme.toLowerCase() !== "s3" || bucket === "")

@@ -1,10 +1,11 @@
 /** The real file system: `node:fs`, with every error as `FileSystemError`. */
 import fs from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
+import type { CreationOptions, File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
 import { isWindows } from "../platform/processes.ts";
 import { retryWhileInUse, retryWhileInUseNow } from "../platform/sharing-violations.ts";
 import { readSystemErrorCode } from "../platform/system-error.ts";
+import { directoryModeAt, fileModeAt, fileModeAtNow } from "./creation-mode.ts";
 import { RealFile } from "./file.ts";
 import { fileSystemError } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
@@ -22,9 +23,10 @@ const flags: Record<Mode, number> = {
 const createFileSystem = (syncs: boolean): FileSystem => ({
   renamesOnlyClosedDirectories: isWindows,
 
-  open(path: string, mode: Mode): Promise<File> {
+  async open(path: string, mode: Mode, options?: CreationOptions): Promise<File> {
+    const permissions = mode === "read" ? undefined : await fileModeAt(path, options);
     return new Promise((resolve, reject) =>
-      fs.open(path, flags[mode], (error, descriptor) =>
+      fs.open(path, flags[mode], permissions, (error, descriptor) =>
         error === null
           ? resolve(new RealFile(path, descriptor, mode === "append", syncs))
           : reject(fileSystemError("open", path, error)),
@@ -32,9 +34,10 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
     );
   },
 
-  openNow(path: string, mode: Mode): File {
+  openNow(path: string, mode: Mode, options?: CreationOptions): File {
     try {
-      return new RealFile(path, fs.openSync(path, flags[mode]), mode === "append", syncs);
+      const permissions = mode === "read" ? undefined : fileModeAtNow(path, options);
+      return new RealFile(path, fs.openSync(path, flags[mode], permissions), mode === "append", syncs);
     } catch (cause) {
       throw fileSystemError("open", path, cause);
     }
@@ -76,7 +79,7 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
     }
   },
 
-  makeDirectory: (path) => attempt("makeDirectory", path, () => makeDirectories(path)),
+  makeDirectory: (path, options) => attempt("makeDirectory", path, () => makeDirectories(path, options)),
 
   rename: (from, to) => attempt("rename", from, () => retryWhileInUse(() => fs.promises.rename(from, to))),
 
@@ -104,7 +107,8 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
     if (options.quickly === true && syncs) {
       await attempt("replace", path, () => writeQuickly(temporary, content));
     } else {
-      await attempt("replace", path, () => fs.promises.writeFile(temporary, content, { flush: syncs }));
+      const mode = await fileModeAt(path);
+      await attempt("replace", path, () => fs.promises.writeFile(temporary, content, { mode, flush: syncs }));
     }
     // Never synchronous: replacing the old file frees its blocks, which took up to 41 ms on a volume mounted with
     // `discard`.
@@ -173,7 +177,7 @@ async function directoriesIn(path: string): Promise<string[]> {
 
 /** Writes synchronously, then syncs in the thread pool. */
 async function writeQuickly(path: string, content: Buffer | string): Promise<void> {
-  const descriptor = fs.openSync(path, O_RDWR | O_CREAT | O_TRUNC);
+  const descriptor = fs.openSync(path, O_RDWR | O_CREAT | O_TRUNC, fileModeAtNow(path));
   try {
     fs.writeFileSync(descriptor, content);
     await synced(fs.fdatasync, descriptor);
@@ -190,18 +194,18 @@ function synced(sync: typeof fs.fsync, descriptor: number): Promise<void> {
  * Node's recursive mkdir never returns on file systems that do not allow creating directories but report ENOENT
  * (/proc).
  */
-async function makeDirectories(path: string): Promise<void> {
+async function makeDirectories(path: string, options: CreationOptions | undefined): Promise<void> {
   const missing: string[] = [];
-  for (let next = resolve(path); !(await makeOneDirectory(next)); next = dirname(next)) missing.push(next);
+  for (let next = resolve(path); !(await makeOneDirectory(next, options)); next = dirname(next)) missing.push(next);
   for (const next of missing.reverse()) {
-    if (!(await makeOneDirectory(next))) throw Object.assign(new Error(`mkdir ${next}`), { code: "ENOENT" });
+    if (!(await makeOneDirectory(next, options))) throw Object.assign(new Error(`mkdir ${next}`), { code: "ENOENT" });
   }
 }
 
 /** Returns false if the parent does not exist. Does nothing if the directory exists. */
-async function makeOneDirectory(path: string): Promise<boolean> {
+async function makeOneDirectory(path: string, options: CreationOptions | undefined): Promise<boolean> {
   try {
-    await fs.promises.mkdir(path);
+    await fs.promises.mkdir(path, await directoryModeAt(path, options));
     return true;
   } catch (error) {
     // For an existing directory, the error depends on the platform: EEXIST, EISDIR, EPERM, EROFS.

@@ -11,7 +11,9 @@ export function createObjectStoreOpener(
 ): MachineAccess["openObjectStore"] {
   return async (location) => {
     if ("folder" in location)
-      return parseStoreLocation(await allowedPath(location.folder), { environment }).open(world);
+      return parseStoreLocation(await allowedPath(location.folder), { environment, isForOtherPrograms: true }).open(
+        world,
+      );
     const s3 = () => ({ ...location, isPathStyle: location.endpoint === undefined ? undefined : location.isPathStyle });
     try {
       return parseStoreLocation(`s3://${location.bucket}`, { environment, s3 }).open(world);

@@ -6,7 +6,7 @@ import { type EnvironmentVariables, parseStoreLocation, type StoreLocation } fro
 /** `text`: a folder, or s3://BUCKET/PREFIX. Throws `StartError`. */
 export function parseTablesLocation(text: string, environment: EnvironmentVariables = process.env): StoreLocation {
   try {
-    return parseStoreLocation(text, { environment });
+    return parseStoreLocation(text, { environment, isForOtherPrograms: true });
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
     const isAboutUrl = error.message.startsWith(`${text}:`);

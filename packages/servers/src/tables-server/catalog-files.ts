@@ -19,7 +19,7 @@ export function openCatalogTableWarehouse(
   const [, url = "", scheme = "", bucket = "", path = ""] = /^((\w+):\/\/([^/]*)(.*))\/[^/]+$/.exec(location) ?? [];
   if (scheme === "file" && isLocal)
     return new Warehouse({
-      store: parseStoreLocation(`file://${path || "/"}`, { environment }).open(world),
+      store: parseStoreLocation(`file://${path || "/"}`, { environment, isForOtherPrograms: true }).open(world),
       url,
       prefix: "",
     });

@@ -86,7 +86,7 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
       const { config, files, allowedPath } = context;
       const path = await allowedPath(config.file);
       const format = resolveFileFormat(config.format, path);
-      await (await files.open(path, "write")).close();
+      await (await files.open(path, "write", { isForOtherPrograms: true })).close();
       if (format === "csv") return openCsv(context, path, config.columns, parseDelimiter(config.delimiter));
       const serialize = format === "json" ? jsonLine : textLine;
       const lineOf = (record: SinkRecord): Buffer => serializeOrRefuse(record, () => serialize(record));
@@ -116,7 +116,7 @@ async function withFile(
   missingEndOf = missingLineEnd,
 ): Promise<void> {
   const { files, sleep } = context;
-  const file = files.openNow(path, "append");
+  const file = files.openNow(path, "append", { isForOtherPrograms: true });
   try {
     let size = file.sizeNow();
     for (let end = missingEndOf(file, size); end !== undefined; end = missingEndOf(file, size)) {
