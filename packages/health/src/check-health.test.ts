@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { checkHealth } from "./check-health.ts";
 import { checkNodeErase, checkNodeStop } from "./checks/node-stop.ts";
-import type { ClusterState, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
+import type { ClusterState, ConfigEntry, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
 
@@ -175,4 +175,38 @@ test("a slow disk does not hide that its replica is out of sync", () => {
     findingsWithSlowDisk(900, [1]),
     /critical replicas-out-of-sync: Node 3.*disk-slow.*1 of its 1 partitions/s,
   );
+});
+
+test("tables in different folders are a warning, in one path on several machines a notice, and in a bucket nothing", () => {
+  const severityOf = (hosts: string[], folders: (string | null)[], table = "orders") =>
+    checkHealth(
+      stateWith({
+        brokers: hosts.map((host, id) => ({ id, address: `${host}:909${id}`, status: "up" })),
+        brokerConfigs: new Map(
+          folders.map((value, id) => [
+            id,
+            [{ name: "samsa.tables.location", value, source: "STATIC_BROKER_CONFIG" } as ConfigEntry],
+          ]),
+        ),
+        topicConfigs: new Map([["orders", new Map([["samsa.table.name", table]])]]),
+      }),
+    ).find(({ code }) => code === "tables-not-shared")?.severity;
+  assert.equal(severityOf(["a", "a"], ["/one", "/two"]), "warning");
+  assert.equal(severityOf(["a", "b"], ["/one", "/one"]), "notice");
+  assert.equal(severityOf(["a", "a"], ["/one", "/one"]), undefined);
+  assert.equal(severityOf(["a", "b"], [null, null]), undefined);
+  assert.equal(severityOf(["a", "b"], ["/one", "/two"], ""), undefined);
+});
+
+test("min.insync.replicas=1 is corrected for each topic once the cluster's default is higher", () => {
+  const partitions = withPartition([1, 2, 3], [1, 2, 3], 1).partitions.flatMap((each) => [
+    each,
+    { ...each, topic: "u" },
+  ]);
+  const commandWith = (value: string) =>
+    checkHealth(stateWith({ partitions, clusterConfigs: new Map([["min.insync.replicas", value]]) })).find(
+      ({ code }) => code === "min-insync-replicas-1",
+    )?.command;
+  assert.equal(commandWith("1"), "samsa configs alter --broker-defaults min.insync.replicas=2");
+  assert.equal(commandWith("2"), "samsa configs alter --topic=t min.insync.replicas=2");
 });

@@ -10,6 +10,7 @@ import { problemsOfQueue } from "./checks/queues.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
 import { checkStandby } from "./checks/standby.ts";
+import { checkTablesLocation } from "./checks/tables.ts";
 import { checkConnectorsQueriesAndTables, checkHangingTransactions, checkProblems } from "./checks/workloads.ts";
 import { compareSeverities } from "./problems/problem.ts";
 import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
@@ -20,6 +21,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkPartitions,
   checkBrokerHealthReports,
   checkBrokerSettingsMatch,
+  checkTablesLocation,
   checkReassignments,
   checkHangingTransactions,
   checkLastBackup,

@@ -214,6 +214,9 @@ function addSecurity(program: Command): void {
     .description("create a CA, certificates, and the configuration files of a secured node and its administrator")
     .argument("[directory]", "the output directory", "secure")
     .option("--host <name>", "a host name or address under which clients reach the node; may be repeated", collect)
+    .option("--node <names>", "the comma-separated machines of a cluster, at least three; each gets a folder", collect)
+    .option("--node-directory <path>", "the path of that folder on each machine (default: where it is written)")
+    .option("--override <key=value>", "a setting for the file of each node; may be repeated", collect)
     .option("--port <number>", "the port for clients", count, 9092)
     .action(async (directory: string, options) => {
       const { runSecurityInitCommand: securityInit } = await import("./commands/security-init.ts");

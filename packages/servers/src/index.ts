@@ -13,4 +13,4 @@ export { formatServerFlags, parseRequestedServers, type RequestedServers } from 
 export { serverDefinitions } from "./server-table.ts";
 export { metricsSettingKeys, metricsSettingsOf } from "./settings/metrics-settings.ts";
 export { readIntegerSetting, type SettingDefinition } from "./settings/setting-values.ts";
-export { tablesLocationKey, tablesRegistryKey } from "./tables-server/definition.ts";
+export { tablesLocationKey, tablesLocationRequiredKey, tablesRegistryKey } from "./tables-server/definition.ts";

@@ -22,6 +22,7 @@ const clusterFindingCodes = [
   "certificate-expiring",
   "certificate-expired",
   "settings-differ",
+  "tables-not-shared",
   "reassignment-stalled",
   "throttle-forgotten",
   "transaction-hanging",

@@ -70,7 +70,7 @@ function reassignCommand(topics: readonly string[], replicationFactor: number): 
   return `samsa reassign --topics=${topics.join()} --replication-factor ${replicationFactor} --internal`;
 }
 
-function minInSyncReplicas({ brokers, partitions, topicConfigs }: ClusterState): HealthFinding[] {
+function minInSyncReplicas({ brokers, partitions, topicConfigs, clusterConfigs }: ClusterState): HealthFinding[] {
   const findings: HealthFinding[] = [];
   const strict = partitions.filter(
     ({ replicas, minInSyncReplicas: min }) => replicas.length > 1 && min === replicas.length,
@@ -92,8 +92,9 @@ function minInSyncReplicas({ brokers, partitions, topicConfigs }: ClusterState):
   const lax = partitions.filter((each) => each.replicas.length >= recommendedReplicas && each.minInSyncReplicas === 1);
   const topics = topicNamesOfPartitions(lax);
   if (topics.length === 0) return findings;
+  const clusterDefault = Number(clusterConfigs.get("min.insync.replicas") ?? 1);
   // The default would also apply to topics with two replicas, which could then not lose one.
-  const isForAll = topics.length > 1 && !partitions.some(({ replicas }) => replicas.length === 2);
+  const isForAll = topics.length > 1 && clusterDefault < 2 && !partitions.some(({ replicas }) => replicas.length === 2);
   return [
     ...findings,
     createFinding("min-insync-replicas-1", "notice", {

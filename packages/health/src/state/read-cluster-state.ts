@@ -23,7 +23,7 @@ export interface ReadClusterStateOptions {
 const defaultNodeTimeoutMs = 5000;
 const topicKeys = [
   ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", unfinishedRestoreKey],
-  ...[standbySourceKey, standbyStateKey],
+  ...[standbySourceKey, standbyStateKey, "samsa.table.name"],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
 ];
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */

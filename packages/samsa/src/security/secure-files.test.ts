@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect, createServer } from "node:tls";
 import { clientOptionsFromFile } from "@samsa/commands/connection";
+import { readProperties } from "@samsa/commands/properties";
 import forge from "node-forge";
 import { writeCertificate, writeSecurityFiles } from "./secure-files.ts";
 
@@ -87,4 +88,48 @@ test("a wildcard host makes the certificate valid for each pod, and is not adver
   assert.ok(certificate.checkHost("kafka-2.kafka-nodes.shop.svc.cluster.local"));
   assert.equal(certificate.checkHost("kafka-2.example.com"), undefined);
   assert.doesNotMatch(read(pods, "server.properties"), /\*\.kafka-nodes/);
+});
+
+test("each machine of a cluster gets its own folder without the CA's key, and a renewal replaces their certificates", async () => {
+  const cluster = join(directory, "cluster");
+  const nodes = ["a.example", "10.0.0.2", "fd00::3", "d.example"];
+  await writeSecurityFiles({
+    directory: cluster,
+    hosts: ["kafka.example"],
+    port: 9092,
+    nodes,
+    nodeDirectory: "/srv/samsa",
+  });
+  assert.deepEqual(readdirSync(join(cluster, "node-2")).sort(), [
+    "ca.pem",
+    "data",
+    "node.pem",
+    "node.properties",
+    "server.properties",
+  ]);
+  const settings = readProperties(join(cluster, "node-4/server.properties"));
+  for (const [key, value] of Object.entries({
+    "process.roles": "broker",
+    "advertised.listeners": "SSL://d.example:9092,USERS://d.example:9094",
+    "controller.quorum.bootstrap.servers": "a.example:9093,10.0.0.2:9093,[fd00::3]:9093",
+    "log.dirs": "/srv/samsa/data",
+    "samsa.console.hosts": "a.example,d.example,kafka.example",
+  }))
+    assert.equal(settings.get(key), value);
+  await writeCertificate(cluster, "node", []);
+  assert.equal(read(cluster, "node-4/node.pem"), read(cluster, "node.pem"));
+});
+
+test("invalid machines, paths and settings are refused before a file is written", async () => {
+  const request = { directory: join(directory, "refused"), hosts: [], port: 9092, nodes: ["a", "b", "c"] };
+  for (const [change, message] of [
+    [{ nodes: ["a", "b"] }, /at least three/],
+    [{ nodes: ["a", "b", "a"] }, /twice/],
+    [{ nodes: ["a:9092", "b", "c"] }, /--port/],
+    [{ nodeDirectory: "samsa" }, /absolute/],
+    [{ overrides: [["node.id", "7"]] }, /cannot set node.id/],
+    [{ overrides: [["num.partitions", "many"]] }, /num.partitions/],
+  ] as const)
+    await assert.rejects(writeSecurityFiles({ ...request, ...change }), message);
+  assert.equal(existsSync(request.directory), false);
 });

@@ -29,7 +29,7 @@ import { workerSamples } from "./worker-metrics.ts";
 import { readWorkerProperties } from "./worker-properties.ts";
 
 export async function openServer(
-  { world, host, own, sessions, certificate, siblings, http }: ServerContext,
+  { world, host, nodeHost, own, sessions, certificate, siblings, http }: ServerContext,
   options: ConnectSettings & Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
 ): Promise<OpenedServer> {
   const { commandConfig, endpoint } = options;
@@ -72,7 +72,9 @@ export async function openServer(
   return {
     listen: (address) => listenOnAddress(server, address),
     async ready(bound) {
-      const workerId = endpoint ?? formatAddress({ host: await resolveAdvertisedHost(host), port: bound });
+      const workerId =
+        endpoint ??
+        formatAddress({ host: await resolveAdvertisedHost(host, nodeHost, certificate?.options.cert), port: bound });
       worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });
       const connectors = worker.names.length;
       return { message: "The Connect worker is ready", connectors, signIn: sessions !== undefined };

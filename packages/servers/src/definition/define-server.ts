@@ -69,6 +69,8 @@ export interface ServerAddress {
   readonly port: number;
   /** The host names that requests may have, besides `localhost` and IP addresses. */
   readonly hosts: readonly string[];
+  /** The host that its node advertises to other brokers, if one is configured. */
+  readonly nodeHost?: string | undefined;
 }
 
 export interface ServerAccess {
@@ -118,7 +120,7 @@ export function defineServer<Settings>(definition: ServerDefinition<Settings>): 
 }
 
 /** The keys that every server has. */
-export function serverAddressKeys({ name }: Pick<ServerDefinition, "name">): Record<keyof ServerAddress, string> {
+export function serverAddressKeys({ name }: Pick<ServerDefinition, "name">): Record<"host" | "port" | "hosts", string> {
   return { host: `samsa.${name}.host`, port: `samsa.${name}.port`, hosts: `samsa.${name}.hosts` };
 }
 

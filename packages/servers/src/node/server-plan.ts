@@ -2,7 +2,7 @@
 
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/env";
-import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
+import { type BrokerConfig, configuredLogDirectories, readListeners } from "@samsa/metadata/configuration";
 import { compatibilitySetting, readCompatibility } from "../compat/setting.ts";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
@@ -65,9 +65,11 @@ export interface PlannedServer {
 export function planServers(config: BrokerConfig, flags: readonly string[], folder = ""): readonly PlannedServer[] {
   const properties = config.layers.fixed;
   const names = new Set([...flags, ...namesIn(properties)]);
+  const { advertisedBroker, interBrokerListenerName } = readListeners(config);
+  const nodeHost = advertisedBroker.find(({ name }) => name === interBrokerListenerName)?.host || undefined;
   const planned = serverDefinitions.flatMap((definition) => {
     const isRequested = names.has(definition.name) || names.has(allServersKeyword);
-    const address = addressOf(definition, properties, isRequested);
+    const address = { ...addressOf(definition, properties, isRequested), nodeHost };
     const settings = definition.settings(properties, {
       folder,
       logDirectories: configuredLogDirectories(config),

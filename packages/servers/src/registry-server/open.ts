@@ -11,7 +11,7 @@ import { readRegistryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
 
 export async function openServer(
-  { world, host, own, sessions, certificate, node, http }: ServerContext,
+  { world, host, nodeHost, own, sessions, certificate, node, http }: ServerContext,
   options: Pick<ServerCommandOptions, "commandConfig" | "endpoint"> & { readonly peerKey?: string | undefined },
 ): Promise<OpenedServer> {
   const endpoint = options.endpoint === undefined ? undefined : endpointIn(options.endpoint);
@@ -35,7 +35,7 @@ export async function openServer(
     async ready(port) {
       const address = {
         scheme: certificate === undefined ? "http" : "https",
-        host: endpoint?.host ?? (await resolveAdvertisedHost(host)),
+        host: endpoint?.host ?? (await resolveAdvertisedHost(host, nodeHost, certificate?.options.cert)),
         port: endpoint?.port ?? port,
       } as const;
       ownUrl = registryUrlOf(address);

@@ -2,9 +2,12 @@
  * Determines this machine's host name, which is advertised to clients if a listener is bound to all addresses and
  * `advertised.listeners` is not set.
  */
+import { X509Certificate } from "node:crypto";
 import { lookup, lookupService } from "node:dns/promises";
+import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
+import { isLoopback } from "../http-security/open-listener.ts";
 
 const anyAddress: ReadonlySet<string> = new Set(["", "::"]);
 
@@ -22,9 +25,18 @@ export function locallyReachableAddress(host: string): string {
   return isAnyAddress(host) ? "127.0.0.1" : host;
 }
 
-/** Returns an address at which other machines reach a server at `host`. */
-export async function resolveAdvertisedHost(host: string): Promise<string> {
-  return isAnyAddress(host) ? canonicalHostName(hostname()) : host;
+/**
+ * Returns an address at which other machines reach a server at `host`. They would reject the machine's name if the
+ * certificate lacks it, so the node's advertised host replaces it then.
+ */
+export async function resolveAdvertisedHost(host: string, nodeHost?: string, certificatePem?: string): Promise<string> {
+  if (!isAnyAddress(host)) return host;
+  const name = await canonicalHostName(hostname());
+  if (nodeHost === undefined || certificatePem === undefined) return name;
+  const certificate = new X509Certificate(certificatePem);
+  const isCertified = (each: string) =>
+    !isLoopback(each) && (isIP(each) === 0 ? certificate.checkHost(each) : certificate.checkIP(each));
+  return [name, nodeHost].find(isCertified) ?? name;
 }
 
 function isAnyAddress(host: string): boolean {

@@ -6,7 +6,7 @@ import type { CatalogSettings } from "@samsa/lake/catalog-settings";
 import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
-import { readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
+import { readBooleanSetting, readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
 import { parseTablesCatalogSettings, tablesCatalogKeys } from "../settings/tables-catalog.ts";
 import { parseTablesLocation } from "../settings/tables-location.ts";
 import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
@@ -25,6 +25,7 @@ export interface TablesSettings extends CompatibilitySettings {
 
 /** The folder, the bucket or the catalog of the tables. Without it the node writes none. */
 export const tablesLocationKey = "samsa.tables.location";
+export const tablesLocationRequiredKey = "samsa.tables.location.required";
 export const tablesRegistryKey = "samsa.tables.registry";
 const intervalKey = "samsa.tables.commit.interval.ms";
 const defaultIntervalMs = 120_000;
@@ -47,6 +48,12 @@ export const tablesServer = defineServer<TablesSettings>({
   ],
   keys: [
     {
+      key: tablesLocationRequiredKey,
+      defaultValue: "false",
+      description:
+        "Whether `--all` writes no tables without a location, because the node's own folder is not shared with other machines. `samsa security init --node` sets it.",
+    },
+    {
       key: intervalKey,
       defaultValue: defaultIntervalMs,
       description: "How long records may be missing for readers that do not use the catalog.",
@@ -68,8 +75,9 @@ export const tablesServer = defineServer<TablesSettings>({
       defaultValue: defaultIntervalMs,
       lowest: 100,
     });
+    const hasOwnFolder = !readBooleanSetting(properties, tablesLocationRequiredKey) && isRequested;
     const location =
-      readStringSetting(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
+      readStringSetting(properties, tablesLocationKey) ?? (hasOwnFolder ? join(folder, "tables") : undefined);
     if (location === undefined) return undefined;
     const catalog = parseTablesCatalogSettings(location, properties);
     if (catalog === undefined) parseTablesLocation(location);
