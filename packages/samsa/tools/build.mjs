@@ -16,7 +16,7 @@ import { bundling, root } from "./bundling.mjs";
 import { buildClientForPages } from "./client-for-pages.mjs";
 import { asCommonJs } from "./common-js.mjs";
 import { library, publishedTypesOf } from "./declarations.mjs";
-import { licencesOf } from "./licences.mjs";
+import { billOfMaterialsOf, licencesOf } from "./licences.mjs";
 
 const { analyze, outdir } = parseArgs({
   options: { analyze: { type: "boolean" }, outdir: { type: "string", default: join(root, "dist") } },
@@ -78,12 +78,14 @@ async function buildTypes() {
 
 rmSync(outdir, { recursive: true, force: true });
 mkdirSync(outdir);
-const [metafile, , pageSources] = await Promise.all([
+const [metafile, , pageSources, clientSources] = await Promise.all([
   buildModules(),
   buildTypes(),
   buildPages(join(outdir, "console")),
   buildClientForPages(join(outdir, "page")),
   buildRefusalForPages(),
 ]);
-writeFileSync(join(outdir, "LICENCES"), licencesOf([...Object.keys(metafile.inputs), ...pageSources]));
+const sources = [...Object.keys(metafile.inputs), ...pageSources];
+writeFileSync(join(outdir, "LICENCES"), licencesOf(sources));
+writeFileSync(join(outdir, "sbom.cdx.json"), billOfMaterialsOf([...sources, ...clientSources]));
 if (analyze) console.log(await analyzeMetafile(metafile));

@@ -89,5 +89,7 @@ export async function buildClientForPages(outdir) {
   });
   await bundle.close();
   const sources = output.flatMap((file) => (file.type === "chunk" ? file.moduleIds : []));
-  writeFileSync(join(outdir, "LICENCES"), licencesOf(sources.map((path) => relative(root, path))));
+  const paths = sources.map((path) => relative(root, path));
+  writeFileSync(join(outdir, "LICENCES"), licencesOf(paths));
+  return paths;
 }

@@ -1,4 +1,4 @@
-/** Collects the licences of third-party libraries in a bundle, which must be distributed with it. */
+/** Lists the third-party libraries in a bundle: with their licences, which must be distributed with it, and for scanners. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./bundling.mjs";
@@ -8,10 +8,9 @@ const copyrightLine = /^[ \t]*Copyright .*\r?\n/gm;
 
 /** @param {readonly string[]} paths of the bundled files, relative to the repository's root */
 export function licencesOf(paths) {
-  const packages = new Set(paths.flatMap((path) => packagePath.exec(path) ?? []));
   // Many libraries have the same terms, which follow the list of their names and copyright notices once.
   const byTerms = new Map();
-  for (const { title, text } of [...packages].sort().map(licenceOf)) {
+  for (const { title, text } of packagesOf(paths).map(licenceOf)) {
     const notices = (text.match(copyrightLine) ?? []).map((line) => `  ${line.trim()}\n`).join("");
     const terms = text.replace(copyrightLine, "");
     const words = terms.replace(/\W+/g, " ").trim();
@@ -21,9 +20,49 @@ export function licencesOf(paths) {
   return Array.from(byTerms.values(), ({ owners, first }) => `${owners}\n${first.trim()}\n`).join("\n");
 }
 
+/**
+ * A CycloneDX document. It has no time and no serial number, so that builds are reproducible.
+ * @param {readonly string[]} paths as for `licencesOf`
+ */
+export function billOfMaterialsOf(paths) {
+  const own = { ...componentOf("."), type: "application" };
+  const libraries = new Map(
+    packagesOf(paths)
+      .map(componentOf)
+      .map((each) => [each.purl, each]),
+  );
+  const document = {
+    bomFormat: "CycloneDX",
+    specVersion: "1.5",
+    version: 1,
+    metadata: { component: own },
+    components: [...libraries.values()],
+    dependencies: [{ ref: own.purl, dependsOn: [...libraries.keys()] }],
+  };
+  return `${JSON.stringify(document)}\n`;
+}
+
+/** @param {string} path */
+function componentOf(path) {
+  const { name, version, license } = manifestOf(path);
+  const purl = `pkg:npm/${name.replace("@", "%40")}@${encodeURIComponent(version)}`;
+  const licenses = typeof license === "string" ? [{ expression: license }] : [];
+  return { type: "library", "bom-ref": purl, name, version, purl, licenses };
+}
+
+/** @param {readonly string[]} paths */
+function packagesOf(paths) {
+  return [...new Set(paths.flatMap((path) => packagePath.exec(path) ?? []))].sort();
+}
+
+/** @param {string} path */
+function manifestOf(path) {
+  return JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
+}
+
 /** @param {string} path */
 function licenceOf(path) {
-  const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
+  const { name, version, license } = manifestOf(path);
   // The Unlicense does not have to be included.
   const text = license === "Unlicense" ? "" : licenceText(join(root, path), license);
   return { title: `${name} ${version}, ${license}`, text };
