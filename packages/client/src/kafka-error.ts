@@ -2,7 +2,9 @@
  * The only error class of the client. `code` indicates what went wrong, and `retriable` indicates whether the same call
  * may succeed later.
  */
+
 import { type ErrorName, errorByCode, errors } from "@samsa/protocol";
+import type { AclOperation } from "@samsa/protocol/acl-codes";
 
 /** Kafka's own names of errors, and names for errors of the client that Kafka has no name for. */
 export type KafkaErrorCode =
@@ -49,13 +51,33 @@ export class KafkaError extends Error {
     return typeof error === "object" && error !== null && "brand" in error && error.brand === brand;
   }
 
-  /** Creates the error for an error code in a response. `what` names the failed request. */
-  static ofCode(code: number, what: string, message?: string | null): KafkaError {
+  /**
+   * Creates the error for an error code in a response. `what` names the failed request. A refusal names `needs`: the
+   * operation of the request, or the whole permission for each type of resource.
+   */
+  static ofCode(code: number, what: string, message?: string | null, needs?: RequiredAcl): KafkaError {
     const { name } = errorByCode(code);
     const detail = message === undefined || message === null || message === "" ? "" : `: ${message}`;
-    return new KafkaError(name, `${what} failed with ${name}${detail}`);
+    const failure = `${what} failed with ${name}${detail}`;
+    const resource = refusedResources[name];
+    const permission = resource && (typeof needs === "string" ? `${needs} on the ${resource}` : needs?.[resource]);
+    return new KafkaError(
+      name,
+      permission === undefined ? failure : `${failure.replace(/\.$/, "")}. The user needs ${permission}`,
+    );
   }
 }
+
+type RefusedResource = "topic" | "group" | "cluster" | "transactional id";
+
+export type RequiredAcl = AclOperation | Readonly<Partial<Record<RefusedResource, string>>>;
+
+const refusedResources: Readonly<Partial<Record<ErrorName, RefusedResource>>> = {
+  TOPIC_AUTHORIZATION_FAILED: "topic",
+  GROUP_AUTHORIZATION_FAILED: "group",
+  CLUSTER_AUTHORIZATION_FAILED: "cluster",
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "transactional id",
+};
 
 const retriableNames: ReadonlySet<string> = new Set(
   Object.values(errors)

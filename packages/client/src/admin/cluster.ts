@@ -118,7 +118,7 @@ export class ClusterAdmin {
       deadline: this.#requests.deadline(options),
       message: () => ({ brokerId: broker }),
       check: ({ errorCode, errorMessage }) =>
-        throwOnErrorCode(errorCode, `unregistering broker ${broker}`, errorMessage),
+        throwOnErrorCode(errorCode, `unregistering broker ${broker}`, errorMessage, "ALTER"),
     });
   }
 

@@ -114,9 +114,15 @@ export class ConfigsAdmin {
       });
       const [returned = missingResponseItemError] = results;
       const what = `describing the configuration of ${titleOf(resource)}`;
-      return errorCodeToOutcome(resource, returned, what, () => ({
-        configs: (results[0]?.configs ?? []).map(entryOf),
-      }));
+      return errorCodeToOutcome(
+        resource,
+        returned,
+        what,
+        () => ({
+          configs: (results[0]?.configs ?? []).map(entryOf),
+        }),
+        "DESCRIBE_CONFIGS",
+      );
     });
   }
 
@@ -140,6 +146,7 @@ export class ConfigsAdmin {
         responses[0] ?? missingResponseItemError,
         what,
         () => ({}),
+        "ALTER_CONFIGS",
       );
     });
   }
@@ -153,7 +160,7 @@ export class ConfigsAdmin {
       api: { ...listApi, lowestVersion: type === "client-metrics" ? 0 : listAllTypesVersion },
       deadline,
       message: (version) => (version >= listAllTypesVersion ? { resourceTypes: [configResourceType[type]] } : {}),
-      check: ({ errorCode }) => throwOnErrorCode(errorCode, "ListConfigResources"),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, "ListConfigResources", null, "DESCRIBE_CONFIGS"),
     });
     return configResources.map(({ resourceName }) => resourceName).toSorted();
   }

@@ -97,6 +97,6 @@ export async function updateFeatures(
   return updates.map(({ name }) => {
     const own = response.results.find(({ feature }) => feature === name);
     const returned = own === undefined || response.errorCode !== 0 ? response : own;
-    return errorCodeToOutcome({ name }, returned, `changing feature ${name}`, () => ({}));
+    return errorCodeToOutcome({ name }, returned, `changing feature ${name}`, () => ({}), "ALTER");
   });
 }

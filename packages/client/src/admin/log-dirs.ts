@@ -73,7 +73,7 @@ export class LogDirsAdmin {
             api,
             deadline,
             message: () => ({ topics: null }),
-            check: ({ errorCode }) => throwOnErrorCode(errorCode, "DescribeLogDirs"),
+            check: ({ errorCode }) => throwOnErrorCode(errorCode, "DescribeLogDirs", null, "DESCRIBE"),
           });
           return { directories: results.map(directoryOf) };
         }),
@@ -97,7 +97,7 @@ export class LogDirsAdmin {
             api: moveApi,
             deadline,
             message: () => ({ dirs: [{ path, topics: [{ name: topic, partitions: [partition] }] }] }),
-            check: ({ results }) => throwOnErrorCode(results[0]?.partitions[0]?.errorCode ?? -1, what),
+            check: ({ results }) => throwOnErrorCode(results[0]?.partitions[0]?.errorCode ?? -1, what, null, "ALTER"),
           });
           return {};
         }),

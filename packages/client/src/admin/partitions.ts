@@ -83,13 +83,14 @@ export class PartitionsAdmin {
         timeoutMs: remainingTimeoutMs(deadline),
         ...(version >= factorVersion ? { allowReplicationFactorChange } : {}),
       }),
-      check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "reassigning partitions", errorMessage),
+      check: ({ errorCode: code, errorMessage }) =>
+        throwOnErrorCode(code, "reassigning partitions", errorMessage, "ALTER"),
     });
     const returned = response.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
       ofTopic.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     );
     return sortInRequestOrder(partitions, returned, formatTopicPartition).map((each) =>
-      errorCodeToOutcome(partitionOf(each), each, `reassigning ${formatTopicPartition(each)}`, () => ({})),
+      errorCodeToOutcome(partitionOf(each), each, `reassigning ${formatTopicPartition(each)}`, () => ({}), "ALTER"),
     );
   }
 
@@ -102,7 +103,8 @@ export class PartitionsAdmin {
       api: listApi,
       deadline,
       message: () => ({ topics: null, timeoutMs: remainingTimeoutMs(deadline) }),
-      check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "ListPartitionReassignments", errorMessage),
+      check: ({ errorCode: code, errorMessage }) =>
+        throwOnErrorCode(code, "ListPartitionReassignments", errorMessage, "DESCRIBE"),
     });
     return response.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((each) => ({
@@ -143,16 +145,22 @@ export class PartitionsAdmin {
         timeoutMs: remainingTimeoutMs(deadline),
         ...(version >= electionTypeVersion ? { electionType: electionTypes[election] } : {}),
       }),
-      check: ({ errorCode: code }) => throwOnErrorCode(code, "electing leaders"),
+      check: ({ errorCode: code }) => throwOnErrorCode(code, "electing leaders", null, "ALTER"),
     });
     const returned = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((each) => ({ topic, partition: each.partitionId, ...each })),
     );
     return sortInRequestOrder(partitions ?? [], returned, formatTopicPartition).map((each) => {
       if (each.errorCode === errorCode.ELECTION_NOT_NEEDED) return { ...partitionOf(each), isElected: false };
-      return errorCodeToOutcome(partitionOf(each), each, `electing a leader of ${formatTopicPartition(each)}`, () => ({
-        isElected: true,
-      }));
+      return errorCodeToOutcome(
+        partitionOf(each),
+        each,
+        `electing a leader of ${formatTopicPartition(each)}`,
+        () => ({
+          isElected: true,
+        }),
+        "ALTER",
+      );
     });
   }
 }

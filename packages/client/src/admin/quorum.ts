@@ -57,7 +57,7 @@ export async function describeQuorum(requests: AdminRequestSender, options: Call
     deadline: requests.deadline(options),
     message: () => ({ topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] }),
     check: ({ errorCode, errorMessage, topics }) => {
-      throwOnErrorCode(errorCode, "DescribeQuorum", errorMessage);
+      throwOnErrorCode(errorCode, "DescribeQuorum", errorMessage, "DESCRIBE");
       const partition = topics[0]?.partitions[0];
       throwOnErrorCode(partition?.errorCode ?? 0, "DescribeQuorum", partition?.errorMessage);
     },
@@ -93,7 +93,7 @@ export async function addVoter(requests: AdminRequestSender, voter: VoterToAdd, 
       voterDirectoryId: voter.directoryId,
       listeners: voter.endpoints.map(({ name, host, port }) => ({ name, host, port })),
     }),
-    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
+    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage, "ALTER"),
   });
 }
 
@@ -105,7 +105,7 @@ export async function removeVoter(requests: AdminRequestSender, voter: Voter, op
     api: removeApi,
     deadline: requests.deadline(options),
     message: () => ({ clusterId: null, voterId: voter.id, voterDirectoryId: voter.directoryId }),
-    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
+    check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage, "ALTER"),
   });
 }
 

@@ -69,11 +69,17 @@ export class RecordsAdmin {
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
         returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
-          return errorCodeToOutcome(item, found, `finding the offset of ${topic}-${found.partitionIndex}`, () => ({
-            offset: Number(found.offset),
-            timestamp: Number(found.timestamp),
-            leaderEpoch: found.leaderEpoch,
-          }));
+          return errorCodeToOutcome(
+            item,
+            found,
+            `finding the offset of ${topic}-${found.partitionIndex}`,
+            () => ({
+              offset: Number(found.offset),
+              timestamp: Number(found.timestamp),
+              leaderEpoch: found.leaderEpoch,
+            }),
+            "DESCRIBE",
+          );
         }),
       );
     });
@@ -100,7 +106,13 @@ export class RecordsAdmin {
         returned.map((deleted) => {
           const item = { topic, partition: deleted.partitionIndex };
           const what = `deleting records of ${topic}-${deleted.partitionIndex}`;
-          return errorCodeToOutcome(item, deleted, what, () => ({ lowWatermark: Number(deleted.lowWatermark) }));
+          return errorCodeToOutcome(
+            item,
+            deleted,
+            what,
+            () => ({ lowWatermark: Number(deleted.lowWatermark) }),
+            "DELETE",
+          );
         }),
       );
     });

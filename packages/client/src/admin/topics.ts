@@ -99,11 +99,17 @@ export class TopicsAdmin {
       check: ({ topics: returned }) => checkController(returned),
     });
     return sortInRequestOrder(topics, response.topics, byName).map((topic) =>
-      errorCodeToOutcome({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
-        id: topic.topicId,
-        partitions: topic.numPartitions,
-        replicationFactor: topic.replicationFactor,
-      })),
+      errorCodeToOutcome(
+        { name: topic.name },
+        topic,
+        `creating topic ${topic.name}`,
+        () => ({
+          id: topic.topicId,
+          partitions: topic.numPartitions,
+          replicationFactor: topic.replicationFactor,
+        }),
+        "CREATE",
+      ),
     );
   }
 
@@ -125,7 +131,7 @@ export class TopicsAdmin {
     return sortInRequestOrder(requested, response.responses, byName).map((topic) => {
       const name = topic.name ?? "";
       if (topic.errorCode === errorCode.NONE) this.#requests.cluster.removed(name);
-      return errorCodeToOutcome({ name }, topic, `deleting topic ${name}`, () => ({}));
+      return errorCodeToOutcome({ name }, topic, `deleting topic ${name}`, () => ({}), "DELETE");
     });
   }
 
@@ -152,7 +158,7 @@ export class TopicsAdmin {
       check: ({ results }) => checkController(results),
     });
     return sortInRequestOrder(topics, response.results, byName).map((topic) =>
-      errorCodeToOutcome({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
+      errorCodeToOutcome({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({}), "ALTER"),
     );
   }
 }

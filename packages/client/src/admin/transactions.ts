@@ -153,7 +153,8 @@ export class TransactionsAdmin {
             api: describeApi,
             deadline,
             message: () => ({ transactionalIds: [transactionalId] }),
-            check: (response) => throwOnErrorCode(response.transactionStates[0]?.errorCode ?? 0, what),
+            check: (response) =>
+              throwOnErrorCode(response.transactionStates[0]?.errorCode ?? 0, what, null, "DESCRIBE"),
           });
           const [found] = transactionStates;
           if (found === undefined)
@@ -206,6 +207,7 @@ export class TransactionsAdmin {
                 transactionStartOffset: Number(producer.currentTxnStartOffset),
               })),
             }),
+            "READ",
           );
         }),
       );
@@ -254,6 +256,7 @@ export class TransactionsAdmin {
           returned,
           `aborting a transaction in ${topic}-${partition}`,
           () => ({}),
+          "ALTER",
         ),
       ];
     });
@@ -269,7 +272,7 @@ export class TransactionsAdmin {
       api: initApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ transactionalId, transactionTimeoutMs: 1, producerId: -1, producerEpoch: -1 }),
-      check: ({ errorCode }) => throwOnErrorCode(errorCode, what),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, what, null, "WRITE"),
     });
   }
 }

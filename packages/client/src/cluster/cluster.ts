@@ -171,7 +171,10 @@ export class Cluster {
 
   #topicError(name: string): KafkaError {
     const code = this.metadata.errors.get(name) ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return KafkaError.ofCode(code, `topic ${name}`);
+    if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      return KafkaError.ofCode(code, `topic ${name}`, null, {
+        topic: "READ on the topic to consume, WRITE to produce, and CREATE if it is missing",
+      });
     return new KafkaError(
       "UNKNOWN_TOPIC_OR_PARTITION",
       `topic ${name} does not exist in the cluster at ${this.#where}`,
@@ -316,7 +319,11 @@ export class Cluster {
     const response = await this.send("any", api, messageOf, { deadline });
     const found = response.coordinators[0] ?? response;
     const what = `finding the coordinator of ${isGroup ? "group" : "transactional id"} ${name}`;
-    if (found.errorCode !== errorCode.NONE) throw KafkaError.ofCode(found.errorCode, what, found.errorMessage);
+    if (found.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(found.errorCode, what, found.errorMessage, {
+        group: "READ on the group to consume, or DESCRIBE to inspect it",
+        "transactional id": "WRITE on the transactional id",
+      });
     const address = this.#reachable(found.nodeId, { host: found.host, port: found.port });
     this.#coordinators.set(key, address);
     return address;

@@ -92,7 +92,7 @@ export async function sendOffsetFetch(
       : { groupId, topics, ...(version >= stableVersion ? { requireStable: true } : {}) };
   const response = await cluster.send({ group: groupId }, fetchApi, messageOf, { deadline });
   const found = response.groups[0] ?? response;
-  if (found.errorCode !== 0) throw KafkaError.ofCode(found.errorCode, "OffsetFetch");
+  if (found.errorCode !== 0) throw KafkaError.ofCode(found.errorCode, "OffsetFetch", null, "DESCRIBE");
   const committed: (CommittedOffset & LogPosition)[] = [];
   const refused: { topic: string; partition: number; error: KafkaError }[] = [];
   for (const { name: topic, partitions: ofTopic } of found.topics) {
@@ -103,7 +103,7 @@ export async function sendOffsetFetch(
         refused.push({
           topic,
           partition,
-          error: KafkaError.ofCode(code, `fetching the committed offset of ${topic}-${partition}`),
+          error: KafkaError.ofCode(code, `fetching the committed offset of ${topic}-${partition}`, null, "DESCRIBE"),
         });
       else if (offset >= 0) committed.push({ topic, partition, offset, leaderEpoch, metadata: metadata ?? "" });
     }

@@ -81,7 +81,11 @@ export async function sendListOffsets(
       if (isWithout) without.push({ topic, partition });
       else if (code === 0) found.push({ topic, partition, offset: Number(offset), leaderEpoch });
       else
-        found.push({ topic, partition, error: KafkaError.ofCode(code, `finding an offset of ${topic}-${partition}`) });
+        found.push({
+          topic,
+          partition,
+          error: KafkaError.ofCode(code, `finding an offset of ${topic}-${partition}`, null, "DESCRIBE"),
+        });
     }
   }
   if (without.length === 0 || timestamp === listOffsetsTimestamps.latest) return found;

@@ -26,7 +26,7 @@ export function isRetriablePartitionError(error: unknown): error is KafkaError {
 
 /** The error of one partition in a response. A retry with the same fenced leader epoch would fail again. */
 export function createPartitionError(code: number, what: string): KafkaError {
-  const error = KafkaError.ofCode(code, what);
+  const error = KafkaError.ofCode(code, what, null, "READ");
   const retriable = isRetriablePartitionError(error) && error.code !== "FENCED_LEADER_EPOCH";
   return new KafkaError(error.code, error.message, { retriable });
 }
@@ -36,8 +36,16 @@ export function createPartitionError(code: number, what: string): KafkaError {
  * reason to give up either: the member either joins the next one, which may already have started, or loses its
  * partitions, and then `now` throws at the next try.
  */
-export function createOffsetCommitError(code: number, what: string, { isAwaited }: GroupOffsetCommit): KafkaError {
-  const error = KafkaError.ofCode(code, what);
+export function createOffsetCommitError(
+  code: number,
+  what: string,
+  { isAwaited, group }: GroupOffsetCommit,
+): KafkaError {
+  const error = KafkaError.ofCode(code, what, null, {
+    group: `READ on the group ${group.groupId}`,
+    topic: "READ on the topic",
+    "transactional id": "WRITE on the transactional id",
+  });
   const isAmidRebalance = error.code === "REBALANCE_IN_PROGRESS" || error.code === "STALE_MEMBER_EPOCH";
   if (!isAmidRebalance && (isAwaited || !isRetriableGroupError(error))) return error;
   return new KafkaError(error.code, error.message, { retriable: true });

@@ -77,7 +77,7 @@ export class FencedWriter {
       const { responses } = await this.#cluster.send({ broker }, produceApi, () => message, { deadline });
       const returned = responses[0]?.partitionResponses[0];
       const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
-      if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage);
+      if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage, "WRITE");
       return returned;
     });
     this.#identity = identity;

@@ -71,7 +71,10 @@ export class ProducerIdentity {
       deadline,
       async () => {
         const response = await this.#cluster.send(target, requested, messageOf, { deadline });
-        if (response.errorCode !== 0) throw KafkaError.ofCode(response.errorCode, "InitProducerId");
+        if (response.errorCode !== 0)
+          throw KafkaError.ofCode(response.errorCode, "InitProducerId", null, {
+            "transactional id": `WRITE on the transactional id ${transactionalId}`,
+          });
         return response;
       },
       target,

@@ -240,7 +240,7 @@ export class ShareLeaderFetcher {
     if (data === undefined) return;
     const { errorCode: code, errorMessage, records, acquiredRecords } = data;
     if (code !== 0) {
-      const error = KafkaError.ofCode(code, `reading ${partition.topic}-${partition.partition}`, errorMessage);
+      const error = KafkaError.ofCode(code, `reading ${partition.topic}-${partition.partition}`, errorMessage, "READ");
       if (lockLostErrorCodes.has(error.code))
         this.#locks.drop((locked) => topicIdPartitionKey(locked.partition) === topicIdPartitionKey(partition));
       this.#options.refused(partition, error);

@@ -76,7 +76,10 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
         how,
       );
       if (response.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage, {
+          group: "READ on the group",
+          topic: "READ on each subscribed topic",
+        });
       subscribed = requested;
       const assigned = response.assignment?.topicPartitions;
       hasPartitions ||= assigned !== undefined && assigned.length > 0;

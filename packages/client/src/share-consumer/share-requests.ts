@@ -145,14 +145,15 @@ export async function sendShareAcknowledge(
 }
 
 function errorOfCode(code: number, message: string | null): KafkaError | undefined {
-  return code === errorCode.NONE ? undefined : KafkaError.ofCode(code, "an acknowledgement", message);
+  return code === errorCode.NONE ? undefined : KafkaError.ofCode(code, "an acknowledgement", message, "READ");
 }
 
 function checkWhole(
   response: { readonly errorCode: number; readonly errorMessage: string | null },
   what: string,
 ): void {
-  if (response.errorCode !== errorCode.NONE) throw KafkaError.ofCode(response.errorCode, what, response.errorMessage);
+  if (response.errorCode !== errorCode.NONE)
+    throw KafkaError.ofCode(response.errorCode, what, response.errorMessage, "READ");
 }
 
 /** Returns undefined if the acknowledgements of the partition were accepted. */

@@ -107,6 +107,8 @@ export class TableSource implements ReplaySource<RawRecord> {
       const error = KafkaError.ofCode(
         errors.get(this.name) ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION,
         `reading ${this.name}`,
+        null,
+        "READ",
       );
       if (!error.retriable) throw error;
       return [...starts.keys()];

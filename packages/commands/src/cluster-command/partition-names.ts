@@ -1,13 +1,16 @@
 /** Parses and formats partitions: `orders` for all partitions of a topic, `orders:0,2` for some. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { selectRequestedTopics } from "./topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "./topic-names.ts";
 
 export async function resolvePartitionArguments(
   admin: Pick<Admin, "topics">,
   texts: readonly string[],
 ): Promise<TopicPartition[]> {
-  const all = await admin.topics.list();
+  const all = await listTopicsIncluding(
+    admin,
+    texts.map((text) => text.replace(/:.*/s, "")),
+  );
   return texts.flatMap((text) => {
     const colon = text.indexOf(":");
     const [topic] = selectRequestedTopics(all, [colon < 0 ? text : text.slice(0, colon)]);

@@ -2,6 +2,9 @@
  * Selects topics by name, by several comma-separated names, or by a pattern that must match the whole name, as Kafka's
  * tools do.
  */
+
+import type { Admin } from "@samsa/client";
+import { splitCommaList } from "@samsa/env";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
@@ -19,13 +22,31 @@ export function selectRequestedTopics<Topic extends Named>(
 ): Topic[] {
   if (requested.length === 0) return [...topics];
   const chosen = new Set<Topic>();
-  const texts = requested.flatMap((each) => each.split(",")).map((each) => each.trim());
-  for (const text of texts.filter((each) => each !== "")) {
+  for (const text of splitCommaList(requested.join())) {
     const found = matching(topics, text);
     if (found.length === 0) throw new StartError(noTopic(text, topics));
     for (const topic of found) chosen.add(topic);
   }
   return [...chosen];
+}
+
+/**
+ * Returns all topics that the user may see. A list omits the others, so this rejects with `StartError` if a requested
+ * name is one of those. `operation` is what the command needs.
+ */
+export async function listTopicsIncluding(
+  admin: Pick<Admin, "topics">,
+  requested: readonly string[],
+  operation = "DESCRIBE",
+): ReturnType<Admin["topics"]["list"]> {
+  const topics = await admin.topics.list();
+  const unlisted = splitCommaList(requested.join()).filter(
+    (text) => /^[\w.-]+$/.test(text) && matching(topics, text).length === 0,
+  );
+  for (const { name, error } of unlisted.length === 0 ? [] : await admin.topics.describe(unlisted))
+    if (error?.code === "TOPIC_AUTHORIZATION_FAILED")
+      throw new StartError(`The user has no permission to ${operation} the topic ${name}.`);
+  return topics;
 }
 
 function noTopic(name: string, topics: readonly Named[]): string {

@@ -4,7 +4,7 @@
  */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import {
   type OutputOptions,
   type PartialResultError,
@@ -60,7 +60,10 @@ export async function findHangingTransactions(
 
 async function candidates(admin: Admin, { topic, partition, brokerId }: HangingOptions): Promise<TopicPartition[]> {
   if (partition !== undefined && topic === undefined) throw new StartError("--partition requires --topic.");
-  const topics = selectRequestedTopics(await admin.topics.list(), topic === undefined ? [] : [topic]);
+  const topics = selectRequestedTopics(
+    await listTopicsIncluding(admin, [topic ?? ""]),
+    topic === undefined ? [] : [topic],
+  );
   return topics.flatMap(({ name, partitions }) =>
     partitions
       .filter(

@@ -137,6 +137,9 @@ export async function groupsWithoutMembers(
   });
 }
 
+/** A refusal comes at once, but a new cluster has no coordinator yet. */
+const refusalMsMax = 2000;
+
 /** Offsets may be reset for a group that does not exist yet, but a name similar to an existing one is treated as a typo. */
 async function chooseGroups(
   terminal: Terminal,
@@ -159,6 +162,10 @@ async function chooseGroups(
     if (listed.some(({ groupId }) => groupId === name)) throw new StartError(`${name} is ${otherKind}.`);
     // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (missing.length > 0) continue;
+    // A list omits the groups that the user may not see.
+    const [described] = await admin.groups.describe([name], { timeoutMs: refusalMsMax }).catch(() => []);
+    if (described?.error?.code === "GROUP_AUTHORIZATION_FAILED")
+      throw new StartError(`The user has no permission to DESCRIBE the group ${name}.`);
     const nearest = findMostSimilarName(name, all);
     const unknown = `${isShare ? "Share group" : "Group"} ${name} does not exist`;
     if (nearest !== undefined) throw new StartError(`${unknown}; did you mean ${nearest}?`);

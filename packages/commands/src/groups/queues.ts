@@ -8,6 +8,7 @@ import { StartError } from "../calling/start-error.ts";
 import { type Action, defineActions, option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
+import { listTopicsIncluding } from "../cluster-command/topic-names.ts";
 import { type OutputOptions, printResult, resultOrKafkaError, successfulOutcomes } from "../terminal/output.ts";
 import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -79,6 +80,7 @@ function withQueues(
 ): Promise<void> {
   return withKafka(options, async (kafka) => {
     const all = await listQueueNames(kafka.admin());
+    if (names.some((name) => !all.includes(name))) await listTopicsIncluding(kafka.admin(), names);
     for (const name of names) checkExists(name, all);
     await work(kafka, all);
   });

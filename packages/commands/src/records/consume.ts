@@ -18,7 +18,7 @@ import {
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { compileAnchoredPattern, selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { compileAnchoredPattern, listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
 import { ClientSettings } from "./client-settings.ts";
@@ -213,7 +213,7 @@ async function consumerOptions(
       throw new StartError(`No topic matches ${include}.`);
     return { ...common, topics: pattern };
   }
-  const topics = await kafka.admin().topics.list();
+  const topics = await listTopicsIncluding(kafka.admin(), [name ?? ""], "READ");
   const [topic = "", another] = selectRequestedTopics(topics, [name ?? ""]).map((each) => each.name);
   if (another !== undefined) logger.warn(`Only ${topic} is read. --include PATTERN reads several topics.`);
   if (partition === undefined) {

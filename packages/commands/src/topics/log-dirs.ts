@@ -6,7 +6,7 @@ import { defineActions, option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { listFencedBrokers } from "../cluster-command/fenced-brokers.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { formatLogDirectories } from "../kafka-output/topics.ts";
 import { type PartialResultError, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
@@ -54,7 +54,7 @@ async function show(
     const requested =
       topics.length === 0
         ? undefined
-        : selectRequestedTopics(await admin.topics.list(), topics).map(({ name }) => name);
+        : selectRequestedTopics(await listTopicsIncluding(admin, topics), topics).map(({ name }) => name);
     const brokers = await admin.logDirs.describe(brokersOf(options));
     const found = successfulOutcomes(terminal, brokers).flatMap(({ broker, directories: all }) =>
       all.map((directory) => ({ broker, ...directory })),

@@ -7,7 +7,7 @@ import { StartError } from "../calling/start-error.ts";
 import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { findMatchingPartitions, parsePartitionNumbers } from "../cluster-command/partition-names.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { formatPartitionOffsets } from "../kafka-output/topics.ts";
 import { printErrors, printResult } from "../terminal/output.ts";
 import { formatTable, unknownCellText } from "../terminal/table.ts";
@@ -77,7 +77,7 @@ function parseTime(text: string): At {
 }
 
 async function chosen(admin: Admin, names: readonly string[], options: OffsetsOptions): Promise<TopicPartition[]> {
-  const all = (await admin.topics.list()).filter(
+  const all = (await listTopicsIncluding(admin, [...names, options.topic ?? ""])).filter(
     ({ isInternal }) => !(isInternal && options.excludeInternalTopics === true),
   );
   if (options.topicPartitions !== undefined) return findMatchingPartitions(all, options.topicPartitions);

@@ -6,7 +6,7 @@ import { StartError } from "../calling/start-error.ts";
 import { setUsage } from "../calling/usage.ts";
 import { option } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { describeServers } from "../servers/cluster-servers.ts";
 import { printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable, unknownCellText } from "../terminal/table.ts";
@@ -113,7 +113,7 @@ async function runRestore(
 }
 
 async function tieredPartitions(terminal: Terminal, admin: Admin, names: readonly string[]): Promise<TopicPartition[]> {
-  const topics = selectRequestedTopics(await admin.topics.list(), names);
+  const topics = selectRequestedTopics(await listTopicsIncluding(admin, names), names);
   const described = await admin.configs.describe(
     topics.map(({ name }) => ({ type: "topic", name })),
     { keys: [tieredKey] },

@@ -13,7 +13,7 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
-import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
+import { listTopicsIncluding, selectRequestedTopics } from "../cluster-command/topic-names.ts";
 import { keepPlacement } from "../reassignment/keep-placement.ts";
 import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -212,7 +212,9 @@ async function existing(
   requested: readonly string[],
   { topicId, ifExists, excludeInternal }: TopicsOptions,
 ) {
-  const all = (await admin.topics.list()).filter(({ isInternal }) => !(isInternal && excludeInternal === true));
+  const all = (await listTopicsIncluding(admin, ifExists === true ? [] : requested)).filter(
+    ({ isInternal }) => !(isInternal && excludeInternal === true),
+  );
   if (topicId !== undefined) {
     const found = all.filter(({ id }) => id === topicId);
     if (found.length === 0 && ifExists !== true) throw new StartError(`No topic has the id ${topicId}.`);

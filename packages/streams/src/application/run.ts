@@ -2,6 +2,7 @@
 
 import { Kafka, KafkaError } from "@samsa/client";
 import { checkCall, Deadline, loggerFromOptions, pickKafkaOptions, type TopicInfo } from "@samsa/client/internals";
+import type { Logger } from "@samsa/env";
 import type { Builder } from "../dsl/builder.ts";
 import { checkDeciders } from "../event-sourcing/start-checks.ts";
 import { functions } from "../generated/calls.ts";
@@ -57,7 +58,7 @@ export async function runWithStateStorage(
     const deadline = new Deadline(world.clock, startTimeoutMs, signal);
     deadline.check();
     await createTopics(kafka, topology, deadline);
-    const topics = await checkTopics(kafka, topology, settings, deadline);
+    const topics = await checkTopics(kafka, topology, settings, deadline, logger);
     if (kept === undefined)
       await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
     await checkDeciders({ kafka, topology, applicationId, topics, logger, deadline });
@@ -101,7 +102,9 @@ async function checkTopics(
   topology: Topology,
   { applicationId, movedStores }: RunSettings,
   deadline: Deadline,
+  logger: Logger,
 ): Promise<ReadonlyMap<string, TopicInfo>> {
+  let refused: readonly string[] | undefined;
   for (;;) {
     const { topics } = await kafka.cluster.allTopics(deadline);
     const missing = findMissingTopics(topology, (topic) => topics.has(topic));
@@ -110,9 +113,23 @@ async function checkTopics(
       checkCoPartitioning(topology, (topic) => topics.get(topic)?.partitions.length ?? 0);
       return topics;
     }
+    if (refused === undefined) {
+      const described = await kafka
+        .admin()
+        .topics.describe(missing, deadline.remaining)
+        .catch(() => []);
+      refused = described.filter(({ error }) => error?.code === "TOPIC_AUTHORIZATION_FAILED").map(({ name }) => name);
+      for (const topic of refused)
+        logger.warn(`The application waits for a permission. The user needs READ on the topic ${topic}`);
+    }
+    const hidden = refused.filter((topic) => missing.includes(topic));
+    const hint = hidden.length === 0 ? "" : `. The user needs READ on ${hidden.join(", ")}`;
     const are = missing.length === 1 ? "a topic that is" : "topics that are";
     if (deadline.leftMs <= lookAgainMs)
-      throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `the application reads ${are} missing: ${missing.join(", ")}`);
+      throw new KafkaError(
+        "UNKNOWN_TOPIC_OR_PARTITION",
+        `the application reads ${are} missing${hint && " or hidden"}: ${missing.join(", ")}${hint}`,
+      );
     await deadline.sleep(lookAgainMs);
   }
 }

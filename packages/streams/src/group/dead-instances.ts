@@ -53,7 +53,7 @@ async function removeMembers(
     const leave = async (): Promise<void> => {
       const response = await cluster.send(target, streamsHeartbeatApi, () => message, { deadline });
       if (response.errorCode !== errorCode.NONE && response.errorCode !== errorCode.UNKNOWN_MEMBER_ID)
-        throw KafkaError.ofCode(response.errorCode, what, response.errorMessage);
+        throw KafkaError.ofCode(response.errorCode, what, response.errorMessage, "READ");
     };
     await cluster.persist(what, deadline, leave, target);
     // Tasks cannot restore their stores while the instance's last transaction is open.

@@ -28,7 +28,10 @@ export async function describeStreamsGroup(
       // The group does not exist yet, or has another type. In that case joining it returns the more specific error.
       if (group === undefined || group.errorCode === errorCode.GROUP_ID_NOT_FOUND) return undefined;
       if (group.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(group.errorCode, `describing the group ${groupId}`, group.errorMessage);
+        throw KafkaError.ofCode(group.errorCode, `describing the group ${groupId}`, group.errorMessage, {
+          group: "DESCRIBE on the group",
+          topic: "DESCRIBE on each of its topics",
+        });
       return group;
     },
     target,

@@ -18,6 +18,9 @@ const passingStatuses: ReadonlySet<number> = new Set([
   groupStatus.missingInternalTopics,
 ]);
 
+/** Brokers report a failed creation of internal topics only in the text of the status. */
+const failedCreation = /Unauthorized to CREATE|Creation failed/;
+
 export interface StreamsGroupStatus {
   readonly statusCode: number;
   readonly statusDetail: string;
@@ -62,7 +65,7 @@ export class GroupStatusHandler {
       mustStop();
     } else if (statusCode === groupStatus.incorrectlyPartitionedTopics)
       failed(new KafkaError("BAD_OPTION", `the group ${applicationId} cannot assign tasks: ${statusDetail}`));
-    else if (passingStatuses.has(statusCode))
+    else if (passingStatuses.has(statusCode) && !failedCreation.test(statusDetail))
       logger.info(`The group ${applicationId} is not ready yet: ${statusDetail}`);
     else logger.warn(`The group ${applicationId} reports: ${statusDetail}`);
   }

@@ -88,7 +88,10 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
         });
       }
       if (response.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage, {
+          group: "READ on the group",
+          topic: `READ on the input topics, and on those with the prefix ${groupId}-`,
+        });
       statuses = response.status ?? statuses;
       heartbeatReceived(statuses, response.heartbeatIntervalMs);
       if (response.partitionsByUserEndpoint !== null) {

@@ -75,7 +75,7 @@ export class AclsAdmin {
       api: listApi,
       deadline: this.#requests.deadline(options),
       message: () => messageOfFilter(filter),
-      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeAcls", errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeAcls", errorMessage, "DESCRIBE"),
     });
     return resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
   }
@@ -117,7 +117,7 @@ export class AclsAdmin {
       }),
     });
     return whole.map((acl, index) =>
-      errorCodeToOutcome(acl, results[index] ?? missingResponseItemError, "creating an ACL", () => ({})),
+      errorCodeToOutcome(acl, results[index] ?? missingResponseItemError, "creating an ACL", () => ({}), "ALTER"),
     );
   }
 
@@ -145,9 +145,15 @@ export class AclsAdmin {
     return filters.map((filter, index) => {
       const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingResponseItemError, matchingAcls: [] };
       const failed = [returned, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
-      return errorCodeToOutcome({ filter }, failed ?? returned, "deleting permissions", () => ({
-        deleted: matchingAcls.map(aclOf),
-      }));
+      return errorCodeToOutcome(
+        { filter },
+        failed ?? returned,
+        "deleting permissions",
+        () => ({
+          deleted: matchingAcls.map(aclOf),
+        }),
+        "ALTER",
+      );
     });
   }
 }

@@ -78,7 +78,8 @@ export class QuotasAdmin {
       api: describeApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ components: componentsOf(filter), strict: isStrict }),
-      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeClientQuotas", errorMessage),
+      check: ({ errorCode, errorMessage }) =>
+        throwOnErrorCode(errorCode, "DescribeClientQuotas", errorMessage, "DESCRIBE_CONFIGS"),
     });
     return (entries ?? []).map(({ entity, values }) => ({
       entity: entityOf(entity),
@@ -107,6 +108,7 @@ export class QuotasAdmin {
         responses.get(name) ?? missingResponseItemError,
         `changing the quotas of ${name}`,
         () => ({}),
+        "ALTER_CONFIGS",
       );
     });
   }

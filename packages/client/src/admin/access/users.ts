@@ -72,7 +72,8 @@ export class UsersAdmin {
       deadline: this.#requests.deadline(options),
       // Both null and an empty list stand for all users, but Apache Kafka fails to send a refusal for null.
       message: () => ({ users: (names ?? []).map((name) => ({ name })) }),
-      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, "DescribeUserScramCredentials", errorMessage),
+      check: ({ errorCode, errorMessage }) =>
+        throwOnErrorCode(errorCode, "DescribeUserScramCredentials", errorMessage, "DESCRIBE"),
     });
     const inOrder =
       names === undefined
@@ -131,6 +132,7 @@ export class UsersAdmin {
         responses.get(name) ?? missingResponseItemError,
         `changing user ${name}`,
         () => ({}),
+        "ALTER",
       ),
     );
   }

@@ -134,7 +134,11 @@ async function consumerGroup(
     api: consumerApi,
     deadline,
     message: () => ({ groupIds: [groupId] }),
-    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) =>
+      throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage, {
+        group: "DESCRIBE on the group",
+        topic: "DESCRIBE on each of its topics",
+      }),
   });
   const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
@@ -182,7 +186,11 @@ async function classicGroup(
     api: classicApi,
     deadline,
     message: () => ({ groups: [groupId] }),
-    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) =>
+      throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage, {
+        group: "DESCRIBE on the group",
+        topic: "DESCRIBE on each of its topics",
+      }),
   });
   const [group] = response.groups;
   if (group === undefined || group.groupState === deadState)

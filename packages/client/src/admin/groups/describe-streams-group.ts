@@ -26,7 +26,11 @@ export async function describeStreamsGroup(
     api,
     deadline,
     message: () => ({ groupIds: [groupId] }),
-    check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+    check: ({ groups }) =>
+      throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage, {
+        group: "DESCRIBE on the group",
+        topic: "DESCRIBE on each of its topics",
+      }),
   });
   const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);

@@ -187,7 +187,7 @@ export class GroupOffsets {
       api: deleteApi,
       deadline,
       message: () => ({ groupId, topics }),
-      check: ({ errorCode }) => throwOnErrorCode(errorCode, `deleting offsets of group ${groupId}`),
+      check: ({ errorCode }) => throwOnErrorCode(errorCode, `deleting offsets of group ${groupId}`, null, "DELETE"),
     });
     const outcomes = response.topics.flatMap(({ name, partitions: returned }) =>
       returned.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
@@ -205,7 +205,12 @@ export class GroupOffsets {
       message: (version) =>
         version >= severalGroupsVersion ? { groups: [{ groupId, topics: null }] } : { groupId, topics: null },
       check: (whole) =>
-        throwOnErrorCode((whole.groups[0] ?? whole).errorCode, `fetching the offsets of group ${groupId}`),
+        throwOnErrorCode(
+          (whole.groups[0] ?? whole).errorCode,
+          `fetching the offsets of group ${groupId}`,
+          null,
+          "DESCRIBE",
+        ),
     });
     return committedOffsetsInResponse((response.groups[0] ?? response).topics);
   }
@@ -236,7 +241,7 @@ export class GroupOffsets {
       if (start?.offset !== undefined && start.offset > offset)
         return this.#timestampAt(broker, { topic, partition, offset: start.offset }, deadline);
     }
-    throwOnErrorCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
+    throwOnErrorCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`, null, "READ");
     const records = returned?.records ?? Buffer.alloc(0);
     return new FetchedRecords(`${topic}-${partition}`, records, offset).take()[0]?.timestamp;
   }
@@ -252,7 +257,7 @@ function partitionOutcome(
   what: string,
 ): Outcome<TopicPartition> {
   const partition = returned.partitionIndex;
-  return errorCodeToOutcome({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
+  return errorCodeToOutcome({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}), "READ");
 }
 
 /**

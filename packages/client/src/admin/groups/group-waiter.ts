@@ -101,7 +101,7 @@ export class GroupWaiter {
     const { requests, deadline } = this.#options;
     const { topics, errors } = await requests.cluster.uncachedMetadata(names, deadline);
     for (const [name, code] of errors) {
-      const error = KafkaError.ofCode(code, `describing topic ${name}`);
+      const error = KafkaError.ofCode(code, `describing topic ${name}`, null, "DESCRIBE");
       if (!error.retriable) throw error;
     }
     const partitions = names.flatMap((topic) =>

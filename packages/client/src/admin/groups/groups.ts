@@ -133,7 +133,8 @@ export class GroupsAdmin {
             api: deleteApi,
             deadline,
             message: () => ({ groupsNames: [groupId] }),
-            check: ({ results }) => throwOnErrorCode(results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, what),
+            check: ({ results }) =>
+              throwOnErrorCode(results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, what, null, "DELETE"),
           });
           return {};
         }),
@@ -231,7 +232,7 @@ export class GroupsAdmin {
           ...(version >= reasonVersion ? { reason: "removed by an administrator" } : {}),
         })),
       }),
-      check: (whole) => throwOnErrorCode(whole.errorCode, `removing members of group ${groupId}`),
+      check: (whole) => throwOnErrorCode(whole.errorCode, `removing members of group ${groupId}`, null, "READ"),
     });
     return response.members.map((member) =>
       errorCodeToOutcome(

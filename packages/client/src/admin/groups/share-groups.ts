@@ -107,16 +107,22 @@ export class ShareGroupsAdmin {
       api: offsetsApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ groups: [{ groupId, topics: null }] }),
-      check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+      check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage, "DESCRIBE"),
     });
     return (response.groups[0]?.topics ?? [])
       .flatMap(({ topicName: topic, partitions }) =>
         partitions.map((each) =>
-          errorCodeToOutcome({ topic, partition: each.partitionIndex }, each, what, () => ({
-            startOffset: each.startOffset < 0 ? null : Number(each.startOffset),
-            leaderEpoch: each.leaderEpoch,
-            lag: each.startOffset < 0 || each.lag < 0 ? null : Number(each.lag),
-          })),
+          errorCodeToOutcome(
+            { topic, partition: each.partitionIndex },
+            each,
+            what,
+            () => ({
+              startOffset: each.startOffset < 0 ? null : Number(each.startOffset),
+              leaderEpoch: each.leaderEpoch,
+              lag: each.startOffset < 0 || each.lag < 0 ? null : Number(each.lag),
+            }),
+            "DESCRIBE",
+          ),
         ),
       )
       .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
@@ -163,7 +169,7 @@ export class ShareGroupsAdmin {
         groupId,
         topics: topics.map(({ name: topicName, partitions }) => ({ topicName, partitions })),
       }),
-      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage, "READ"),
     });
     const outcomes = response.responses.flatMap(({ topicName: topic, partitions }) =>
       partitions.map((each) => {
@@ -173,6 +179,7 @@ export class ShareGroupsAdmin {
           each,
           `${what} for ${formatTopicPartition(topicPartition)}`,
           () => ({}),
+          "READ",
         );
       }),
     );
@@ -192,10 +199,10 @@ export class ShareGroupsAdmin {
       api: deleteApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ groupId, topics: topics.map((topicName) => ({ topicName })) }),
-      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage),
+      check: ({ errorCode, errorMessage }) => throwOnErrorCode(errorCode, what, errorMessage, "DELETE"),
     });
     const outcomes = response.responses.map(({ topicName: topic, ...returned }) =>
-      errorCodeToOutcome({ topic }, returned, `${what} for ${topic}`, () => ({})),
+      errorCodeToOutcome({ topic }, returned, `${what} for ${topic}`, () => ({}), "READ"),
     );
     return sortInRequestOrder(
       topics.map((topic) => ({ topic })),
@@ -212,7 +219,11 @@ export class ShareGroupsAdmin {
       api: describeApi,
       deadline,
       message: () => ({ groupIds: [groupId] }),
-      check: ({ groups }) => throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
+      check: ({ groups }) =>
+        throwOnErrorCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage, {
+          group: "DESCRIBE on the group",
+          topic: "DESCRIBE on each of its topics",
+        }),
     });
     const [group] = response.groups;
     if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `share group ${groupId} does not exist`);

@@ -5,7 +5,7 @@ import { defaultConnectionPurpose } from "../../cluster/default-connection-purpo
 import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
 import { formatBrokerAddress } from "../../connections/broker-address.ts";
 import type { ConnectionPurpose } from "../../connections/connections.ts";
-import { KafkaError } from "../../kafka-error.ts";
+import { KafkaError, type RequiredAcl } from "../../kafka-error.ts";
 import { BrokerTimeoutError, UnresponsiveBrokerTracker } from "./broker-timeouts.ts";
 import { fetchTopicsByName } from "./topics-by-name.ts";
 
@@ -179,8 +179,8 @@ export async function runAndCaptureOutcome<Item extends object, Result extends o
 }
 
 /** Throws when the code stands for an error. */
-export function throwOnErrorCode(code: number, what: string, message?: string | null): void {
-  if (code !== 0) throw KafkaError.ofCode(code, what, message);
+export function throwOnErrorCode(code: number, what: string, message?: string | null, needs?: RequiredAcl): void {
+  if (code !== 0) throw KafkaError.ofCode(code, what, message, needs);
 }
 
 /** Stands for an item that is missing in the response. */
@@ -195,9 +195,10 @@ export function errorCodeToOutcome<Item extends object, Result extends object>(
   returned: { readonly errorCode: number; readonly errorMessage?: string | null },
   what: string,
   result: () => Result,
+  needs?: RequiredAcl,
 ): Outcome<Item, Result> {
   if (returned.errorCode === 0) return { ...item, ...result() };
-  return { ...item, error: KafkaError.ofCode(returned.errorCode, what, returned.errorMessage) };
+  return { ...item, error: KafkaError.ofCode(returned.errorCode, what, returned.errorMessage, needs) };
 }
 
 /** Sorts the results like the items, because brokers respond in a different order. */

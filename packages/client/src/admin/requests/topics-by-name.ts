@@ -29,6 +29,6 @@ export async function fetchTopicsByName(
 }
 
 function refusal(name: string, code: number = errorCode.UNKNOWN_TOPIC_OR_PARTITION): KafkaError {
-  if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return KafkaError.ofCode(code, `topic ${name}`);
+  if (code !== errorCode.UNKNOWN_TOPIC_OR_PARTITION) return KafkaError.ofCode(code, `topic ${name}`, null, "DESCRIBE");
   return new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `topic ${name} does not exist`, { retriable: false });
 }

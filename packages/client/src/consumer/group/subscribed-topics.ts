@@ -115,7 +115,7 @@ export class SubscribedTopics {
 
 function refusalOf({ errors }: ClusterMetadata, name: string): KafkaError | undefined {
   const code = errors.get(name);
-  const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${name}`);
+  const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${name}`, null, "READ");
   return refusal === undefined || isRetriablePartitionError(refusal) ? undefined : refusal;
 }
 

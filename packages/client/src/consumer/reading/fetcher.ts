@@ -354,7 +354,7 @@ export class Fetcher {
       return;
     }
     if (data.errorCode !== errorCode.NONE) {
-      this.#refuse(partition, KafkaError.ofCode(data.errorCode, `reading ${partition.name}`));
+      this.#refuse(partition, KafkaError.ofCode(data.errorCode, `reading ${partition.name}`, null, "READ"));
       return;
     }
     if (data.preferredReadReplica >= 0) {

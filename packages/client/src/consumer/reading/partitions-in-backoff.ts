@@ -82,7 +82,7 @@ export function currentPartitionLeaderId({ metadata }: Cluster, { topic, partiti
   const leader = metadata.topics.get(topic)?.partitions[partition]?.leader;
   if (leader !== undefined) return leader;
   const code = metadata.errors.get(topic);
-  const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${topic}`);
+  const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${topic}`, null, "READ");
   if (refusal !== undefined && !isRetriablePartitionError(refusal)) throw refusal;
   return -1;
 }

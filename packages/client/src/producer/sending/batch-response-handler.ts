@@ -84,7 +84,12 @@ export class BatchResponseHandler {
       return;
     }
     if (!refusedCodes.has(error)) batch.mayBeStored = true;
-    const failure = KafkaError.ofCode(error, `a batch for ${queue.topic}-${queue.partition}`, response?.errorMessage);
+    const failure = KafkaError.ofCode(
+      error,
+      `a batch for ${queue.topic}-${queue.partition}`,
+      response?.errorMessage,
+      "WRITE",
+    );
     if (missingCodes.has(error) && batch.identity !== undefined) this.#missing(sent, failure);
     else if (failure.retriable) this.#again(sent, failure);
     else if (response !== undefined && batch.count > 1 && isStoredNowhere(batch, error))

@@ -310,8 +310,13 @@ export class ProduceRequestSender {
   }
 
   /** Fails all waiting records. */
-  #failAll(error: unknown): void {
+  #failAll(cause: unknown): void {
+    // Brokers refuse a producer id with this code if the user may write to no topic.
+    const isRefused = KafkaError.is(cause) && cause.code === "CLUSTER_AUTHORIZATION_FAILED";
     for (const queue of this.#listed) {
+      const error = isRefused
+        ? new KafkaError(cause.code, `${cause.message}. The user needs WRITE on the topic ${queue.topic}`)
+        : cause;
       queue.closeOpen();
       for (const batch of [...queue.waiting]) this.#outcomes.fail(queue, batch, error);
     }

@@ -149,7 +149,8 @@ export class TransactionRequests {
         );
         // One rejected partition makes the broker reject the others too, with an error that is not about them.
         const failure = failures.find(({ code }) => code !== errorCode.OPERATION_NOT_ATTEMPTED) ?? failures[0];
-        if (failure !== undefined) throw KafkaError.ofCode(failure.code, `adding ${failure.name} to the transaction`);
+        if (failure !== undefined)
+          throw KafkaError.ofCode(failure.code, `adding ${failure.name} to the transaction`, null, "WRITE");
       },
       this.#target,
     );
@@ -282,7 +283,11 @@ export class TransactionRequests {
       async () => {
         check();
         const response = await cluster.send(this.#target, api, messageOf, { deadline });
-        if (response.errorCode !== errorCode.NONE) throw KafkaError.ofCode(response.errorCode, what);
+        if (response.errorCode !== errorCode.NONE)
+          throw KafkaError.ofCode(response.errorCode, what, null, {
+            group: "READ on the group",
+            "transactional id": `WRITE on the transactional id ${this.#transactionalId}`,
+          });
         return response;
       },
       this.#target,

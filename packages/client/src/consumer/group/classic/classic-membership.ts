@@ -225,7 +225,8 @@ export class ClassicMembership implements Membership {
       deadline,
     );
     if (joined.memberId !== "") this.#memberId = joined.memberId;
-    if (joined.errorCode !== errorCode.NONE) throw KafkaError.ofCode(joined.errorCode, `joining group ${groupId}`);
+    if (joined.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(joined.errorCode, `joining group ${groupId}`, null, "READ");
     this.#generation = joined.generationId;
     this.#isLeader = joined.leader === joined.memberId;
     const assignments = this.#isLeader ? await this.#assignForAll(joined) : [];
@@ -241,7 +242,8 @@ export class ClassicMembership implements Membership {
       }),
       deadline,
     );
-    if (synced.errorCode !== errorCode.NONE) throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`);
+    if (synced.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`, null, "READ");
     const partitions = decodeAssignment(synced.assignment);
     const { memberId, leader: leaderId, generationId: generation, protocolName } = joined;
     owner.joined?.({ memberId, leaderId, generation, assignor: protocolName ?? "", partitions });
@@ -371,7 +373,7 @@ export class ClassicMembership implements Membership {
       if (isRebalancing || response.errorCode === errorCode.NONE) this.#owner?.heartbeatResponded?.(isRebalancing);
       if (response.errorCode === errorCode.NONE) respondedMs = nowMs;
       else {
-        const refusal = KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`);
+        const refusal = KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, null, "READ");
         if (isRetriableGroupError(refusal) || refusal.code === "FENCED_INSTANCE_ID") throw refusal;
         logger.warn(`A heartbeat failed and will be retried: ${refusal.message}`);
         if (nowMs - respondedMs > settings.sessionTimeoutMs) return;

@@ -165,7 +165,8 @@ export class GroupMember {
       deadline,
     );
     if (joined.memberId !== unknownMemberId) this.#memberId = joined.memberId;
-    if (joined.errorCode !== errorCode.NONE) throw KafkaError.ofCode(joined.errorCode, `joining group ${groupId}`);
+    if (joined.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(joined.errorCode, `joining group ${groupId}`, null, "READ");
     this.#generation = joined.generationId;
     const members = new Map(joined.members.map(({ memberId, metadata }) => [memberId, metadata]));
     const isLeader = joined.leader === joined.memberId;
@@ -187,7 +188,8 @@ export class GroupMember {
       }),
       deadline,
     );
-    if (synced.errorCode !== errorCode.NONE) throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`);
+    if (synced.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`, null, "READ");
     this.#heldUntilMs = sentMs + sessionTimeoutMs;
     assigned(synced.assignment, this.#memberId);
   }
@@ -205,7 +207,7 @@ export class GroupMember {
       const message = { groupId, generationId: this.#generation, memberId: this.#memberId };
       const response = await this.#send(heartbeatApi, () => message, this.#deadline(sessionTimeoutMs));
       if (response.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(response.errorCode, `the heartbeat to group ${groupId}`);
+        throw KafkaError.ofCode(response.errorCode, `the heartbeat to group ${groupId}`, null, "READ");
       this.#heldUntilMs = sentMs + sessionTimeoutMs;
     }
   }

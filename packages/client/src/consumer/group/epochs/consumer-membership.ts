@@ -47,7 +47,10 @@ export function createConsumerMembership(
       const messageOf = member.tracked(message(options, member, subscription));
       const response = await cluster.send({ group: groupId }, limited, messageOf, how);
       if (response.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage, {
+          group: "READ on the group",
+          topic: "READ on each subscribed topic",
+        });
       subscribed = requested;
       const { assignment } = response;
       return {
