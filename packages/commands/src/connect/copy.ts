@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatCount } from "@samsa/health";
 import type { SourceSnapshots } from "@samsa/health/verification";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
@@ -24,6 +24,7 @@ import { createProgressPrinter } from "./progress.ts";
 interface CopyOptions {
   readonly to?: readonly string[];
   readonly wait: boolean;
+  readonly compression?: string;
 }
 
 interface Validation {
@@ -44,8 +45,18 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       "tables, or the URL of PostgreSQL, Redis, MongoDB or OpenSearch, optionally as NAME=URL; can be repeated",
       (target: string, earlier: readonly string[] = []) => [...earlier, target],
     )
+    .addOption(
+      new Option("--compression <codec>", "compress the records; all consumers of the topics need the codec").choices([
+        "none",
+        "gzip",
+        "snappy",
+        "lz4",
+        "zstd",
+      ]),
+    )
     .option("--no-wait", "do not wait for the snapshot")
-    .action(async (name: string, url: string, pairs: string[], { to = [], wait }: CopyOptions, called: Command) => {
+    .action(async (name: string, url: string, pairs: string[], own: CopyOptions, called: Command) => {
+      const { to = [], wait, compression } = own;
       const given = Object.fromEntries(propertiesFromPairsAndFile(pairs));
       await using worker = await open(called, terminal);
       const { options, service } = worker;
@@ -56,7 +67,11 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
         name,
         url,
         targets: to,
-        settings: { ...(prefix && { "topic.prefix": prefix }), ...given },
+        settings: {
+          ...(prefix && { "topic.prefix": prefix }),
+          ...(compression && { "producer.override.compression.type": compression }),
+          ...given,
+        },
       });
       const all = await Promise.all(
         [plan.source, ...plan.sinks].map(async (each) =>

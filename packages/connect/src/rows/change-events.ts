@@ -5,6 +5,7 @@ import { hasCopyProfile } from "../configuration/copy-profile.ts";
 import type { SourceInterceptor } from "../tasks/interceptors.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import { CopyTopics } from "./copy-topics.ts";
+import { RefusedRows } from "./refused-rows.ts";
 import { createTopicRouting, SourceKeyFormatChecker, type SourceKeyFormatCheckerOptions } from "./source-keys.ts";
 import { createTransformCheck } from "./truncate-records.ts";
 
@@ -17,7 +18,10 @@ export function interceptChangeEvents(
   const checkTransforms = createTransformCheck(context);
   reportUpgradedTransforms(context);
   return {
-    ...(hasCopyProfile(configuration) && { topics: new CopyTopics(context, options.writtenTopics) }),
+    ...(hasCopyProfile(configuration) && {
+      topics: new CopyTopics(context, options.writtenTopics),
+      refusals: new RefusedRows(context, options.offsets),
+    }),
     routing: createTopicRouting(options.offsets, configuration),
     transformed(given, changed) {
       checkTransforms(given, changed);

@@ -73,7 +73,11 @@ export class CopyTopics {
   }
 
   /** An empty table gets its topic, too. The writer of an Iceberg table finds the columns in the topic's settings. */
-  async define({ topic, columns, key }: TableDefinition, create: () => Promise<unknown>): Promise<void> {
+  async define(
+    { topic, columns, key }: TableDefinition,
+    earlier: TableDefinition | undefined,
+    create: () => Promise<unknown>,
+  ): Promise<boolean> {
     const { configuration, problems } = this.#context;
     const hasTypes = this.#hasTables && columns.length > 0 && createTypesHeaderCache(configuration) !== undefined;
     const fields = columns.map(({ name, type }) => ({ name, type: parseType(type) }));
@@ -83,12 +87,16 @@ export class CopyTopics {
     if (!this.#hasKeys.has(topic)) await this.#configure(topic, key.length > 0);
     await create();
     if (!this.#hasTables || (await this.#alter(topic, definitionKey, text, ({ value }) => (value ?? "") !== text)))
-      return;
-    const detail = `The Iceberg table of ${topic} gets new columns only with their first row, because the worker cannot change the topic's settings. Grant it ALTER_CONFIGS.`;
+      return false;
+    // Types follow the records, and a new topic has got the setting.
+    if (!hasTypes || columns.every(({ name }) => earlier?.columns.some((each) => each.name === name) ?? true))
+      return false;
+    const detail = `The Iceberg table of ${topic} gets a new column only with rows, so the table is read again. DESCRIBE_CONFIGS and ALTER_CONFIGS for the worker's user avoid that.`;
     problems.raise(createProblem("risky-setting", topic, detail));
+    return true;
   }
 
-  /** Returns false if the change is needed and refused. */
+  /** Returns false if the setting cannot be read or changed. */
   async #alter(
     name: string,
     key: string,
@@ -97,7 +105,8 @@ export class CopyTopics {
   ): Promise<boolean> {
     const { configs } = this.#context.kafka.admin();
     const [found] = await configs.describe([{ type: "topic", name }], { keys: [key] });
-    if (found === undefined || found.error !== undefined || !isNeeded(found.configs[0] ?? {})) return true;
+    if (found === undefined || found.error !== undefined) return false;
+    if (!isNeeded(found.configs[0] ?? {})) return true;
     const [altered] = await configs.alter([{ type: "topic", name, set: { [key]: value } }]);
     return altered?.error === undefined;
   }

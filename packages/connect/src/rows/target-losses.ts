@@ -151,7 +151,10 @@ export class TargetLossDetector {
     const earlier = marks.get(target);
     const current = await this.#targets.advance(target, `${connectorName} ${name}`, batches);
     if (this.#partitions.get(name) !== written) return;
-    const isLost = earlier !== undefined && showsLoss(earlier, current, batches);
+    const isLost =
+      earlier !== undefined &&
+      showsLoss(earlier, current, batches) &&
+      !(earlier.id !== undefined && (await this.#targets.hasReplaced?.(target, earlier.id)));
     if (isLost) problems.raise(createProblem("target-lost", target, this.#targets.describeLoss(target)));
     // A batch has overtaken this check.
     if (batches === 0 && marks.get(target) !== earlier) return;

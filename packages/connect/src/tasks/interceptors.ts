@@ -2,6 +2,7 @@
 import type { ConsumedRecord, TopicPartition } from "@samsa/client";
 import type { OpenSink, SinkConnector, SinkPartition } from "../connector/connector.ts";
 import type { TopicRouting } from "../connector/context.ts";
+import type { SourceBatch } from "../connector/index.ts";
 import type { SinkRecord, SourceOffset, SourcePartition, SourceRecord } from "../connector/records.ts";
 import type { DefinitionReader, TableDefinition } from "../connector/rows/table-definition.ts";
 import type { SinkStateStorage } from "../storage/notes.ts";
@@ -70,12 +71,23 @@ export interface SourceInterceptor {
   readonly topics?: {
     /** The defaults of a topic that is created. */
     configsOf(topic: string): Readonly<Record<string, string>>;
-    /** Called before a definition is committed. `create` creates its topic if that is missing. */
-    define(definition: TableDefinition, create: () => Promise<unknown>): Promise<void>;
+    /** Called before a definition is committed. `create` creates its topic. Returns whether a copy needs the rows again. */
+    define(
+      definition: TableDefinition,
+      earlier: TableDefinition | undefined,
+      create: () => Promise<unknown>,
+    ): Promise<boolean>;
     /** Called before the source reads. */
     prepare(): Promise<void>;
     /** Returns the records to commit with the offsets. */
     beforeSend(records: readonly OutgoingRecord[], send: TransactionSender): Promise<OutgoingRecord[]>;
+  };
+  /** See `RefusedRows`. */
+  readonly refusals?: {
+    define(definition: TableDefinition): void;
+    postpone(record: ConnectRecord, cause: unknown): boolean;
+    retry(signal: AbortSignal, commit: (request: SourceBatch) => void): Promise<void>;
+    snapshotRequest(table: string): SourceBatch;
   };
   readonly routing: TopicRouting;
   /** Returns the record to write. */

@@ -26,6 +26,7 @@ import { SourceStallWatch } from "./stall-watch.ts";
 import {
   createConnectorContext,
   type TaskContext,
+  TaskStopped,
   taskStopTimeoutMs,
   waitForWorkOrTimeout,
   whenAborted,
@@ -150,6 +151,10 @@ class SourceTask {
     };
     signal.addEventListener("abort", stop, { once: true });
     const reading = this.#read(ending.signal);
+    void this.#options.interceptor.refusals?.retry(ending.signal, (request) => {
+      this.#queue.add(request);
+      this.#wake();
+    });
     // The records of the lost offsets are probably lost, too, as after a restore of the brokers' data.
     const { offsets, topic } = this.#options.storage;
     const rollback = Promise.withResolvers<never>();
@@ -304,7 +309,7 @@ class SourceTask {
     toSend = (await this.#options.interceptor.topics?.beforeSend(toSend, this.#sendAlone)) ?? toSend;
     const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
     const notes = await this.#options.interceptor.takeNotes();
-    await this.#context.problems.flush();
+
     const sharedNotes = notes.map((each) => ({
       ...each,
       owner: keyFormatsConnectorName,
@@ -312,6 +317,7 @@ class SourceTask {
     }));
     for (;;) {
       toSend = await this.#withTopics(toSend);
+      await this.#context.problems.flush();
       try {
         await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...sharedNotes]);
         break;
@@ -331,14 +337,33 @@ class SourceTask {
   }
 
   async #define(batches: readonly QueuedBatch[]): Promise<void> {
+    const {
+      storage,
+      interceptor: { topics, refusals },
+    } = this.#options;
+    if (topics === undefined || refusals === undefined) return;
     for (const { partition, offset } of batches) {
       const definition = partition.samsa === definitionNoteKind ? parseDefinitionNote(offset) : undefined;
-      if (definition === undefined || definition.isRemoved) continue;
-      const create = () => this.#requireTopic(definition.topic);
-      // The records of an impossible topic are refused in their turn.
-      await this.#options.interceptor.topics?.define(definition, create).catch((error) => {
+      if (definition === undefined) continue;
+      refusals.define(definition);
+      if (definition.isRemoved) continue;
+      const earlier = parseDefinitionNote(storage.offsets.get(this.#context.connectorName, partition));
+      try {
+        if (await topics.define(definition, earlier, () => this.#requireTopic(definition.topic)))
+          this.#queue.add(refusals.snapshotRequest(definition.table));
+      } catch (error) {
+        // The records of an impossible topic are refused in their turn.
         if (!isRecordRejectedError(error)) throw error;
-      });
+      }
+    }
+  }
+
+  #refuse(given: GivenRecord, stage: FailureStage, cause: unknown): RoutedRecord | undefined {
+    try {
+      return this.#bad.refuse(badRecord(given), stage, cause);
+    } catch (error) {
+      if (error instanceof TaskStopped && this.#options.interceptor.refusals?.postpone(given, cause)) return undefined;
+      throw error;
     }
   }
 
@@ -402,7 +427,7 @@ class SourceTask {
       if (error === undefined) return [each];
       if (each.given === undefined) return [{ ...deadLetterWithoutPayload(each, error), given: undefined }];
       const reason = isRecordRejectedError(error) && isRecordTooLargeError(error) ? tooLarge(each) : error;
-      const letter = this.#bad.refuse(badRecord(each.given), "KAFKA_PRODUCE", reason);
+      const letter = this.#refuse(each.given, "KAFKA_PRODUCE", reason);
       return letter === undefined ? [] : [{ ...letter, given: undefined }];
     });
   }
@@ -465,7 +490,7 @@ class SourceTask {
         },
       };
     } catch (error) {
-      const letter = this.#bad.refuse(badRecord(given), stage, error);
+      const letter = this.#refuse(given, stage, error);
       return letter && { ...letter, given: undefined };
     }
   }

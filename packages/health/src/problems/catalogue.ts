@@ -93,6 +93,12 @@ export const problemKinds = {
     text: "Values have changed without change events.",
     remedy: "Read the table again with samsa connect snapshot.",
   },
+  "rows-refused": {
+    severity: "critical",
+    ends: "snapshot",
+    text: "A source cannot write some rows of one table. Its other rows and tables continue.",
+    remedy: "Fix the cause. The source reads the table again after growing pauses, and at once when it is restarted.",
+  },
   "column-omitted": {
     severity: "warning",
     ends: "settings",

@@ -40,7 +40,7 @@ export function createSource(
         name,
         `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`,
       );
-    checkReplacedSource(old, source, name);
+    checkReplacedSource(old, source, name, { mayWiden: !["KAFKA", "PROTOBUF_NOSR"].includes(source.valueFormat.name) });
   }
   const queries =
     create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, catalogue, context, options) : undefined;

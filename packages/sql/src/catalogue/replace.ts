@@ -1,13 +1,19 @@
-/** Which changes CREATE OR REPLACE allows: columns may be appended, and the filter may change. */
+/** Which changes CREATE OR REPLACE allows: columns may be appended or widened, and the filter may change. */
 
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanStep } from "../plan/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import { isSameType } from "../values/sql-type.ts";
+import { isSameType, type SqlType } from "../values/sql-type.ts";
 import { sourcesReadByStep } from "./new-query.ts";
 
-export function checkReplacedSource(old: DataSource, next: DataSource, node: SyntaxNode): void {
+/** `mayWiden`: no query writes the topic, so its producer may have wider values by now. */
+export function checkReplacedSource(
+  old: DataSource,
+  next: DataSource,
+  node: SyntaxNode,
+  { mayWiden = false } = {},
+): void {
   if (old.kind !== next.kind)
     throw new StatementError(
       node,
@@ -24,7 +30,8 @@ export function checkReplacedSource(old: DataSource, next: DataSource, node: Syn
       throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
     for (const [index, column] of before.entries()) {
       const other = columns[index];
-      if (other === undefined || other.name !== column.name || !isSameType(other.type, column.type))
+      const fits = mayWiden && part === "value" ? hasAllValuesOf : isSameType;
+      if (other === undefined || other.name !== column.name || !fits(other.type, column.type))
         throw new StatementError(
           node,
           `Column ${column.name} of ${old.name} cannot be changed or moved. Add new columns at the end.`,
@@ -35,8 +42,30 @@ export function checkReplacedSource(old: DataSource, next: DataSource, node: Syn
   }
 }
 
+const integerDigits: Partial<Record<SqlType["kind"], number>> = { INT: 10, BIGINT: 19 };
+
+function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
+  if (next.kind === "ARRAY" && old.kind === "ARRAY") return hasAllValuesOf(next.items, old.items);
+  if (next.kind !== "DECIMAL")
+    return isSameType(next, old) || (old.kind === "INT" && ["BIGINT", "DOUBLE"].includes(next.kind));
+  const { precision = Infinity, scale } =
+    old.kind === "DECIMAL" ? old : { precision: integerDigits[old.kind], scale: 0 };
+  return next.scale >= scale && next.precision - next.scale >= precision - scale;
+}
+
 /** Throws StatementError if the new query cannot use the state of the old one. */
 export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNode): void {
+  const typesOf = (step: PlanStep) =>
+    sourcesReadByStep(step).flatMap(({ name, columns }) =>
+      columns.map((each) => [`${name}.${each.name}`, each.type] as const),
+    );
+  const types = new Map(typesOf(next));
+  const [widened] = typesOf(old).find(([name, type]) => !isSameType(types.get(name) ?? type, type)) ?? [];
+  if (widened !== undefined && (isTable(next) || sourcesReadByStep(next).length > 1))
+    throw new StatementError(
+      node,
+      `The query has stored rows with the earlier type of ${widened}. DROP the result with DELETE TOPIC and create it anew.`,
+    );
   const [before, after] = [keptSteps(old), keptSteps(next)];
   if (before.length === after.length && before.every((text, index) => text === after[index])) return;
   throw new StatementError(

@@ -17,6 +17,8 @@ export interface TargetMarks {
   readonly written: Set<string>;
   /** Adds to the batches of the writer, which names a connector and a partition, and returns the resulting mark. */
   advance(target: string, writer: string, batches: 0 | 1): Promise<TargetMark>;
+  /** Whether the sink has replaced the target with this id on purpose. */
+  hasReplaced?(target: string, id: string): Promise<boolean>;
   /** Returns what has happened, in a sentence. */
   describeLoss(target: string): string;
 }

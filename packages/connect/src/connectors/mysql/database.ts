@@ -229,14 +229,14 @@ export class MysqlDatabase implements AsyncDisposable {
   }
 
   /** All rows of a table, with values in the types that `createColumnCodec` reads. */
-  async *rows(name: TableName, columns: readonly MysqlColumn[]): AsyncGenerator<Row, void, undefined> {
+  async *rows(name: TableName, columns: readonly MysqlColumn[], clauses = ""): AsyncGenerator<Row, void, undefined> {
     const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
     const ucs2 = new Set(columns.filter(({ isUcs2 }) => isUcs2).map((column) => column.name));
     // An asterisk would omit invisible columns.
     const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
     const stream = this.#connection
       .query({
-        sql: `SELECT ${list} FROM ${quoteQualifiedName(name)}`,
+        sql: `SELECT ${list} FROM ${quoteQualifiedName(name)}${clauses}`,
         typeCast: (field) =>
           binary.has(field.name)
             ? field.buffer()
@@ -282,5 +282,5 @@ function selected({ name, type: { text }, isUcs2 }: MysqlColumn): string {
   return /^(?:decimal|bigint).*zerofill/.test(text) ? `${quoted(name)} + 0` : quoted(name);
 }
 
-const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
+export const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
 export const quoteQualifiedName = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;

@@ -49,6 +49,8 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly begun: readonly string[];
   /** The tables whose next snapshot begins with a truncate record, because their keys have changed. */
   readonly rekeyed?: readonly string[];
+  /** The primary key up to which the rows of a table of `begun` are written. */
+  readonly lastKey?: { readonly table: string; readonly values: readonly string[] } | undefined;
 }
 
 export interface StoredBinlogPosition {
@@ -84,6 +86,7 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
     unfinished: listIn(offset.samsa_unfinished),
     begun: listIn(offset.samsa_begun),
+    ...(typeof offset.samsa_last_key === "string" && { lastKey: JSON.parse(offset.samsa_last_key) }),
     ...(offset.samsa_rekeyed !== undefined && { rekeyed: listIn<string>(offset.samsa_rekeyed) }),
   };
   return { position, isForeign, isInSnapshot };
@@ -114,6 +117,7 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
     ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
+    ...(begun.includes(position.lastKey?.table ?? "") ? { samsa_last_key: JSON.stringify(position.lastKey) } : {}),
     ...(isTakenOver ? { samsa_taken_over: true } : {}),
     ...(unfinished.length === 0 ? {} : { ...snapshot, ...tables }),
   };

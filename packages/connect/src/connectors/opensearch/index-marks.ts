@@ -1,6 +1,7 @@
 /** An index that is recreated or restored from a snapshot has another UUID or history UUID, so nothing is written. */
 import type { Clock } from "@samsa/env";
 import type { TargetMark, TargetMarks } from "../../connector/rows/target-mark.ts";
+import { hasReplacedIndex } from "./define-index.ts";
 import type { OpenSearchApi } from "./search-api.ts";
 import type { OpenSearchIndex } from "./search-index.ts";
 
@@ -15,6 +16,7 @@ export function createIndexMarks(
   const recent = new Map<string, { readonly mark: Promise<TargetMark>; readonly readMs: number }>();
   return {
     written: new Set(),
+    hasReplaced: (name, id) => hasReplacedIndex(api, indexNamed(name), id),
     describeLoss: (index) =>
       `The index ${index} was deleted, replaced or restored. Unless it is a complete copy, it lacks changes that the sink has written, and its fields may have guessed types.`,
     async advance(name) {

@@ -22,7 +22,9 @@ import {
   type RowChange,
   withKeyColumns,
 } from "../../connector/rows/row-change.ts";
+import { type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
 import type { MarkingSink, TargetMarks } from "../../connector/rows/target-mark.ts";
+import { type DefinableSink, withoutOutdated } from "../../rows/defined-rows.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import { keptRowsProblem, type RowWriter, type SinkRows } from "../../rows/row-writer.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
@@ -43,6 +45,7 @@ import { refuseStackOverflow } from "../serialize-or-refuse.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import type { BulkAction, DocumentLocation } from "./bulk-items.ts";
 import { openComparedIndex } from "./compared-index.ts";
+import { defineIndex } from "./define-index.ts";
 import {
   documentIdOfKey,
   joinDocumentName,
@@ -51,7 +54,7 @@ import {
   splitDocumentName,
 } from "./document-names.ts";
 import { createIndexMarks } from "./index-marks.ts";
-import { OpenSearchApi } from "./search-api.ts";
+import { OpenSearchApi, RequestRefused } from "./search-api.ts";
 import { type DocumentTarget, documentVersionOf, isVersionOfOtherRecord, OpenSearchIndex } from "./search-index.ts";
 
 const definitions = {
@@ -109,11 +112,17 @@ export const opensearchSink = rowSink(
         [Symbol.asyncDispose]: async () => {},
       };
     },
-    open(context, rows): FingerprintingSink & MarkingSink {
+    open(context, rows): FingerprintingSink & MarkingSink & DefinableSink {
       const writer = new SearchWriter(context as Context, rows);
       return {
         needsFingerprints: true,
         targetMarks: writer.marks,
+        define: (definition) =>
+          writer
+            .define(definition)
+            .catch((error) =>
+              Promise.reject(error instanceof RequestRefused ? new TableRefused(error.message) : error),
+            ),
         write: (records) => rows.write(records, writer).catch(refuseStackOverflow),
       };
     },
@@ -127,6 +136,7 @@ class SearchWriter implements RowWriter {
   readonly #context: Context;
   readonly #api: OpenSearchApi;
   readonly #store: RowDocumentStore;
+  readonly #defined = new Map<string, TableDefinition>();
   readonly #indexes = new Map<string, OpenSearchIndex>();
 
   constructor(context: Context, rows: SinkRows) {
@@ -143,9 +153,25 @@ class SearchWriter implements RowWriter {
     };
   }
 
+  async define(definition: TableDefinition): Promise<void> {
+    const { topic, source, columns } = definition;
+    const index = this.#indexOf({ topic, source });
+    this.#defined.delete(topic);
+    index.forgetMapping();
+    await index.generationOf({
+      originalTopic: topic,
+      topicId: this.#context.kafka.cluster.metadata.topics.get(topic)?.id ?? "",
+    });
+    if (columns.length === 0 || index.knownTopics.length > 1) return;
+    await defineIndex(this.#api, index, definition);
+    this.#defined.set(topic, definition);
+  }
+
   async writeRows(changes: readonly RowChange[]): Promise<void> {
     const rows: ChangeWithRowName[] = [];
-    for (const change of changes) rows.push(...(await this.#named(change)));
+    // The documents of former keys need their deletions.
+    const current = changes.flatMap((each) => (each.row === undefined ? each : withoutOutdated([each], this.#defined)));
+    for (const change of current) rows.push(...(await this.#named(change)));
     await this.#writeRows(rows);
   }
 
@@ -427,7 +453,7 @@ class SearchWriter implements RowWriter {
       this.#rows.report(tableNameCollisionProblem(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
   }
 
-  #indexOf(change: RowChange): OpenSearchIndex {
+  #indexOf(change: Pick<RowChange, "topic" | "source">): OpenSearchIndex {
     return this.#indexNamed(sanitizeIndexName(expandTableNameFormat(this.#context.config["index.format"], change)));
   }
 

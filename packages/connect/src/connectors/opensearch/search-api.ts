@@ -22,6 +22,12 @@ export interface IndexMapping {
   readonly isOfSeveral?: boolean;
 }
 
+interface IndexDescription {
+  readonly aliases?: DocumentFields;
+  readonly settings?: DocumentFields;
+  readonly mappings?: IndexMapping;
+}
+
 interface DocumentName {
   readonly index: string;
   readonly id: string;
@@ -53,10 +59,11 @@ interface Response {
   readonly text: string;
 }
 
-type Method = "GET" | "POST" | "PUT";
+type Method = "GET" | "POST" | "PUT" | "DELETE";
 type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "kafka">;
 
 const invalid = 400;
+const forbidden = 403;
 const missing = 404;
 const tooLarge = 413;
 const pageSize = 1000;
@@ -67,7 +74,7 @@ const refusalStatuses: ReadonlySet<number> = new Set([400, 401, 402, 403, 404, 4
 const refusalTypes = /^(?:security|illegal_argument|routing_missing)_exception$/;
 
 /** The server does not allow or implement a request, so a retry gets the same response. */
-class RequestRefused extends Error {}
+export class RequestRefused extends Error {}
 
 export class OpenSearchApi {
   readonly #target: HttpEndpoint;
@@ -145,9 +152,30 @@ export class OpenSearchApi {
     return status === invalid ? text.slice(0, 500) : undefined;
   }
 
+  /** Undefined if the name is an alias, or if the user may not read the settings. */
+  async describeIndex(index: string): Promise<IndexDescription | undefined> {
+    const { status, text } = await this.#request(
+      "GET",
+      `${encodeURIComponent(index)}?flat_settings=true`,
+      undefined,
+      forbidden,
+    );
+    return status === forbidden ? undefined : JSON.parse(text)[index];
+  }
+
+  /** Returns false if the user may not. */
+  async deleteIndex(index: string): Promise<boolean> {
+    return (await this.#request("DELETE", encodeURIComponent(index), undefined, forbidden)).status !== forbidden;
+  }
+
   /** Does nothing if another task was first. */
-  async createIndex(index: string): Promise<void> {
-    const { status, text } = await this.#request("PUT", encodeURIComponent(index), "{}", invalid);
+  async createIndex(index: string, description: IndexDescription = {}): Promise<void> {
+    const { status, text } = await this.#request(
+      "PUT",
+      encodeURIComponent(index),
+      JSON.stringify(description),
+      invalid,
+    );
     if (status === invalid && !text.includes("resource_already_exists_exception"))
       throw new Error(`The index ${index} cannot be created: ${text.slice(0, 500)}`);
   }

@@ -120,6 +120,8 @@ export interface DocumentTarget {
 
 export class OpenSearchIndex {
   readonly name: string;
+  /** The ids that the index had before this task created it again. */
+  readonly replacedIds = new Set<string | undefined>();
   readonly #api: OpenSearchApi;
   readonly #context: Context;
   #generations: Generations = {};
@@ -141,8 +143,17 @@ export class OpenSearchIndex {
     this.#context = context;
   }
 
+  /** The next write reads the mapping again. */
+  forgetMapping(): void {
+    this.#fields.clear();
+    this.#readMs = Number.NEGATIVE_INFINITY;
+  }
+
   /** Creates the index if it is missing. */
-  async generationOf({ originalTopic: topic, topicId }: SinkRecord): Promise<number> {
+  async generationOf({
+    originalTopic: topic,
+    topicId,
+  }: Pick<SinkRecord, "originalTopic" | "topicId">): Promise<number> {
     const cached = this.#generations[topic];
     const nowMs = this.#context.clock.monotonicMs();
     if (cached?.topicId === topicId && nowMs - this.#readMs < metaAgeMsMax) return cached.number;

@@ -13,6 +13,7 @@ import type { SinkRows } from "../../rows/row-writer.ts";
 import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { createPostgresSilenceProbe } from "../postgresql/connections/silence-probe.ts";
+import { withoutNullCharacters } from "../row-changes/null-characters.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { rejectIfSilent } from "../silent-connection.ts";
@@ -54,6 +55,11 @@ const definitions = {
     values: ["origin", "replica"],
     doc: "With replica, foreign keys are not checked and triggers do not fire, as in PostgreSQL's own replication.",
   },
+  "null.character.replacement": {
+    type: "string",
+    optional: true,
+    doc: "The text that replaces U+0000 in values, which PostgreSQL cannot store. Without it, such a row is refused.",
+  },
   ...rowSinkSettings,
 } as const;
 
@@ -71,6 +77,11 @@ const foreignKeyViolation = "23503";
 const foreignKeyHint =
   "Records of different topics are not ordered: set session.replication.role=replica, or drop the foreign key";
 
+const untranslatableCharacter = "22P05";
+const hints = new Map<unknown, string>([
+  [foreignKeyViolation, foreignKeyHint],
+  [untranslatableCharacter, "For U+0000, set null.character.replacement"],
+]);
 const lockNotAvailable = "55P03";
 /**
  * The open transaction of a frozen or lost worker blocks the next owner of its partitions. The server ends it if it is
@@ -126,6 +137,7 @@ interface Target {
   readonly writers: TableWriters;
   readonly tables: Tables;
   readonly isReplica: boolean;
+  readonly nullReplacement: string | undefined;
   readonly rows: SinkRows;
   /** The definitions that the tables have got, by topic. */
   readonly defined: Map<string, TableDefinition>;
@@ -184,7 +196,15 @@ export const postgresqlSink = rowSink(
       };
       const tables = new Tables(config["table.name.format"], options);
       const isReplica = config["session.replication.role"].toLowerCase() === "replica";
-      const target: Target = { offsets, writers, tables, isReplica, rows, defined: new Map() };
+      const target: Target = {
+        offsets,
+        writers,
+        tables,
+        isReplica,
+        rows,
+        defined: new Map(),
+        nullReplacement: config["null.character.replacement"],
+      };
       return {
         needsFingerprints: true,
         ...(options.isEvolving && {
@@ -241,8 +261,9 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
       const moneyScale = await configureTransaction(transaction);
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       await offsets.requireAcknowledged(transaction);
-      const changes = rows.changesOf(await offsets.unwritten(transaction, records));
-      for (const [table, ofTable] of tables.group(withTruncatedColumnNames(withoutOutdated(changes, target.defined)))) {
+      const given = rows.changesOf(await offsets.unwritten(transaction, records));
+      const changes = withoutNullCharacters(withoutOutdated(given, target.defined), target.nullReplacement);
+      for (const [table, ofTable] of tables.group(withTruncatedColumnNames(changes))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable, moneyScale);
       }
@@ -258,7 +279,8 @@ async function write(sql: Sql, records: readonly SinkRecord[], target: Target, i
     const { code, message } = error as WriteError;
     if (code === lockNotAvailable) throw new TableRefused(`${lockHint} PostgreSQL reports`, { cause: error });
     if (!isCausedByRecord(error as WriteError)) throw asTableError(error);
-    const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : message;
+    const hint = hints.get(code);
+    const reason = hint === undefined ? message : `${message}. ${hint}`;
     throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }
 }

@@ -82,7 +82,10 @@ export function toPostgresValue(given: GivenValue, column: ColumnType, path: str
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
     convertOrRejectRecord(
-      new UnconvertibleValue(plain, "has the character U+0000, which PostgreSQL cannot store"),
+      new UnconvertibleValue(
+        plain,
+        "has the character U+0000, which PostgreSQL cannot store. The setting null.character.replacement of the sink replaces it",
+      ),
       path,
     );
   if (!timeColumns.test(column.name)) return plain;

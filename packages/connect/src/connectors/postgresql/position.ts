@@ -14,6 +14,8 @@ export interface PostgresSourcePosition {
   readonly partial: PartialTransaction | undefined;
   /** Tables of which not all rows are written, as "schema.table". */
   readonly unfinished: readonly string[];
+  /** For some of `unfinished`: the primary key up to which their rows are written. */
+  readonly lastKeys?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The changes of the next transaction that are written already. */
@@ -37,6 +39,8 @@ export type PostgresOffset = {
   readonly samsa_next_changes?: number;
   /** JSON of `unfinished`. Only offsets of this connector have it. */
   readonly samsa_unfinished?: string;
+  /** JSON of `lastKeys`. */
+  readonly samsa_last_keys?: string;
   /** The slot that the position belongs to. Earlier versions did not store it. */
   readonly samsa_slot?: string;
   /** The system identifier and the database's id. Missing in earlier versions, and if the user may not read them. */
@@ -54,6 +58,7 @@ export function sourceOffsetToWalPosition(offset: PostgresOffset | undefined): P
       lsn: BigInt(offset.lsn),
       partial: commitLsn === undefined ? undefined : { commitLsn: BigInt(commitLsn), changes: changes ?? 0 },
       unfinished: JSON.parse(offset.samsa_unfinished ?? "[]") as string[],
+      ...(offset.samsa_last_keys !== undefined && { lastKeys: JSON.parse(offset.samsa_last_keys) }),
     };
   }
   if (offset.snapshot !== undefined && offset.snapshot_completed !== true) return undefined;
@@ -65,7 +70,12 @@ export function sourceOffsetToWalPosition(offset: PostgresOffset | undefined): P
   };
 }
 
-export function walPositionToSourceOffset({ lsn, partial, unfinished }: PostgresSourcePosition): PostgresOffset {
+export function walPositionToSourceOffset({
+  lsn,
+  partial,
+  unfinished,
+  lastKeys = {},
+}: PostgresSourcePosition): PostgresOffset {
   const end = Number(lsn);
   return {
     lsn: end,
@@ -77,5 +87,6 @@ export function walPositionToSourceOffset({ lsn, partial, unfinished }: Postgres
     // Debezium would read all rows again.
     ...(unfinished.length > 0 ? { snapshot: "INITIAL", snapshot_completed: false } : {}),
     samsa_unfinished: JSON.stringify(unfinished),
+    ...(Object.keys(lastKeys).length > 0 && { samsa_last_keys: JSON.stringify(lastKeys) }),
   };
 }

@@ -7,7 +7,9 @@ import type { Db } from "mongodb";
 import type { ConnectorContext, SettingError, SinkConnector, SinkContext } from "../../../connector/index.ts";
 import type { SinkTarget } from "../../../connector/rows/comparable.ts";
 import type { RowChange } from "../../../connector/rows/row-change.ts";
+import { TableRefused } from "../../../connector/rows/table-definition.ts";
 import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-mark.ts";
+import type { DefinableSink } from "../../../rows/defined-rows.ts";
 import { rowSink } from "../../../rows/row-sink.ts";
 import { keptRowsProblem, type RowWriter, type SinkRows } from "../../../rows/row-writer.ts";
 import { missingToastValuesProblem, rowSinkSettings } from "../../row-changes/row-settings.ts";
@@ -114,17 +116,35 @@ export const mongodbSink: SinkConnector<typeof definitions> = rowSink(
         [Symbol.asyncDispose]: async () => await connection[Symbol.asyncDispose](),
       };
     },
-    async open(context, rows): Promise<MarkingSink> {
+    async open(context, rows): Promise<MarkingSink & DefinableSink> {
       const connection = await connect(context);
       const writer = new MongoWriter(connection, context, rows);
       return {
         targetMarks: writer.marks,
+        define: ({ topic, source }) =>
+          createCollection(
+            connection.client.db(databaseOfMongoUrl(context.config.url)),
+            expandTableNameFormat(context.config["collection.format"], { topic, source }),
+          ),
         write: (records) => rows.write(records, writer),
         close: async () => await connection[Symbol.asyncDispose](),
       };
     },
   },
 );
+
+const [namespaceExistsCode, invalidNamespaceCode] = [48, 73];
+
+async function createCollection(database: Db, name: string): Promise<void> {
+  try {
+    await database.command({ create: name });
+  } catch (error) {
+    const code = mongoErrorCodeOf(error);
+    if (code === invalidNamespaceCode || code === mongoUnauthorizedCode)
+      throw new TableRefused(`The collection ${name} cannot be created`, { cause: error });
+    if (code !== namespaceExistsCode) throw error;
+  }
+}
 
 class MongoWriter implements RowWriter {
   readonly #rows: SinkRows;

@@ -67,6 +67,8 @@ interface KnownCollection {
 /** Without records the position is stored this often, so that it stays within the oplog. */
 const idleOffsetIntervalMs = 10_000;
 
+const exactValues = { promoteValues: false, bsonRegExp: true, validation: { utf8: false } };
+
 const operations: ReadonlyMap<string, string> = new Map([
   ["insert", "c"],
   ["update", "u"],
@@ -105,6 +107,8 @@ export class CollectionReader {
   #position: OplogPosition = { time: { t: 0, i: 0 }, token: undefined };
   #pending: SourceRecord[] = [];
   #yieldedMs = 0;
+  /** BSON in base64, with the UUID of an unfinished collection and the `_id` up to which it is written. */
+  #lastKey: string | undefined;
   #isEmptyReported = false;
 
   constructor(context: Context, connection: MongoConnection, version: string) {
@@ -152,6 +156,8 @@ export class CollectionReader {
     const { t, i } = await this.#server.lastWriteTime();
     if (stored !== undefined && stored.time.t > t)
       throw this.#lost("The connector's stored oplog position is later than the server's last write.");
+    const lastKey = this.#context.offsetOf(this.#partition)?.samsa_last_key;
+    if (typeof lastKey === "string") this.#lastKey = lastKey;
     this.#position = stored ?? { time: { t, i: i + 1 }, token: undefined };
     const listed = await this.#server.collections();
     for (const each of listed) if (each.uuid !== undefined) this.#listed.set(formatMongoNamespace(each), each);
@@ -361,13 +367,36 @@ export class CollectionReader {
     this.#context.report({ behindRecords: null });
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
     yield* this.#flush();
+    const range = this.#unreadRange(name, uuid);
     this.#setKnown(name, { uuid, isUnfinished: true });
-    for await (const documents of this.#server.documents(namespace)) {
+    for await (const documents of this.#server.documents(namespace, range)) {
       for (const each of documents) this.#pending.push(this.#records.ofSnapshot(namespace, this.#position.time, each));
+      if (range !== undefined) this.#advance(uuid, documents.at(-1));
       yield* this.#flush();
     }
+    this.#lastKey = undefined;
     this.#setKnown(name, { uuid });
     yield* this.#flush();
+  }
+
+  /** Unlike a filter, `min` includes the ids of other types. It repeats the last document. */
+  #unreadRange(name: string, uuid: string | undefined): object | undefined {
+    if (this.#context.config.profile !== "copy") return undefined;
+    const last =
+      this.#lastKey === undefined
+        ? undefined
+        : this.#driver.BSON.deserialize(Buffer.from(this.#lastKey, "base64"), exactValues);
+    const isResumed = last !== undefined && last.uuid === uuid && this.#known.get(name)?.isUnfinished === true;
+    if (!isResumed) this.#lastKey = undefined;
+    return { hint: { _id: 1 }, ...(isResumed && { min: { _id: last._id } }) };
+  }
+
+  #advance(uuid: string | undefined, document: Buffer | undefined): void {
+    const { BSON } = this.#driver;
+    const id = document && BSON.deserialize(document, exactValues)._id;
+    // A document as an id could lose the order of its fields.
+    const isExact = typeof id === "string" || /^(?:ObjectId|Int32|Long|Double|Binary)$/.test(id?._bsontype);
+    if (isExact) this.#lastKey = Buffer.from(BSON.serialize({ uuid, _id: id })).toString("base64");
   }
 
   #setKnown(name: string, known: KnownCollection | undefined): void {
@@ -401,7 +430,11 @@ export class CollectionReader {
     const records = this.#pending;
     this.#pending = [];
     this.#yieldedMs = this.#context.clock.monotonicMs();
-    const offset = { ...oplogPositionToSourceOffset(this.#driver, this.#position), ...this.#restores.offset };
+    const offset = {
+      ...oplogPositionToSourceOffset(this.#driver, this.#position),
+      ...this.#restores.offset,
+      ...(this.#lastKey && { samsa_last_key: this.#lastKey }),
+    };
     yield { records, partition: this.#partition, offset };
   }
 

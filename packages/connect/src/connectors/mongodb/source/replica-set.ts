@@ -110,9 +110,9 @@ export class MongoReplicaSet {
   }
 
   /** Each document is at least as new as the call. A snapshot session would expire after five minutes. */
-  async *documents({ db, coll }: MongoNamespace): AsyncGenerator<readonly Buffer[]> {
+  async *documents({ db, coll }: MongoNamespace, range: Document = {}): AsyncGenerator<readonly Buffer[]> {
     const afterClusterTime = new this.#connection.driver.Timestamp(await this.lastWriteTime());
-    const command = { find: coll, readConcern: { level: "majority", afterClusterTime } };
+    const command = { find: coll, ...range, readConcern: { level: "majority", afterClusterTime } };
     for (;;) {
       try {
         for await (const { documents } of this.#cursor(db, command, {})) yield documents;

@@ -6,6 +6,7 @@ import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
+import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
 import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlConnectorContext, MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
@@ -48,7 +49,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   reading.problems.beginSnapshot(name);
   reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
-  const { begun, rekeyed = [] } = reading.position;
+  const { begun, rekeyed = [], lastKey } = reading.position;
   // Without a key, a sink cannot detect that it already has a row.
   const hasTruncated =
     rekeyed.includes(name) ||
@@ -60,11 +61,16 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
     begun: [...new Set([...begun, name])],
     rekeyed: rekeyed.filter((each) => each !== name),
   };
+  const isResumable = context.config.profile === "copy" && reading.shapeSettings.keyColumnsOf(name) === undefined;
+  const key = isResumable ? orderedKeyOf(columns) : [];
+  const last = lastKey?.table === name && begun.includes(name) && !hasTruncated ? lastKey.values : undefined;
   let rows = 0;
-  for await (const row of database.rows(table, columns)) {
+  for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
     records.add(shape, null, row, origin);
     rows++;
     if (records.fill < 1) continue;
+    if (key.length > 0)
+      reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row) } };
     yield reading.batch();
     context.signal.throwIfAborted();
   }

@@ -232,5 +232,6 @@ export class MysqlSourceRun {
     const without = (tables: readonly string[]): string[] => tables.filter((each) => each !== table);
     const { unfinished, begun } = this.position;
     this.position = { ...this.position, unfinished: without(unfinished), begun: without(begun) };
+    if (this.position.lastKey?.table === table) this.position = { ...this.position, lastKey: undefined };
   }
 }

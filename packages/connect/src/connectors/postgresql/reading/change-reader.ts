@@ -21,7 +21,7 @@ export interface WalChangeReaderOptions {
   readonly pending: PendingChangeBuffer;
   readonly labels: EnumLabels;
   readonly writesTruncates: boolean;
-  unfinished(): readonly string[];
+  snapshots(): Pick<PostgresSourcePosition, "unfinished" | "lastKeys">;
   isSurveyDue(): boolean;
   untilVisible(transactionId: number): Promise<unknown>;
   noteTruncate(tableId: number): void;
@@ -81,7 +81,7 @@ export class WalChangeReader {
 
   /** The position behind the last batch. */
   get position(): PostgresSourcePosition {
-    return { ...this.#yielded, unfinished: this.#options.unfinished() };
+    return { ...this.#yielded, ...this.#options.snapshots() };
   }
 
   /** The position does not pass a label or a TRUNCATE before a survey has stored it. */

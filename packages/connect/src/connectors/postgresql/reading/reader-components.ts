@@ -53,7 +53,7 @@ export function createPostgresReaderComponents(
 ): PostgresReaderComponents {
   const { config, name, sleep } = context;
   const prefix = topicPrefixOf(config, name);
-  const loading = new TablesInSnapshot(position.unfinished);
+  const loading = new TablesInSnapshot(position.unfinished, config.profile === "copy" ? position.lastKeys : {});
   const problems = problemReporterOf(context);
   const { raise } = problems;
   const settings = tableMappingSettingsOf(config, prefix, moneyScale);
@@ -97,7 +97,7 @@ export function createPostgresReaderComponents(
     raise,
     writesTruncates: !skipped.has("t"),
     noteTruncate: (tableId) => survey.noteTruncate(tableId),
-    unfinished: () => loading.unfinished,
+    snapshots: () => ({ unfinished: loading.unfinished, lastKeys: loading.lastKeys }),
     untilVisible,
   });
   return { loading, survey, problems, shapes, records, changes };

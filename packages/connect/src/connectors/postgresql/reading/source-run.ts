@@ -264,6 +264,9 @@ export class PostgresSourceRun {
       database,
       shapes,
       rowsMax: config["snapshot.fetch.size"],
+      ...(config.profile === "copy" && {
+        lastKeyOf: (table: DiscoveredTable) => loading.lastKeys[formatTableName(table)],
+      }),
       needsTruncate: async (shape) =>
         loading.beginsWithTruncate(shape) ||
         (shape.keySchema === undefined &&
@@ -290,6 +293,11 @@ function recordsOf(
     );
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
-  const { shape, tuple, origin } = entry;
+  const { shape, tuple, origin, order } = entry;
+  if (order.length > 0)
+    loading.advance(
+      shape,
+      order.map((index) => tuple[index] ?? ""),
+    );
   return loading.isOutdated(shape, tuple) ? [] : [records.ofSnapshot(shape, tuple, origin)];
 }

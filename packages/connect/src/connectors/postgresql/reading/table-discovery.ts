@@ -242,7 +242,8 @@ export class TableDiscovery {
     const { states, publisher, all } = await this.#read(!isFirst && this.#known.tables === undefined);
     if (!isFirst) this.#reportRemovedRows(states, new Set(all.map(formatTableName)));
     if (!isFirst) this.#reportAlteredPublication(publisher);
-    const unfinished = loading.unfinished.join();
+    const progress = (): string => JSON.stringify([loading.unfinished, loading.lastKeys]);
+    const progressBefore = progress();
     const marks = new Map<string, TableFingerprint>();
     const current = problemIfAny("source-not-read", "", [
       ...unpublishedOperationWarnings(publisher),
@@ -333,7 +334,7 @@ export class TableDiscovery {
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     for (const problem of sharedTopicProblems(prefix, marks.keys())) problems.raise(problem);
     if (isFirst) await this.#reportEarlierRecords(marks);
-    if (isFirst || loading.unfinished.join() !== unfinished) yield position();
+    if (isFirst || progress() !== progressBefore) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
     yield* this.#options.definitions.store(marks);
     // The tables are stored as unfinished.

@@ -26,6 +26,8 @@ export type SnapshotEntry =
       readonly type: "row";
       readonly shape: PostgresTableMapping;
       readonly tuple: PgoutputTuple;
+      /** The indexes of the columns by which the rows are sorted. */
+      readonly order: readonly number[];
       readonly origin: ChangeOrigin;
     }
   | { readonly type: "end"; readonly table: string };
@@ -37,6 +39,8 @@ export interface SnapshotContext {
   readonly database: PostgresDatabase;
   readonly shapes: CatalogTableMappings;
   readonly rowsMax: number;
+  /** If it is given, rows have the order of their primary key, and begin after the returned one. */
+  lastKeyOf?(table: DiscoveredTable): readonly string[] | undefined;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
   needsTruncate(shape: PostgresTableMapping): Promise<boolean>;
 }
@@ -95,13 +99,14 @@ export class TableSnapshot {
           behindHeld.push({ type: "truncate", shape, origin: { ...this.#origin, snapshot: "true" } });
         }
         let isFirstOfTable = true;
-        for await (const tuples of await this.#rowsOf(table, shape, reading.rowsMax)) {
+        const order = reading.lastKeyOf === undefined ? [] : await this.#primaryKeyOf(shape);
+        for await (const tuples of await this.#rowsOf(table, shape, order, reading)) {
           const entries: SnapshotEntry[] = [];
           for (const tuple of tuples) {
             for (const entry of release(isFirstOfTable ? "last_in_data_collection" : (held?.origin.snapshot ?? "true")))
               entries.push(entry);
             const snapshot = isFirstOfTable ? "first_in_data_collection" : "true";
-            held = { type: "row", shape, tuple, origin: { ...this.#origin, snapshot } };
+            held = { type: "row", shape, tuple, order, origin: { ...this.#origin, snapshot } };
             isFirstOfTable = false;
           }
           yield entries;
@@ -133,20 +138,42 @@ export class TableSnapshot {
     return shapes.ofCatalog(table, await listColumns(database, [table.id]));
   }
 
+  /** In the order of its index. Empty for the operators of an extension, which can be outside the search path. */
+  async #primaryKeyOf({ tableId, columns, hasCustomKey, keySchema }: PostgresTableMapping): Promise<number[]> {
+    const key = await this.#transaction.query<{ position: number; isBuiltIn: boolean }>(
+      `SELECT position, opcnamespace = 'pg_catalog'::regnamespace AS "isBuiltIn"
+       FROM pg_index, unnest(indkey::int2[], indclass::oid[]) WITH ORDINALITY k (position, class, n)
+       JOIN pg_opclass c ON c.oid = class WHERE indrelid = $1::text::oid AND indisprimary ORDER BY n`,
+      [String(tableId)],
+    );
+    const order = key.map(({ position, isBuiltIn }) =>
+      columns.findIndex(({ current }) => isBuiltIn && current?.position === position),
+    );
+    return hasCustomKey || keySchema === undefined || order.includes(-1) ? [] : order;
+  }
+
   async #rowsOf(
     table: DiscoveredTable,
     shape: PostgresTableMapping,
-    rowsMax: number,
+    order: readonly number[],
+    { rowsMax, lastKeyOf }: SnapshotContext,
   ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
-    const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);
+    const isNeeded = (index: number): boolean =>
+      shape.identity.length === 0 || shape.identity.includes(index) || order.includes(index);
     const columns = shape.columns.map(({ name, codec }, index) =>
       codec || isNeeded(index) ? quoteIdentifier(name) : "NULL",
     );
     const filter = await readPublicationRowFilter(this.#transaction, table, table.published);
-    const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE ${filter}`;
+    const key = order.map((index) => columns[index]).join(", ");
+    const last = lastKeyOf?.(table);
+    const rest = last?.length === order.length ? ` AND (${key}) > (${last.map(quoteLiteral).join(", ")})` : "";
+    const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE (${filter})${rest}${key && ` ORDER BY ${key}`}`;
     return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
   }
 }
+
+/** COPY takes no parameters. */
+const quoteLiteral = (text: string): string => `E'${text.replaceAll(/['\\]/g, "$&$&")}'`;
 
 /** Tables that inherit from this one are read by themselves. */
 const fromOf = (table: DiscoveredTable): string => `${table.isPartitioned ? "" : "ONLY "}${quoteTableName(table)}`;

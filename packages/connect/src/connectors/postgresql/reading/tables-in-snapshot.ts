@@ -8,6 +8,7 @@
  *    that precedes the first of these changes and rows.
  * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
  *    snapshot after the first, so a restart may forget them.
+ * 5. A snapshot in the order of the primary key continues after its last key. The rows before it get all their changes.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
@@ -60,17 +61,29 @@ export class TablesInSnapshot {
   /** All tables whose rows are not written completely, by "schema.table". */
   readonly #tables = new Map<string, Loading>();
   #snapshot: SnapshotVisibility | undefined;
+  readonly #lastKeys: Map<string, readonly string[]>;
   #isReading = false;
   #progress: (() => void)[] = [];
 
   /** `unfinished`: the tables that an earlier run of the connector may have begun. */
-  constructor(unfinished: readonly string[]) {
+  constructor(unfinished: readonly string[], lastKeys: Readonly<Record<string, readonly string[]>> = {}) {
+    this.#lastKeys = new Map(Object.entries(lastKeys));
     const history = { isStreamed: true, hasRows: true };
     for (const name of unfinished) this.#tables.set(name, { history, attempt: undefined, earlier: new Set() });
   }
 
   get unfinished(): readonly string[] {
     return [...this.#tables.keys()];
+  }
+
+  get lastKeys(): Readonly<Record<string, readonly string[]>> {
+    return Object.fromEntries(this.#lastKeys);
+  }
+
+  /** The table's rows up to this primary key are written. */
+  advance(table: TableName, key: readonly string[]): void {
+    const name = formatTableName(table);
+    if (this.#tables.get(name)?.attempt?.isOutdated === false) this.#lastKeys.set(name, key);
   }
 
   has(table: TableName): boolean {
@@ -82,6 +95,7 @@ export class TablesInSnapshot {
   }
 
   expect(table: TableName, history: TableCaptureHistory): void {
+    this.#lastKeys.delete(formatTableName(table));
     const known = this.#tables.get(formatTableName(table));
     if (known === undefined)
       this.#tables.set(formatTableName(table), { history, attempt: undefined, earlier: new Set() });
@@ -110,6 +124,7 @@ export class TablesInSnapshot {
   /** The table is gone, or cannot be read. */
   forget(name: string): void {
     this.#tables.delete(name);
+    this.#lastKeys.delete(name);
     this.#wake();
   }
 
@@ -120,7 +135,7 @@ export class TablesInSnapshot {
       if (loading === undefined) continue;
       loading.attempt = {
         beginsWithTruncate: loading.beginsWithTruncate === true,
-        hasTruncateRecord: false,
+        hasTruncateRecord: loading.beginsWithTruncate === true && this.#lastKeys.has(formatTableName(table)),
         changedKeys: new Set(),
         held: [],
         heldTransactions: new Set(),
