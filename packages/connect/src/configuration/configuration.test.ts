@@ -147,3 +147,19 @@ test("a setting with a list of valid values gets their spelling, whatever its ca
     errors: [],
   });
 });
+
+test("only a source that is created with profile=copy gets table.definitions", () => {
+  const plain = { "connector.class": "postgresql" };
+  const copy = { ...plain, profile: "copy" };
+  const created = withCreationDefaults(copy, undefined);
+  const configs = [
+    created,
+    withCreationDefaults(copy, created),
+    withCreationDefaults(copy, copy),
+    withCreationDefaults(plain, undefined),
+  ];
+  assert.deepEqual(
+    configs.map((each) => each["table.definitions"]),
+    ["true", "true", undefined, undefined],
+  );
+});

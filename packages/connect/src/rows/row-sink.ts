@@ -116,22 +116,25 @@ class RowInterceptor implements SinkInterceptor {
   #skipsKeyless({ topic, value }: ConnectRecord): boolean {
     const definition = this.#parts.storage.definitions.of(topic);
     if (definition === undefined || isTruncateEvent(value)) return false;
-    const { table, key, formerKeys } = definition;
-    if (key.length > 0)
-      return (
-        formerKeys.some((former) => former.length === 0) &&
-        this.#context.configuration.framework.transforms.length === 0
-      );
-    if (!this.#target.needsKeys) return false;
+    if (this.#context.configuration.framework.transforms.length > 0) return false;
+    const { key, formerKeys } = definition;
+    if (key.length > 0) return formerKeys.some((former) => former.length === 0);
+    return this.#target.needsKeys === true;
+  }
+
+  #reportMissingKey({ table, key }: TableDefinition): void {
+    const { problems, configuration } = this.#context;
     const detail = `The table ${table} is left out, because it has no key. Add a primary key, or set message.key.columns in the source.`;
-    this.#context.problems.raise(createProblem("key-missing", table, detail));
-    return true;
+    if (key.length > 0) problems.end("key-missing", table);
+    else if (configuration.framework.transforms.length === 0)
+      problems.raise(createProblem("key-missing", table, detail));
   }
 
   async define(topic: string): Promise<void> {
     const { definitions } = this.#parts.storage;
     const sink: DefinableSink = this.#parts.sink;
     const known = definitions.of(topic);
+    if (known !== undefined && this.#target.needsKeys) this.#reportMissingKey(known);
     if (known === undefined || known === this.#defined.get(topic) || !this.#followsDefinitions) return;
     // Another task may have applied a newer one.
     if (known.formerColumns.length + known.formerKeys.length > 0) await definitions.caughtUp();
@@ -151,7 +154,7 @@ class RowInterceptor implements SinkInterceptor {
 
   /** Records can arrive before the worker has read the definition that was committed with them. */
   async #defineFor({ topic, partition }: TopicPartition, converted: SinkBatch["converted"]): Promise<void> {
-    const last = converted.findLast(({ record }) => isDebeziumEnvelope(record.value.value))?.record;
+    const last = converted.findLast(({ record }) => isDebeziumEnvelope(record.value.value));
     const layout = last && layoutOf(last);
     const name = `${topic}-${partition}`;
     if (layout !== undefined && layout !== this.#layouts.get(name)) {
@@ -216,9 +219,10 @@ class RowInterceptor implements SinkInterceptor {
 }
 
 /** Differs for envelopes with other columns, types or keys. */
-function layoutOf({ key, value }: Pick<ConnectRecord, "key" | "value">): string {
+function layoutOf({ consumed, record: { key, value } }: SinkBatch["converted"][number]): string {
+  const types = consumed.headerList.findLast((header) => header.key === typesHeaderName)?.value;
   const fieldsOf = (object: unknown) => (isPlainObject(object) ? object : {});
   const { source, before, after } = fieldsOf(value.value);
   const names = [key.value, after ?? before].map((each) => Object.keys(fieldsOf(each)));
-  return JSON.stringify([fieldsOf(source).columns, names, value.logical]);
+  return JSON.stringify([fieldsOf(source).columns, names, String(types)]);
 }

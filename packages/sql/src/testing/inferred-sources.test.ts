@@ -129,7 +129,26 @@ test("CREATE OR REPLACE adds a new field, and keeps a missing key and the types 
   await executeStatements(service, replace);
   assert.deepEqual(columnsOf(service), ["MADE BIGINT", "TIMES ARRAY<BIGINT>", "N INTEGER"]);
   await registerRecord(service, "value", { ...fields, n: "long" });
-  await assert.rejects(executeStatements(service, replace), /Column N of T cannot be changed/);
+  await executeStatements(service, replace);
+  assert.equal(columnsOf(service).at(-1), "N BIGINT");
+  await registerRecord(service, "value", { ...fields, n: "boolean" });
+  await assert.rejects(executeStatements(service, replace), /boolean cannot be converted/);
+});
+
+test("CREATE OR REPLACE widens a decimal, but not its key or the rows that a query has stored", async (context) => {
+  const service = open(context);
+  const declare = (key: string, price: string) =>
+    executeStatements(
+      service,
+      `CREATE OR REPLACE TABLE t (id ${key} PRIMARY KEY, price ${price}) WITH (KAFKA_TOPIC='t', FORMAT='JSON', PARTITIONS=1);`,
+    );
+  const query = "CREATE OR REPLACE TABLE dear AS SELECT id, price > 9 AS dear FROM t;";
+  await declare("INT", "DECIMAL(5,2)");
+  await executeStatements(service, query);
+  await declare("INT", "DECIMAL(10,2)");
+  await assert.rejects(declare("INT", "DECIMAL(10,3)"), /Column PRICE of T cannot be changed/);
+  await assert.rejects(declare("BIGINT", "DECIMAL(10,2)"), /Column ID of T cannot be changed/);
+  await assert.rejects(executeStatements(service, query), /earlier type of T.PRICE/);
 });
 
 test("a text with more digits than its time field is reported when it is written", async (context) => {

@@ -17,7 +17,12 @@ export const connectSuites: readonly Suite[] = [
     [
       { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"] },
       { name: "followed-tables", needs: ["postgres-server", "mariadb", "mongodb", "redis", "search", "tables"] },
-      { name: "followed-tables-mysql", file: "followed-tables", needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"], environment: { SAMSA_MYSQL: "8.4" } },
+      {
+        name: "followed-tables-mysql",
+        file: "followed-tables",
+        needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"],
+        environment: { SAMSA_MYSQL: "8.4" },
+      },
       {
         name: "verified-copies",
         needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"],
