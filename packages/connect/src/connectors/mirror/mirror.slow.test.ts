@@ -74,14 +74,12 @@ test("mirrored records keep partition, key, headers, value and timestamp; new pa
 });
 
 test("the mirror does not copy the state of a restore to the target topic", async () => {
-  await kafka
-    .admin()
-    .topics.create([
-      {
-        name: "restored",
-        configs: { "samsa.restore.unfinished": "a backup", "samsa.retention.resume.timestamp": "1" },
-      },
-    ]);
+  await kafka.admin().topics.create([
+    {
+      name: "restored",
+      configs: { "samsa.restore.unfinished": "a backup", "samsa.retention.resume.timestamp": "1" },
+    },
+  ]);
   const [described] = await kafka.admin().topics.describe(["restored"]);
   const targets = new MirrorTargetTopics({
     source: kafka,
