@@ -14,7 +14,7 @@ import {
 } from "../connector/connector.ts";
 import type { SinkContext } from "../connector/context.ts";
 import type { ComparableSink } from "../connector/rows/comparable.ts";
-import type { TableDefinition } from "../connector/rows/table-definition.ts";
+import type { DefinableSink, TableDefinition } from "../connector/rows/table-definition.ts";
 import type { MarkingSink } from "../connector/rows/target-mark.ts";
 import type { SettingDefinitions } from "../connector/settings.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
@@ -25,7 +25,6 @@ import { lostValuesProblem, sinkCommitIntervalMs } from "../tasks/sink-task.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import { AddedPartitionChecker } from "./added-partitions.ts";
-import type { DefinableSink } from "./defined-rows.ts";
 import { reportLateStart } from "./late-start.ts";
 import { SinkRows } from "./row-writer.ts";
 import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";

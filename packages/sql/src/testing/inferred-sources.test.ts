@@ -130,7 +130,7 @@ test("CREATE OR REPLACE adds a new field, and keeps a missing key and the types 
   assert.deepEqual(columnsOf(service), ["MADE BIGINT", "TIMES ARRAY<BIGINT>", "N INTEGER"]);
   await registerRecord(service, "value", { ...fields, n: "long" });
   await executeStatements(service, replace);
-  assert.equal(columnsOf(service).at(-1), "N BIGINT");
+  assert.equal(columnsOf(service)?.at(-1), "N BIGINT");
   await registerRecord(service, "value", { ...fields, n: "boolean" });
   await assert.rejects(executeStatements(service, replace), /boolean cannot be converted/);
 });

@@ -5,6 +5,8 @@
  * follows each record with an outdated type or a former key. So a target can take the newest definition at any time, and
  * skip such records.
  */
+
+import type { OpenSink } from "../connector.ts";
 import type { SourceOffset } from "../records.ts";
 import type { SourceTable } from "./source-table.ts";
 
@@ -83,3 +85,8 @@ function capacityOf(type: string): readonly [family: string, size: number] {
   const [, digits, scale] = /^numeric\((\d+),(\d+)\)$/.exec(type) ?? [];
   return Number(digits) <= decimalDigitsMax ? [`scale ${scale}`, Number(digits)] : [type, 0];
 }
+
+export type DefinableSink = OpenSink & {
+  /** Creates or alters the table's target. Rejects with TableRefused. */
+  define?(definition: TableDefinition): Promise<void>;
+};

@@ -22,12 +22,12 @@ import {
   type RowChange,
   withKeyColumns,
 } from "../../connector/rows/row-change.ts";
-import { type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
+import { type DefinableSink, type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
 import type { MarkingSink, TargetMarks } from "../../connector/rows/target-mark.ts";
-import { type DefinableSink, withoutOutdated } from "../../rows/defined-rows.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import { keptRowsProblem, type RowWriter, type SinkRows } from "../../rows/row-writer.ts";
 import { validateHttpUrl } from "../http/http-endpoint.ts";
+import { withoutOutdated } from "../row-changes/defined-rows.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";

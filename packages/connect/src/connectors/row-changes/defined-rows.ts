@@ -1,21 +1,15 @@
 /** Compares the changes of a table with its definition, for targets whose columns have types. */
 import { isIntegerKind, parseType, type Type } from "@samsa/values";
-import type { OpenSink } from "../connector/index.ts";
-import { memoize } from "../connector/memoize.ts";
-import type { Row, RowChange, TypedColumnValue } from "../connector/rows/row-change.ts";
+import { memoize } from "../../connector/memoize.ts";
+import type { Row, RowChange, TypedColumnValue } from "../../connector/rows/row-change.ts";
 import {
   type ColumnDefinition,
   isSameKey,
   outdatedColumnsOf,
   type TableDefinition,
-} from "../connector/rows/table-definition.ts";
-import { inferPostgresColumnType } from "../connectors/postgresql-sink/column-type.ts";
-import { fitsColumnType } from "../connectors/postgresql-sink/widening.ts";
-
-export type DefinableSink = OpenSink & {
-  /** Creates or alters the table's target. Rejects with TableRefused. */
-  define?(definition: TableDefinition): Promise<void>;
-};
+} from "../../connector/rows/table-definition.ts";
+import { inferPostgresColumnType } from "../postgresql-sink/column-type.ts";
+import { fitsColumnType } from "../postgresql-sink/widening.ts";
 
 /** Leaves out what a later snapshot replaces, and the columns that the source has dropped. */
 export function withoutOutdated(
