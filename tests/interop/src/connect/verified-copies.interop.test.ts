@@ -391,7 +391,7 @@ test("verify finds unusual types equal with each notation of the source", async 
       "decimal.handling.mode=precise",
       "time.precision.mode=adaptive",
       "interval.handling.mode=numeric",
-      "binary.handling.mode=hex",
+      "binary.handling.mode=bytes",
       "hstore.handling.mode=map",
     ],
   };
@@ -431,7 +431,7 @@ for (const dialect of ["postgres", "mysql"] as const)
     const name = `random_${dialect}`;
     const [schema, url] = dialect === "mysql" ? [name, mysql.url(name)] : ["public", postgres.url(name)];
     for (const each of [name, `${name}_copy`]) await inPostgres("postgres", `CREATE DATABASE ${each}`);
-    await inMysql(`CREATE DATABASE ${name}`);
+    await inMysql(`CREATE DATABASE ${name} CHARACTER SET utf8mb4`);
     const [pool, target, connection] = [
       postgres.connect(name),
       postgres.connect(`${name}_copy`),

@@ -24,7 +24,7 @@ function instant(value: unknown): string {
 
 function bytes(value: unknown): string {
   const text = typeof value === "string" ? value : JSON.parse(JSON.stringify(value));
-  return text.startsWith("\\x") ? text.slice(2).toLowerCase() : Buffer.from(text, "base64").toString("hex");
+  return /^(?:\\x)?([\da-f]*)$/.exec(text)?.[1] ?? Buffer.from(text, "base64").toString("hex");
 }
 
 const json = (value: unknown): string =>
