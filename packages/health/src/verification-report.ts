@@ -50,8 +50,8 @@ export interface TableCopies {
   readonly table: string;
   readonly topic: string;
   readonly is_snapshot_done: boolean;
-  /** As in `CopyResult`. */
-  readonly copies: readonly string[];
+  /** The names are those of `CopyResult`. A table can fail while its connectors run. */
+  readonly copies: readonly { readonly name: string; readonly has_failed: boolean }[];
 }
 
 const shownKeysMax = 20;

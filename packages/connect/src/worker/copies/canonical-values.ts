@@ -125,13 +125,13 @@ function documentText(value: unknown): string {
   return `{${names.map((name) => `${JSON.stringify(name)}:${documentText(value[name])}`)}}`;
 }
 
-const shortestNumber = /^(?:0|-?[1-9]\d*|-?(?:0|[1-9]\d*)\.\d*[1-9]|NaN|-?Infinity)$/;
+const plainNumber = /^(?!-0[.0]*$)(?:-?(?:0|[1-9]\d*)(?:\.\d+)?|NaN|-?Infinity)$/;
 
 function numberText(value: unknown): string | undefined {
   if (Number.isSafeInteger(value) || typeof value === "bigint") return String(value);
   const text = typeof value === "number" ? String(value) : isRawJsonNumber(value) ? value.rawJSON : value;
   if (typeof text !== "string") return undefined;
-  if (shortestNumber.test(text)) return text;
+  if (plainNumber.test(text)) return withoutTrailingZeros(text);
   const decimal = parseDecimal(text);
   return decimal && withoutTrailingZeros(formatDecimal(decimal.digits, decimal.scale));
 }

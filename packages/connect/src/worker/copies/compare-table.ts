@@ -71,13 +71,7 @@ export interface TableComparison extends Differences {
 
 export async function compareTable(sides: TableAndCopy): Promise<TableComparison> {
   const start = await sides.waitForCopy();
-  const buckets = new RowBuckets();
-  let rows = 0;
-  for await (const page of sides.readSource()) {
-    buckets.add(page, "source");
-    rows += page.length;
-  }
-  for await (const page of sides.readCopy()) buckets.add(page, "target");
+  const { buckets, rows } = await fillBuckets(sides);
   const differences: RowDifference[] = [];
   let [changing, isComplete] = [0, true];
   let position: TopicPosition | undefined;
@@ -105,6 +99,24 @@ export async function compareTable(sides: TableAndCopy): Promise<TableComparison
     }
   }
   return { rows, differences, isComplete, changing, position: position ?? start };
+}
+
+/** Reads both sides at the same time, so that one is hashed while the server of the other works. */
+async function fillBuckets(sides: TableAndCopy): Promise<{ readonly buckets: RowBuckets; readonly rows: number }> {
+  const buckets = new RowBuckets();
+  const errors: unknown[] = [];
+  let rows = 0;
+  const fill = async (pages: AsyncIterable<readonly RowDigest[]>, side: "source" | "target"): Promise<void> => {
+    for await (const page of pages) {
+      if (errors.length > 0) return;
+      buckets.add(page, side);
+      if (side === "source") rows += page.length;
+    }
+  };
+  const passes = [fill(sides.readSource(), "source"), fill(sides.readCopy(), "target")];
+  await Promise.all(passes.map((pass) => pass.catch((error: unknown) => errors.push(error))));
+  if (errors.length > 0) throw errors[0];
+  return { buckets, rows };
 }
 
 const sizeOf = (differences: readonly RowDifference[]): number =>

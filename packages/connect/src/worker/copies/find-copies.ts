@@ -141,10 +141,16 @@ function sinkCopy(setup: WorkerContext, { name, sink, topic, signal, isStarted }
   };
 }
 
-export function requireNotFailed({ storage: { statuses } }: WorkerContext, name: string, table: string): void {
-  const problems = [...statuses.tasks(name).values()].flatMap(({ problems = [] }) => problems);
-  const own = problems.find(({ code, subject }) => code === "table-failed" && subject === table);
-  if (own !== undefined) throw new Error(own.details.join(" "));
+/** Returns why a running connector cannot copy this table. */
+export function tableFailureOf({ storage }: WorkerContext, name: string, table: string): string | undefined {
+  const problems = [...storage.statuses.tasks(name).values()].flatMap(({ problems = [] }) => problems);
+  return problems.find(({ code, subject }) => code === "table-failed" && subject === table)?.details.join(" ");
+}
+
+export function requireNotFailed(setup: WorkerContext, name: string, table: string): void {
+  const { statuses } = setup.storage;
+  const failure = tableFailureOf(setup, name, table);
+  if (failure !== undefined) throw new Error(failure);
   const failed = [statuses.connector(name), ...statuses.tasks(name).values()].find((each) => each?.state === "FAILED");
   if (failed !== undefined) throw new Error(`${name} has failed: ${failed.trace?.split("\n")[0]}`);
 }

@@ -8,7 +8,7 @@ import type { ConfiguredConnector } from "../../storage/configurations.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
 import type { WorkerContext } from "../connector-setup.ts";
-import { listCopyNames } from "./find-copies.ts";
+import { listCopyNames, tableFailureOf } from "./find-copies.ts";
 import { type VerificationOptions, verifyTable } from "./verification.ts";
 
 /** A verification ends, and its result is dropped, if nobody asks for it for so long. A hidden page polls once a minute. */
@@ -114,7 +114,10 @@ export class Verifications {
       table: name,
       topic,
       is_snapshot_done: !unfinished.includes(name),
-      copies: copies[at] ?? [],
+      copies: (copies[at] ?? []).map((copy) => ({
+        name: copy,
+        has_failed: [connector.name, copy].some((each) => tableFailureOf(this.#setup, each, name)),
+      })),
     }));
   }
 

@@ -28,11 +28,13 @@ const looks: Readonly<Record<CopyResult["state"], readonly [name: string, style:
 interface Row extends TableCopies {
   /** Empty if the table has none. */
   readonly copy: string;
+  readonly hasFailed: boolean;
   readonly sink: Connector | undefined;
   readonly result: CopyResult | undefined;
 }
 
-const rankOf = ({ result }: Row): number => Object.keys(looks).indexOf(result?.state ?? "skipped");
+const rankOf = ({ result, hasFailed }: Row): number =>
+  Object.keys(looks).indexOf(result?.state ?? (hasFailed ? "failed" : "skipped"));
 
 const columns: readonly TableColumn<Row>[] = [
   {
@@ -55,12 +57,11 @@ const columns: readonly TableColumn<Row>[] = [
   {
     title: "State",
     width: "minmax(0, 1.5fr)",
-    cell: ({ is_snapshot_done: isDone, sink }) =>
-      isDone ? (
-        sink && <ConnectorStateBadge connector={{ ...sink, reasons: [] }} />
-      ) : (
-        <span className="mark warn">Snapshot</span>
-      ),
+    cell({ is_snapshot_done: isDone, sink, hasFailed }) {
+      if (hasFailed) return <span className="mark bad">Failed</span>;
+      if (!isDone) return <span className="mark warn">Snapshot</span>;
+      return sink && <ConnectorStateBadge connector={{ ...sink, reasons: [] }} />;
+    },
   },
   {
     title: "Rows",
@@ -127,10 +128,11 @@ export function SourceCopies({ connector, all }: { readonly connector: string; r
   const results = report?.results ?? [];
   const byTable = Map.groupBy(results, ({ table }) => table);
   const rows = tables.flatMap((table) =>
-    (table.copies.length > 0 ? table.copies : [""]).map(
-      (copy): Row => ({
+    (table.copies.length > 0 ? table.copies : [{ name: "", has_failed: false }]).map(
+      ({ name: copy, has_failed: hasFailed }): Row => ({
         ...table,
         copy,
+        hasFailed,
         sink: all.find(({ name }) => name === copy),
         result: byTable.get(table.table)?.find((each) => each.copy === copy || each.copy === ""),
       }),
