@@ -1,16 +1,19 @@
 /**
  * `npm run bench -- copy [ROWS]`: the snapshot of a PostgreSQL table, its copy into a second database, and `verify`, one
- * after the other, and again for ten times the rows. CPU time and peak memory are those of the Connect worker.
+ * after the other, and again for ten times the rows. CPU time and peak memory are those of the Connect worker,
+ * which is a new process for each step.
  */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Kafka } from "@samsa/client";
 import { install } from "@samsa/interop-tests/install";
 import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { run } from "@samsa/interop-tests/processes";
-import { TableFixture } from "@samsa/interop-tests/table-place";
-import { freePorts } from "@samsa/interop-tests/targets";
+import { freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
+import { bundleSamsa } from "./beside-kafka.ts";
+import { Broker } from "./brokers.ts";
 import { cpuSecondsOf, memoryMbOf } from "./cpu.ts";
 
 const needed = { rowsPerSecond: 50_000, memoryMb: 400 };
@@ -18,6 +21,7 @@ const pollMs = 100;
 
 export async function runCopyBench(rows = 100_000): Promise<void> {
   install(["postgres-server"]);
+  bundleSamsa();
   const server = await PostgresServer.start();
   try {
     for (const count of [rows, 10 * rows]) await measure(server, count);
@@ -47,7 +51,9 @@ async function measure(server: PostgresServer, rows: number): Promise<void> {
      ALTER TABLE orders ADD PRIMARY KEY (id)`,
   );
   const [port] = await freePorts(1);
-  await using node = await TableFixture.open({ "samsa.servers": "connect", "samsa.connect.port": String(port) });
+  using stack = new DisposableStack();
+  const setup = stack.adopt(await setUpNode(), removeSetup);
+  appendFileSync(setup.configFile, `\nsamsa.servers=connect\nsamsa.connect.port=${port}\n`);
   const call = async (method: string, path: string, body?: object) => {
     const content = body && { headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
     const response = await fetch(`http://127.0.0.1:${port}/connectors${path}`, { method, ...content });
@@ -55,13 +61,16 @@ async function measure(server: PostgresServer, rows: number): Promise<void> {
     assert(response.ok && !text.includes('"FAILED"'), text);
     return JSON.parse(text);
   };
-  await until(() => call("GET", "").catch(() => false));
-  const pid = Number(
-    (await run("pgrep", ["-P", String(node.broker.daemon.process.pid), "-f", "^samsa connect"])).stdout,
-  );
   const step = async (title: string, work: () => Promise<void>): Promise<void> => {
-    // Linux then counts the peak from here.
-    writeFileSync(`/proc/${pid}/clear_refs`, "5");
+    await using running = new AsyncDisposableStack();
+    const node = running.adopt(new Broker("samsa", setup), async (node) => void (await node.stop()));
+    await until(() =>
+      call("GET", "?expand=status").then(
+        (all) => !JSON.stringify(all).includes("UNASSIGNED"),
+        () => node.assertRuns(),
+      ),
+    );
+    const pid = Number((await run("pgrep", ["-P", String(node.pid), "-f", "^samsa connect"])).stdout);
     const [startMs, startCpu] = [performance.now(), cpuSecondsOf(pid)];
     await work();
     const [rate, memoryMb] = [(rows * 1000) / (performance.now() - startMs), memoryMbOf(pid, "VmHWM")];
@@ -76,13 +85,15 @@ async function measure(server: PostgresServer, rows: number): Promise<void> {
     await call("PUT", `/${connector}/config`, config);
     await until(async () => (await call("GET", "?expand=status&expand=progress"))[connector].progress?.records >= rows);
   };
-  await step("snapshot", () =>
-    transfer(name, { "connector.class": "postgresql", url: server.url(name), profile: "copy" }),
-  );
+  await step("snapshot", async () => {
+    await transfer(name, { "connector.class": "postgresql", url: server.url(name), profile: "copy" });
+    await until(async () => (await call("GET", `/${name}/snapshots`)).unfinished.length === 0);
+  });
   await step("sink", async () => {
     const topic = `${name}.public.orders`;
     await transfer(copy, { "connector.class": "postgresql-sink", url: server.url(copy), topics: topic });
-    const { groups, records } = node.kafka.admin();
+    await using kafka = new Kafka({ brokers: setup.bootstrap });
+    const { groups, records } = kafka.admin();
     const [end] = await records.offsets([{ topic, partition: 0 }], "latest");
     await until(async () => ((await groups.offsets(`connect-${copy}`))[0]?.offset ?? 0) >= (end?.offset ?? 0));
   });
