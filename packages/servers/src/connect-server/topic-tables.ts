@@ -16,6 +16,8 @@ type Column = ComparedPage["columns"][number];
 const categoriesByType: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^(?:int|long|float|double|decimal)/, ["number"]],
   [/^(?:date|timestamp)/, ["date"]],
+  // Iceberg has no JSON, and no decimals with more than 38 digits.
+  [/^string/, ["string", "uuid", "bytes", "json", "list", "map", "struct", "decimal", "numeric"]],
   [/^boolean/, ["boolean"]],
 ];
 

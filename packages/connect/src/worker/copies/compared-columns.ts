@@ -37,7 +37,9 @@ export function findSchemaDifferences(
     const { name, schema, sqlType } = columns[at] as ComparedColumn;
     if (column === undefined) return `The column ${name} is missing.`;
     const type = valueTypeOfConnectSchema(schema);
-    const isRight = column.type === sqlType || (column.categories?.includes(categoryOf(type)) ?? true);
+    const isRight =
+      column.type === sqlType ||
+      (column.categories?.some((each) => each === type.kind || each === categoryOf(type)) ?? true);
     if (isRight || !comparesTypes) return [];
     return `The column ${name} has the type ${column.type}, and ${sqlType ?? type.kind} in the source.`;
   });

@@ -186,7 +186,13 @@ class CopyVerification {
     if (differs(first) && !this.#options.repairs) return { state: "different", ...detailsOf(sides, first) };
     const last = differs(first) ? await this.#repair(sides, first) : first;
     if (differs(last)) {
-      const reason = "The repair has not removed these differences. Change the rows in the copy.";
+      const remedy =
+        last.schema.length === 0
+          ? "Change the rows in the copy."
+          : publishesDefinitions(this.#options.source.written)
+            ? "Change the table in the copy."
+            : "Give the source profile=copy and table.definitions=true, or change the table in the copy.";
+      const reason = `The repair has not removed these differences. ${remedy}`;
       return { state: "different", ...detailsOf(sides, last), reason };
     }
     const reason = doubtsOf(sides, last).join(" ");
