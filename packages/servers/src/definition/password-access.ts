@@ -15,11 +15,16 @@ export function passwordAccessRule(name: string, hint: string): ServerDefinition
     const isPrivileged =
       protocolOf.get(interBrokerListenerName) !== "PLAINTEXT" &&
       readAuthorizerSettings(config.layers.fixed) !== undefined;
-    const listener =
-      usual === undefined || (isPrivileged && !usual.requiresLogin) ? findListenerForTokens(config) : usual;
+    const isUsable = usual !== undefined && (usual.requiresLogin || !isPrivileged);
+    // Without a host of its own the server falls back to loopback, where programs may rely on needing no login.
+    const staysLocal =
+      !isPrivileged &&
+      !config.layers.fixed.has(serverAddressKeys({ name }).host) &&
+      findListenerForUsers(config, "127.0.0.1") !== undefined;
+    const listener = isUsable || staysLocal ? usual : findListenerForTokens(config);
     if (listener === undefined)
       throw new StartError(
-        `this server needs logins with a password or a signed token, but the node accepts neither. Add a listener with PLAIN, SCRAM or OAUTHBEARER, or ${hint}`,
+        `this server needs logins with a password or a signed token. Add a listener with PLAIN or SCRAM, use one with OAUTHBEARER and set ${serverAddressKeys({ name }).host}, or ${hint}`,
       );
     const isHttps = listener.requiresLogin && !isLoopback(host);
     if (isHttps && listener.withCertificate === undefined)

@@ -1,8 +1,9 @@
 /** Logins between the registries of two nodes that have certificates instead of passwords. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
 import type { FastifyRequest } from "fastify";
-import type { UserSessions } from "../http-security/user-sessions.ts";
+import { UserSessions } from "../http-security/user-sessions.ts";
 import { createAuthenticator } from "./login.ts";
 import { derivePeerKey } from "./peer-token.ts";
 import { allowAllAuthorizer } from "./permissions.ts";
@@ -12,8 +13,11 @@ const primaryUrl = "https://node-1:8081";
 function registryAt(url: string, secret: string) {
   const peerKey = derivePeerKey(new Map([["delegation.token.secret.key", secret]]));
   const sibling = { token: `token of ${url}`, authorization: undefined, peerKey, ownUrl: () => url };
-  const authenticate = createAuthenticator({} as UserSessions, "_schemas", sibling);
-  return (authorization = `Bearer ${sibling.token}`) => authenticate({ headers: { authorization } } as FastifyRequest);
+  const { clock } = createSimulation({ seed: 1 }).world("registry");
+  const sessions = new UserSessions({ clock, logIn: () => assert.fail("a peer token reaches no broker") });
+  const authenticate = createAuthenticator(sessions, "_schemas", sibling);
+  return (authorization = `Bearer ${sibling.token}`) =>
+    authenticate({ headers: { authorization }, socket: {} } as FastifyRequest);
 }
 
 async function forwardedLogin(secret: string, to: string): Promise<string> {
@@ -28,8 +32,8 @@ test("the primary registry accepts a request that another node's registry forwar
 
 test("the primary registry rejects forwarded requests with a wrong peer token, and peers send no token over plain HTTP", async () => {
   const primary = registryAt(primaryUrl, "shared");
-  await assert.rejects(primary(await forwardedLogin("other", primaryUrl)), /Log in/);
-  await assert.rejects(primary(await forwardedLogin("shared", "https://node-3:8081")), /Log in/);
+  await assert.rejects(primary(await forwardedLogin("other", primaryUrl)), /not a signed JWT/);
+  await assert.rejects(primary(await forwardedLogin("shared", "https://node-3:8081")), /not a signed JWT/);
   assert.equal(await forwardedLogin("shared", "http://node-1:8081"), "");
   assert.equal(await forwardedLogin("", primaryUrl), "");
 });

@@ -33,8 +33,8 @@ export interface CurrentUser {
   readonly name: string | null;
   /** Why signing in is not possible. */
   readonly refusal: string | null;
-  readonly takesPasswords: boolean;
-  readonly hasSingleSignOn: boolean;
+  /** Undefined without single sign-on. `takesPasswords`: a password works as well. */
+  readonly singleSignOn?: { readonly takesPasswords: boolean };
   /** Null if the page shows one cluster. */
   readonly clusters: ClusterList | null;
 }
@@ -58,7 +58,8 @@ export function registerSignInRoutes(
     const refusal = hasSingleSignOn ? null : (signInError(request) ?? null);
     const name =
       refusal === null ? (sessions?.of(readSessionCookie(request, sessions.cluster))?.context.userName ?? null) : null;
-    return { result: { signsIn: sessions !== undefined, name, refusal, takesPasswords, hasSingleSignOn, clusters } };
+    const visitor = { signsIn: sessions !== undefined, name, refusal, clusters };
+    return { result: hasSingleSignOn ? { ...visitor, singleSignOn: { takesPasswords } } : visitor };
   });
   if (sessions === undefined) return;
   server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {

@@ -20,7 +20,9 @@ interface SignInPageProps {
 }
 
 export function SignInPage({ visitor, signOnRefusal }: SignInPageProps) {
-  const { refusal, clusters, hasSingleSignOn, takesPasswords } = visitor;
+  const { refusal, clusters, singleSignOn } = visitor;
+  const hasSingleSignOn = singleSignOn !== undefined;
+  const takesPasswords = singleSignOn?.takesPasswords ?? refusal === null;
   const login = hasSingleSignOn ? "your organization's account" : "your user name and password for the cluster";
   return (
     <>
