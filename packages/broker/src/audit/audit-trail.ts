@@ -22,6 +22,7 @@ export interface RequestedChange {
 const unrecordedCodes: ReadonlySet<number> = new Set([
   errorCode.TOPIC_ALREADY_EXISTS,
   errorCode.ELECTION_NOT_NEEDED,
+  errorCode.INVALID_REPLICATION_FACTOR,
   errorCode.NOT_CONTROLLER,
   errorCode.NOT_COORDINATOR,
   errorCode.NOT_LEADER_OR_FOLLOWER,

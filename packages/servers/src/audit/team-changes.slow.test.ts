@@ -91,6 +91,8 @@ after(async () => {
 test("lists show an owner its own connectors and subjects, and log no denials", async () => {
   await send("admin", "POST", `${node.registryAddress}/subjects/bank.pay-value/versions`, schema);
   assert.equal((await send("shop", "GET", `${node.registryAddress}/subjects`)).body, "[]");
+  for (const list of ["listGroups", "listOpenTransactions"])
+    assert.equal(await statusOf("shop", "POST", `${node.consoleAddress}/api/${list}`, {}), 200);
   for (const { body } of [
     await send("shop", "GET", `${node.connectAddress}/connectors?expand=info`),
     await send("shop", "POST", `${node.consoleAddress}/api/listConnectors`, {}),

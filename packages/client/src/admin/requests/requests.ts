@@ -138,7 +138,7 @@ export class AdminRequestSender {
   }
 
   async #withoutLeader(name: string, deadline: Deadline): Promise<KafkaError[]> {
-    const topic = (await fetchTopicsByName(this, [name], deadline)).get(name);
+    const topic = (await fetchTopicsByName(this, [name], deadline, { mayBeHidden: true })).get(name);
     // The topic is created when something is stored in it for the first time.
     if (topic === undefined || KafkaError.is(topic)) return [];
     const lost = topic.partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partition);

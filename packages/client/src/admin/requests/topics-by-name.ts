@@ -9,12 +9,17 @@ import type { AdminRequestSender } from "./requests.ts";
 
 /** Older versions create the requested topics. */
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 4 };
+const operationsVersion = 8;
 
-/** Returns the topic for each name, or the error. It does not wait for missing topics. */
+/**
+ * Returns the topic for each name, or the error. It does not wait for missing topics.
+ * `mayBeHidden` also requests the authorized operations, so that Samsa logs no denial.
+ */
 export async function fetchTopicsByName(
   requests: AdminRequestSender,
   names: readonly string[],
   deadline: Deadline,
+  { mayBeHidden = false }: { readonly mayBeHidden?: boolean } = {},
 ): Promise<Map<string, TopicInfo | KafkaError>> {
   if (names.length === 0) return new Map();
   const response = await requests.send({
@@ -22,7 +27,11 @@ export async function fetchTopicsByName(
     target: "any",
     api,
     deadline,
-    message: () => ({ topics: [...new Set(names)].map((name) => ({ name })), allowAutoTopicCreation: false }),
+    message: (version) => ({
+      topics: [...new Set(names)].map((name) => ({ name })),
+      allowAutoTopicCreation: false,
+      includeTopicAuthorizedOperations: mayBeHidden && version >= operationsVersion,
+    }),
   });
   const { topics, errors } = mergeMetadataResponse(emptyClusterMetadata, response, true);
   return new Map(names.map((name) => [name, topics.get(name) ?? refusal(name, errors.get(name))]));
