@@ -2,7 +2,6 @@
 import { asJsonObject } from "@samsa/connect";
 import { problemsPath } from "@samsa/health/problems";
 import type { FastifyRequest } from "fastify";
-import { requestsRepair } from "../connect-server/owned-connectors.ts";
 import type { RequestedChange } from "./server-audit.ts";
 
 const operations: Readonly<Record<string, string>> = {
@@ -30,7 +29,7 @@ export function describeConnectChange(
   { params, body }: Pick<FastifyRequest, "params" | "body">,
 ): RequestedChange | undefined {
   if (route.startsWith("GET ") || route.endsWith("/validate")) return undefined;
-  if (route.endsWith("/verifications") && !requestsRepair(body)) return undefined;
+  if (route.endsWith("/verifications") && asJsonObject(body).repair !== true) return undefined;
   const fields = asJsonObject(body);
   const config = route.endsWith("/config") ? fields : asJsonObject(fields.config);
   const { name, logger, task } = params as Readonly<Record<string, string | undefined>>;

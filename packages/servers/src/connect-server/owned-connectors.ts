@@ -20,12 +20,8 @@ const ownerRoutes: ReadonlySet<string> = new Set([
 ]);
 
 export function isOwnerRequest(route: string, body: unknown): boolean {
-  if (route === "POST /connectors/:name/verifications") return !requestsRepair(body);
+  if (route === "POST /connectors/:name/verifications") return asJsonObject(body).repair !== true;
   return ownerRoutes.has(route) || route.startsWith("GET /connectors/:name");
-}
-
-export function requestsRepair(body: unknown): boolean {
-  return asJsonObject(body).repair === true;
 }
 
 /** Returns the connectors whose topics all belong to the user. */
