@@ -19,7 +19,7 @@ const classes = "org.apache.kafka.common.security.oauthbearer";
 const keyId = "one";
 
 /** Tokens are valid for `lifetimeSeconds`. */
-export async function startTokenProvider(lifetimeSeconds = 600): Promise<TokenProvider> {
+export async function startTokenProvider(lifetimeSeconds = 600, host = "127.0.0.1"): Promise<TokenProvider> {
   const [own, other] = [1, 2].map(() => generateKeyPairSync("rsa", { modulusLength: 2048 }));
   if (own === undefined || other === undefined) throw new Error("no keys");
   const keys = JSON.stringify({ keys: [{ ...own.publicKey.export({ format: "jwk" }), kid: keyId, alg: "RS256" }] });
@@ -39,10 +39,10 @@ export async function startTokenProvider(lifetimeSeconds = 600): Promise<TokenPr
     if (request.method !== "POST" || name !== secret) response.writeHead(401).end('{"error":"invalid_client"}');
     else response.end(JSON.stringify({ access_token: token(name as TokenKind), token_type: "Bearer" }));
   });
-  await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
+  await new Promise<void>((resolve) => void server.listen(0, host, resolve));
   const address = server.address();
   if (address === null || typeof address === "string") throw new Error("no port");
-  const url = `http://127.0.0.1:${address.port}`;
+  const url = `http://${host}:${address.port}`;
   // Apache Kafka's brokers and tools, and samsa's commands, only connect to these addresses.
   const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${url}/keys,${url}/token`;
   process.env.JAVA_TOOL_OPTIONS = allowed;

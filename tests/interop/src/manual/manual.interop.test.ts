@@ -5,11 +5,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { newExternalDirectory } from "../package/packed-package.ts";
 import { run } from "../processes.ts";
+import { namespaces } from "./machines.ts";
 import { stepsOf } from "./steps.ts";
 
 const root = join(import.meta.dirname, "../../../..");
-const asUser = process.getuid?.() === 0 ? [] : ["--map-current-user", "--keep-caps"];
-const namespaces = [...asUser, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
 const selected = new RegExp(process.env.SAMSA_PAGE ?? "");
 const pages = globSync(["README.md", "docs/**/*.md"], { cwd: root }).filter(
   (page) => selected.test(page) && stepsOf(readFileSync(join(root, page), "utf8")).length > 0,

@@ -249,6 +249,16 @@ test("the package works when it is installed from the tarball of npm run pack", 
     assert(bytes <= installedBytesMax, `${bytes} bytes`);
   });
   const project = await install("of-file", [file, "jest", "vitest"], env);
+  await context.test("the CycloneDX file lists each library whose licence is bundled", () => {
+    const read = (name: string) => readFileSync(join(project, "node_modules/samsa/dist", name), "utf8");
+    const { components } = JSON.parse(read("sbom.cdx.json")) as { components: { purl: string }[] };
+    const licensed = (read("LICENCES") + read("page/LICENCES")).matchAll(/^([@a-z]\S*) (\d+\.\d+\.\d\S*), /gm);
+    assert(components.length > 100);
+    assert.deepEqual(
+      new Set(components.map(({ purl }) => decodeURIComponent(purl))),
+      new Set(Array.from(licensed, ([, name, version]) => `pkg:npm/${name}@${version}`)),
+    );
+  });
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
   await context.test("the samsa command of the installed package works on Node 20", () => commandServes(project));

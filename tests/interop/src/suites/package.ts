@@ -62,6 +62,10 @@ export const packageSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/samsa/src/security", "packages/servers/src/http-security", "docs/operate/security.md"],
+    [{ name: "teams", needs: ["ip"] }],
+  ),
+  ...covering(
     ["deploy"],
     [
       { name: "deploy-files", needs: ["prometheus", "systemd"], core: true },
