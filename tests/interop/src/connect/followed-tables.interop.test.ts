@@ -300,16 +300,24 @@ const interrupted = [
   },
 ];
 
+async function interruptSnapshot(name: string, topic: string, records: number): Promise<void> {
+  await eventually(async () => assert.match(await connector("GET", `${name}/offsets`), /samsa_last_key/));
+  await connector("PUT", `${name}/stop`);
+  await untilStatus(name, /STOPPED/);
+  assert((await countRecords(topic)) < records - 1);
+  await connector("PUT", `${name}/resume`);
+  await eventually(async () => assert.doesNotMatch(await connector("GET", `${name}/offsets`), /samsa_last_key/));
+  await eventually(async () => assert.equal(await countRecords(topic), records));
+}
+
 for (const { topic, url, records, fill } of interrupted)
-  test(`the interrupted snapshot of ${topic} continues after its last key`, async () => {
-    const [name = ""] = topic.split(".");
+  test(`an interrupted snapshot of ${topic} continues after its last key`, async () => {
+    const [name = "", ...table] = topic.split(".");
     await fill();
     await copy(name, url, [], "--no-wait");
-    await eventually(async () => assert.match(await connector("GET", `${name}/offsets`), /samsa_last_key/));
-    await connector("PUT", `${name}/stop`);
-    await untilStatus(name, /STOPPED/);
-    assert((await countRecords(topic)) < rows);
-    await connector("PUT", `${name}/resume`);
-    await eventually(async () => assert.doesNotMatch(await connector("GET", `${name}/offsets`), /samsa_last_key/));
-    await eventually(async () => assert.equal(await countRecords(topic), records));
+    await interruptSnapshot(name, topic, records);
+    if (name === "mongodb") return;
+    await connector("POST", `${name}/snapshots`, { table: table.join("."), truncate: true });
+    // Each row also has one tombstone.
+    await interruptSnapshot(name, topic, 3 * records);
   });

@@ -49,8 +49,10 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly begun: readonly string[];
   /** The tables whose next snapshot begins with a truncate record, because their keys have changed. */
   readonly rekeyed?: readonly string[];
-  /** The primary key up to which the rows of a table of `begun` are written. */
-  readonly lastKey?: { readonly table: string; readonly values: readonly string[] } | undefined;
+  /** The primary key up to which the rows are written, in a table of `begun` or for the request with this id. */
+  readonly lastKey?:
+    | { readonly table: string; readonly values: readonly string[]; readonly request?: string }
+    | undefined;
 }
 
 export interface StoredBinlogPosition {
@@ -117,7 +119,9 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
     ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
-    ...(begun.includes(position.lastKey?.table ?? "") ? { samsa_last_key: JSON.stringify(position.lastKey) } : {}),
+    ...(position.lastKey?.request || begun.includes(position.lastKey?.table ?? "")
+      ? { samsa_last_key: JSON.stringify(position.lastKey) }
+      : {}),
     ...(isTakenOver ? { samsa_taken_over: true } : {}),
     ...(unfinished.length === 0 ? {} : { ...snapshot, ...tables }),
   };

@@ -24,6 +24,8 @@ import { isSameColumnType } from "./widening.ts";
 
 /** The sink's other tables wait meanwhile. */
 const lockTimeout = "3s";
+/** A value is invalid, equals another one in a unique index, or has a wrong syntax. */
+const conversionErrors = /^(?:22|23505|42601)/;
 const featureNotSupported = "0A000";
 
 export async function defineTable(sql: TransactionSql, table: TableName, definition: TableDefinition): Promise<void> {
@@ -96,7 +98,7 @@ async function changeType(
       throw new TableRefused(
         `The column ${name} of ${formatTableName(table)} needs the type ${type}, but ${detail ?? "another object depends on it"}. Drop that, and create it again when the column has changed`,
       );
-    if (isKept || !/^(?:22|42601)/.test(String(code))) throw error;
+    if (isKept || !conversionErrors.test(String(code))) throw error;
     await sql.unsafe(`${alter} USING NULL`);
   }
 }

@@ -3,12 +3,18 @@ import type { TableName } from "../binlog/statements.ts";
 import { quoted, quoteQualifiedName } from "../database.ts";
 import type { Row } from "../records/change-records.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
+import type { MysqlSourceRun } from "./source-run.ts";
 
 /** These compare with a literal as they are sorted, unlike ENUM and FLOAT. */
 const orderedTypes = /^(?:\w*int|decimal|(?:var)?(?:char|binary)|date|datetime|timestamp|uuid)\b/;
 
 /** Empty if the snapshot cannot continue. */
-export function orderedKeyOf(columns: readonly MysqlColumn[]): readonly MysqlColumn[] {
+export function orderedKeyOf(
+  { context, shapeSettings }: MysqlSourceRun,
+  table: string,
+  columns: readonly MysqlColumn[],
+): readonly MysqlColumn[] {
+  if (context.config.profile !== "copy" || shapeSettings.keyColumnsOf(table) !== undefined) return [];
   const key = columns.filter(({ keyPosition }) => keyPosition >= 0).toSorted((a, b) => a.keyPosition - b.keyPosition);
   return key.every(({ type, isUcs2 }) => orderedTypes.test(type.text) && !isUcs2) ? key : [];
 }

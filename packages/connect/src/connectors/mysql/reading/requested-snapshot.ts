@@ -4,7 +4,7 @@
  * 1. The binlog is read up to the snapshot's position, so no older change follows its rows.
  * 2. Later changes are written between the batches of rows, and the snapshot skips the rows that they have changed.
  *
- * The request is completed after the last row, so a restart begins the snapshot again.
+ * The request is completed after the last row, so a restart begins the snapshot again, or continues it after its last key.
  */
 
 import { createProblem } from "@samsa/health/problems";
@@ -14,6 +14,7 @@ import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTable
 import { MysqlDatabase } from "../database.ts";
 import { buildMysqlTableMapping } from "../records/table-mapping.ts";
 import type { BinlogChangeReader } from "./change-reader.ts";
+import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
 import { reportInexactSnapshot, snapshotChangeOrigin } from "./snapshot.ts";
 import { beginUpToDateSnapshot, type SnapshotBinlogPosition, SnapshotLockTimeout } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
@@ -69,21 +70,26 @@ export async function* writeRequestedSnapshot(
   reportInexactSnapshot(reading, table, shape, start);
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) problems.raise(createProblem("rows-not-deleted", name, plan.warning));
-  if (plan?.truncates ?? true) records.addTruncate(shape, origin);
+  const [key, id] = [orderedKeyOf(reading, name, columns), String(request.completion.offset.id)];
+  const last = reading.position.lastKey?.request === id ? reading.position.lastKey.values : undefined;
+  if (last === undefined && (plan?.truncates ?? true)) records.addTruncate(shape, origin);
   // Only a unique key identifies which row a change has outdated.
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
   const changedKeys = hasUniqueKey ? records.trackChangedKeys(shape) : undefined;
   context.logger.info(`The requested snapshot of ${name} begins`);
   let rows = 0;
-  for await (const row of database.rows(table, columns)) {
+  for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
     records.add(shape, null, row, origin);
     rows++;
     if (records.fill < 1) continue;
+    if (key.length > 0)
+      reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row), request: id } };
     yield reading.batch();
     context.signal.throwIfAborted();
     if (changedKeys !== undefined && changedKeys.size < changedKeysMax) yield* changes.followWaiting();
   }
   records.endTracking();
+  if (key.length > 0) reading.position = { ...reading.position, lastKey: undefined };
   await reading.database.query("SET lock_wait_timeout = DEFAULT");
   yield reading.batch();
   yield* reading.storeTables();

@@ -61,8 +61,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
     begun: [...new Set([...begun, name])],
     rekeyed: rekeyed.filter((each) => each !== name),
   };
-  const isResumable = context.config.profile === "copy" && reading.shapeSettings.keyColumnsOf(name) === undefined;
-  const key = isResumable ? orderedKeyOf(columns) : [];
+  const key = orderedKeyOf(reading, name, columns);
   const last = lastKey?.table === name && begun.includes(name) && !hasTruncated ? lastKey.values : undefined;
   let rows = 0;
   for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
