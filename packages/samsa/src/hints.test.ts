@@ -44,8 +44,10 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   });
   const keys =
     message.match(/\bsamsa\.(?:servers|registry|connect|sql|tables|web|console|metrics)\.[a-z.]*[a-z]/g) ?? [];
+  const exists = (key: string): boolean =>
+    samsaKeyNames.some((name) => (message.includes(`"${key}."`) ? name.startsWith(`${key}.`) : name === key));
   // The file of `samsa console --clusters` has these.
-  return [...options, ...keys.filter((key) => !samsaKeyNames.includes(key) && !key.endsWith(".url"))];
+  return [...options, ...keys.filter((key) => !exists(key) && !key.endsWith(".url"))];
 }
 
 test("the check of error messages detects a hint that recommends an unknown option or setting", () => {

@@ -5,8 +5,11 @@ import { silentLogger } from "@samsa/env";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { createQueryProblemSource } from "./query-problems.ts";
 
-function problemsFor(principal: string, operations: readonly string[]) {
-  const problems = new QueryErrorLog("Q", { clock: { nowMs: () => 0, monotonicMs: () => 0 }, logger: silentLogger });
+const clock = { nowMs: () => 0, monotonicMs: () => 0 };
+const operationBits = { READ: 1 << 3, WRITE: 1 << 4 };
+
+function problemsFor(principal: string, operations: readonly (keyof typeof operationBits)[]) {
+  const problems = new QueryErrorLog("Q", { clock, logger: silentLogger });
   problems.note({ doing: "evaluating N", reason: "4111 is too large" });
   const query = { id: "Q", author: { principal: "User:ann" } };
   const running = { query, problems, target: { topic: "out" }, listProblems: () => problems.unacknowledged };
@@ -15,11 +18,12 @@ function problemsFor(principal: string, operations: readonly string[]) {
     queries: new Map([["Q", running]]),
     mayReadInputOf: () => operations.includes("READ"),
   };
-  const acls = { authorizedOperations: async () => [{ name: "out", operations: new Set(operations) }] };
-  return createQueryProblemSource(async () => state as never, {
-    principal,
-    kafka: { admin: () => ({ acls }) },
-  } as never);
+  const topicAuthorizedOperations = operations.reduce((bits, name) => bits | operationBits[name], 0);
+  const cluster = {
+    world: { clock },
+    persist: async () => ({ topics: [{ name: "out", errorCode: 0, topicAuthorizedOperations }] }),
+  };
+  return createQueryProblemSource(async () => state as never, { principal, kafka: { cluster } } as never);
 }
 
 test("the details of a query's problem are shown only to users who may read its input", async () => {
