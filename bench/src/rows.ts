@@ -204,8 +204,9 @@ function preparedRows(size: string, batch: string): Record<string, BenchmarkRow>
       higherIsBetter: true,
     },
     [`produce${size}Cpu`]: { work: "the same: broker CPU", unit: cpuPerGb, ratio: { needed: 0.6, aim: 0.25 } },
+    [`fetch${size}Rate`]: { work: `fetch 1 MiB at a time, batches of ${batch}`, unit: "GB/s" },
     [`fetch${size}Cpu`]: {
-      work: `fetch 1 MiB at a time, batches of ${batch}`,
+      work: "the same: broker CPU",
       unit: cpuPerGb,
       ratio: { needed: 0.7, aim: 0.5 },
     },

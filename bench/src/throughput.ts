@@ -53,7 +53,8 @@ export function measureThroughput(
       const [seconds, cpu] = await broker.cpuOf(() => produce(broker, prepared));
       figures.set(`produce${size}Rate`, (prepared.batches * records) / seconds / 1e6);
       figures.set(`produce${size}Cpu`, cpu / ((prepared.batches * prepared.batchBytes) / 1e9));
-      figures.set(`fetch${size}Cpu`, await readingCost(broker, readings.prepared, () => fetchAll(broker, prepared)));
+      const fetched = await measureReading(broker, readings.prepared, () => fetchAll(broker, prepared));
+      figures.set(`fetch${size}Rate`, fetched.gbPerSecond).set(`fetch${size}Cpu`, fetched.cpuPerGb);
       last = prepared;
     }
     ballast.fill();
@@ -95,16 +96,21 @@ async function fetchAll(broker: Broker, { name, batches, batchBytes, batchRecord
   return reader.socket.bytesRead;
 }
 
-/** Returns the CPU seconds per GB, after as many readings to warm up. `read` returns its bytes. */
-async function readingCost(broker: Broker, count: number, read: () => Promise<number>): Promise<number> {
+/** Warms up with as many readings. `read` returns its bytes. */
+async function measureReading(
+  broker: Broker,
+  count: number,
+  read: () => Promise<number>,
+): Promise<{ cpuPerGb: number; gbPerSecond: number }> {
   const readRepeatedly = async (): Promise<number> => {
     let bytes = 0;
     for (let reading = 0; reading < count; reading++) bytes += await read();
     return bytes;
   };
   await readRepeatedly();
+  const startedMs = performance.now();
   const [bytes, cpu] = await broker.cpuOf(readRepeatedly);
-  return cpu / (bytes / 1e9);
+  return { cpuPerGb: cpu / (bytes / 1e9), gbPerSecond: bytes / 1e6 / (performance.now() - startedMs) };
 }
 
 async function librdkafkaWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
@@ -115,7 +121,7 @@ async function librdkafkaWork(broker: Broker, scale: WorkloadSizes, figures: Mea
   figures.set("produceSixCpu", cpu / (records / 1e6));
   const read = async () =>
     (await runLoad<TransferResult>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
-  figures.set("fetchSixCpu", await readingCost(broker, readings.librdkafka, read));
+  figures.set("fetchSixCpu", (await measureReading(broker, readings.librdkafka, read)).cpuPerGb);
 }
 
 async function coldReaderWork(
