@@ -22,12 +22,17 @@ const partBytes = 4 * 1024 * 1024;
 /** The suffix of files that are being written. */
 const unfinishedSuffix = ".unfinished";
 
+export interface FolderCreationOptions extends CreationOptions {
+  /** Only a folder that the user has made opens its objects to other users. */
+  readonly isNewFolderPrivate?: boolean | undefined;
+}
+
 export class FolderStore implements ObjectStore {
   readonly location: string;
   readonly #files: FileSystem;
-  readonly #creation: CreationOptions;
+  readonly #creation: FolderCreationOptions;
 
-  constructor(files: FileSystem, folder: string, creation: CreationOptions = {}) {
+  constructor(files: FileSystem, folder: string, creation: FolderCreationOptions = {}) {
     this.#creation = creation;
     this.#files = files;
     this.location = folder;
@@ -72,8 +77,7 @@ export class FolderStore implements ObjectStore {
   /** A power failure must not lose a new directory with its objects. */
   async #makeDirectory(directory: string): Promise<void> {
     if ((await this.#files.status(directory)) !== undefined) return;
-    // Only a folder that the user has made can open its objects to everybody.
-    if (this.#creation.isForOtherPrograms) await this.#files.makeDirectory(this.location);
+    if (this.#creation.isNewFolderPrivate) await this.#files.makeDirectory(this.location);
     await this.#files.makeDirectory(directory, this.#creation);
     for (let path = directory; path.length > this.location.length; path = parentOf(path))
       await this.#files.syncDirectory(parentOf(path) || "/");

@@ -1,9 +1,9 @@
 /** Chooses an object store by the scheme of its URL. A text without a scheme is the path of a folder. */
 // biome-ignore lint/style/noRestrictedImports: the URL of a folder must stay valid for readers in other directories
 import { resolve } from "node:path";
-import { type CreationOptions, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { fileUrlOfFolder, folderOfFileUrl } from "@samsa/env/platform";
-import { FolderStore } from "./folder-store.ts";
+import { type FolderCreationOptions, FolderStore } from "./folder-store.ts";
 import {
   type EnvironmentVariables,
   resolveS3Location,
@@ -25,7 +25,7 @@ export interface StoreLocation {
   open(world: World): ObjectStore;
 }
 
-export interface StoreLocationOptions extends CreationOptions {
+export interface StoreLocationOptions extends FolderCreationOptions {
   /** Has the variables of AWS's tools. */
   readonly environment: EnvironmentVariables;
   /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
@@ -37,7 +37,7 @@ export interface StoreLocationOptions extends CreationOptions {
 /** Throws `ObjectStoreError` for another scheme, and for invalid settings. Sends no request. */
 export function parseStoreLocation(
   text: string,
-  { environment, s3 = () => ({}), outage, isForOtherPrograms }: StoreLocationOptions,
+  { environment, s3 = () => ({}), outage, ...creation }: StoreLocationOptions,
 ): StoreLocation {
   const plain = folderOfFileUrl(text);
   const [, scheme, rest = ""] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(plain) ?? [];
@@ -47,7 +47,7 @@ export function parseStoreLocation(
       url: fileUrlOfFolder(folder),
       folder,
       prefix: "",
-      open: ({ files }) => new FolderStore(files, folder, { isForOtherPrograms }),
+      open: ({ files }) => new FolderStore(files, folder, creation),
     };
   }
   const [bucket = "", ...path] = rest.split("/");

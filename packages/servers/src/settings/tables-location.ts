@@ -4,9 +4,13 @@ import { ObjectStoreError } from "@samsa/env";
 import { type EnvironmentVariables, parseStoreLocation, type StoreLocation } from "@samsa/stores";
 
 /** `text`: a folder, or s3://BUCKET/PREFIX. Throws `StartError`. */
-export function parseTablesLocation(text: string, environment: EnvironmentVariables = process.env): StoreLocation {
+export function parseTablesLocation(
+  text: string,
+  environment: EnvironmentVariables = process.env,
+  isNewFolderPrivate = false,
+): StoreLocation {
   try {
-    return parseStoreLocation(text, { environment, isForOtherPrograms: true });
+    return parseStoreLocation(text, { environment, isForOtherPrograms: true, isNewFolderPrivate });
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
     const isAboutUrl = error.message.startsWith(`${text}:`);

@@ -21,6 +21,7 @@ export interface TablesSettings extends CompatibilitySettings {
   /** The URL of a schema registry, which takes precedence over the node's own. */
   readonly registry: string | undefined;
   readonly logDirectories: readonly string[];
+  readonly hasAcls: boolean;
 }
 
 /** The folder, the bucket or the catalog of the tables. Without it the node writes none. */
@@ -87,6 +88,7 @@ export const tablesServer = defineServer<TablesSettings>({
       commitIntervalMs,
       registry: readStringSetting(properties, tablesRegistryKey),
       logDirectories,
+      hasAcls: Boolean(readStringSetting(properties, "authorizer.class.name")),
       ...readCompatibility(properties),
     };
   },

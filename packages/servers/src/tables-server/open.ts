@@ -3,7 +3,7 @@
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { ownedBy } from "@samsa/health/problems";
-import { FileMetadataStore, type TableMetadataStore, TableService } from "@samsa/lake";
+import { FileMetadataStore, type TableMetadataStore, TableService, Warehouse } from "@samsa/lake";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
@@ -12,7 +12,7 @@ import type { TablesSettings } from "./definition.ts";
 import { createAnonymousAuthenticator, createAuthenticator } from "./login.ts";
 import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
 import { openCatalog } from "./open-catalog.ts";
-import { openWarehouse } from "./open-warehouse.ts";
+import { openTablesStore } from "./open-store.ts";
 import { createTablesServer } from "./server.ts";
 
 export async function openServer(
@@ -21,6 +21,7 @@ export async function openServer(
 ): Promise<OpenedServer> {
   if (node === undefined) throw new Error("The tables server can only run as part of a node.");
   const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
+  const isSecured = settings.hasAcls || sessions !== undefined;
   const registry = configuredRegistryOptions(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new TableService({
@@ -29,7 +30,7 @@ export async function openServer(
     commitIntervalMs,
     logDirectories,
     compatibility: settings.compatibility,
-    versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
+    versionsOf: catalog === undefined ? openLocation(location, world, isSecured) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
     committed: ({ topicId, name }, offsets) =>
       node.send({ kind: "table written", topicId, name, offsets } satisfies MessageFromTablesServer),
@@ -66,7 +67,7 @@ export async function openServer(
   };
 }
 
-function openLocation(location: string, world: World): (table: string) => TableMetadataStore {
-  const warehouse = openWarehouse(location, world);
+function openLocation(location: string, world: World, isSecured: boolean): (table: string) => TableMetadataStore {
+  const warehouse = new Warehouse(openTablesStore(location, world, isSecured));
   return (table) => new FileMetadataStore(warehouse, table);
 }
