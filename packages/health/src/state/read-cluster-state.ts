@@ -4,8 +4,9 @@
  * Invariant: the controller is requested last, because without a quorum its requests block their connection.
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
-import { Deadline, findQueueNames, type QueueState, readQueueState } from "@samsa/client/internals";
+import { Deadline, findQueueNames, permittedTopics, type QueueState, readQueueState } from "@samsa/client/internals";
 import { standbySourceKey, standbyStateKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { errorCode } from "@samsa/protocol";
 import type {
   ClusterState,
   FailedRequest,
@@ -18,6 +19,8 @@ import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
 export interface ReadClusterStateOptions {
   /** How long a broker or the controller may take to respond before it counts as down; 5 s by default. */
   readonly nodeTimeoutMs?: number;
+  /** For a user who may not describe the cluster: leaves out the requests that the brokers would log as denials. */
+  readonly onlyPermittedTopics?: boolean;
 }
 
 const defaultNodeTimeoutMs = 5000;
@@ -34,19 +37,22 @@ export async function readClusterState(kafka: Kafka, options: ReadClusterStateOp
   const reader = new StateReader(kafka, options);
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
+  const described = options.onlyPermittedTopics ? [] : up;
   const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues] = await Promise.all([
-    reader.brokerConfigs(up),
-    reader.logDirectories(up),
+    reader.brokerConfigs(described),
+    reader.logDirectories(described),
     // The source's coordinators end the transactions of standby topics.
     reader.hangingTransactions(
       replicas.partitions.filter(
         ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
       ),
     ),
-    reader.clusterConfigs(),
+    options.onlyPermittedTopics ? new Map<string, string>() : reader.clusterConfigs(),
     reader.queues(replicas.partitions, up),
   ]);
-  const quorum = await reader.quorum();
+  const quorum = options.onlyPermittedTopics
+    ? KafkaError.ofCode(errorCode.CLUSTER_AUTHORIZATION_FAILED, "DescribeQuorum")
+    : await reader.quorum();
   // The controller of a diskless node responds only when its journal continues.
   const isStalled = replicas.brokers.some(({ health }) => health?.journalProblem !== undefined);
   const reassignments = KafkaError.is(quorum) || isStalled ? undefined : await reader.reassignments();
@@ -80,11 +86,16 @@ class StateReader {
   readonly #kafka: Kafka;
   readonly #admin: Admin;
   readonly #nodeTimeoutMs: number;
+  readonly #onlyPermittedTopics: boolean;
 
-  constructor(kafka: Kafka, { nodeTimeoutMs = defaultNodeTimeoutMs }: ReadClusterStateOptions) {
+  constructor(
+    kafka: Kafka,
+    { nodeTimeoutMs = defaultNodeTimeoutMs, onlyPermittedTopics = false }: ReadClusterStateOptions,
+  ) {
     this.#kafka = kafka;
     this.#admin = kafka.admin({ brokerTimeoutMs: nodeTimeoutMs });
     this.#nodeTimeoutMs = nodeTimeoutMs;
+    this.#onlyPermittedTopics = onlyPermittedTopics;
   }
 
   async replicas(): Promise<Pick<ClusterState, "clusterId" | "brokers" | "partitions" | "topicConfigs">> {
@@ -108,7 +119,10 @@ class StateReader {
   }
 
   async #topicConfigs(names: readonly string[]): Promise<ClusterState["topicConfigs"]> {
-    const resources = names.map((name) => ({ type: "topic", name }) as const);
+    const resources = Array.from(
+      await this.#permitted(names, "DESCRIBE_CONFIGS"),
+      (name) => ({ type: "topic", name }) as const,
+    );
     const described = await this.#admin.configs.describe(resources, { keys: topicKeys });
     // A topic may have been deleted meanwhile.
     const existing = described.filter(({ error }) => error?.code !== "UNKNOWN_TOPIC_OR_PARTITION");
@@ -140,7 +154,13 @@ class StateReader {
   async hangingTransactions(partitions: readonly PartitionState[]): Promise<HangingTransactionState[]> {
     const { transactions } = this.#admin;
     const subject = "open transactions";
-    const described = await transactions.producers(partitions.map(({ topic, partition }) => ({ topic, partition })));
+    const readable = await this.#permitted(
+      partitions.map(({ topic }) => topic),
+      "READ",
+    );
+    const described = await transactions.producers(
+      partitions.filter(({ topic }) => readable.has(topic)).map(({ topic, partition }) => ({ topic, partition })),
+    );
     const latestMs = this.#kafka.cluster.world.clock.nowMs() - transactionAgeMsMax;
     // Retriable errors come from leaders that have changed meanwhile, or from failures that other checks report.
     const lasting = described.filter(({ error }) => error?.retriable !== true);
@@ -173,6 +193,10 @@ class StateReader {
 
   reassignments(): Promise<ClusterState["reassignments"]> {
     return this.#optional("reassignments", this.#admin.partitions.reassignments());
+  }
+
+  async #permitted(topics: readonly string[], operation: "READ" | "DESCRIBE_CONFIGS"): Promise<ReadonlySet<string>> {
+    return this.#onlyPermittedTopics ? permittedTopics(this.#kafka, topics, operation) : new Set(topics);
   }
 
   async #optional<Value>(subject: string, request: Promise<Value>): Promise<Value | undefined> {

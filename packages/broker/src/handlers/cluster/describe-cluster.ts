@@ -52,7 +52,7 @@ export const describeClusterHandler = defineHandler({
           principal: `${connection.principal.type}:${connection.principal.name}`,
           servers: services.config.describeServers?.() ?? [],
           ...(request.includeHealth === true &&
-            connection.allows("DESCRIBE", clusterResource) && { health: services.health() }),
+            connection.allows("DESCRIBE", clusterResource, "choice") && { health: services.health() }),
           ...(journal !== undefined &&
             connection.allows("DESCRIBE", clusterResource, "choice") && { journal: journal.status() }),
         },

@@ -1,6 +1,7 @@
 /** The findings of `samsa health`, the servers beside the brokers, and the moves of the balancer. */
 import { checkHealth, readClusterState, type ServerWorkloads } from "@samsa/health";
 import { Type } from "typebox";
+import { mayDescribeCluster } from "../../access/may-describe-cluster.ts";
 import { balancerMoves } from "../../cluster/balancer-moves.ts";
 import type { ConsoleContext } from "../../context.ts";
 import { errorMessageOf, httpStatusForError } from "../../failure.ts";
@@ -9,7 +10,11 @@ import { cacheRecentResult } from "../../platform/shared-reading.ts";
 import { visibleTables } from "../../platform/visible-tables.ts";
 
 export const readPlatformHealth = cacheRecentResult(async (context) => {
-  const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
+  const onlyPermittedTopics = !(await mayDescribeCluster(context.kafka));
+  const [state, workloads] = await Promise.all([
+    readClusterState(context.kafka, { onlyPermittedTopics }),
+    readWorkloads(context),
+  ]);
   const all = checkHealth(state, workloads);
   // A user's missing permission is no problem of the cluster.
   const findings = all.filter(({ code, cause }) => code !== "check-failed" || !cause.includes("AUTHORIZATION_FAILED"));

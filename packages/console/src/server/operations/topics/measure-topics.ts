@@ -1,5 +1,6 @@
 /** The columns for visible topics that `listTopics` does not have: their growth and their retention. */
 import type { Admin, TopicPartition } from "@samsa/client";
+import { permittedTopics } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 
@@ -18,8 +19,10 @@ export interface TopicMetrics {
 export const measureTopics = defineApiOperation({
   access: "read",
   input: Type.Object({ topics: Type.Array(Type.String(), { maxItems: topicsMax }) }),
-  async handle({ admin, clock }, { topics }): Promise<TopicMetrics[]> {
-    const resources = topics.map((name) => ({ type: "topic", name }) as const);
+  async handle({ admin, kafka, clock }, { topics }): Promise<TopicMetrics[]> {
+    // Brokers before Kafka 2.3 do not report permissions.
+    const permitted = await permittedTopics(kafka, topics, "DESCRIBE_CONFIGS").catch(() => topics);
+    const resources = Array.from(permitted, (name) => ({ type: "topic", name }) as const);
     const [described, configured] = await Promise.all([
       admin.topics.describe(topics),
       admin.configs.describe(resources, { keys }),
@@ -28,11 +31,14 @@ export const measureTopics = defineApiOperation({
       all.map(({ partition }) => ({ topic, partition })),
     );
     const written = await writtenSince(admin, partitions, clock.nowMs() - whileMs);
-    return topics.map((name, index) => ({
+    return topics.map((name) => ({
       name,
       recordsOfLastMinute: written.get(name) ?? null,
       retention: Object.fromEntries(
-        (configured[index]?.configs ?? []).map(({ name: key, value }) => [key, value ?? ""]),
+        (configured.find((each) => each.name === name)?.configs ?? []).map(({ name: key, value }) => [
+          key,
+          value ?? "",
+        ]),
       ),
     }));
   },

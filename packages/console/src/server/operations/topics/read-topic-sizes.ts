@@ -1,5 +1,7 @@
 /** The disk usage of each topic on all brokers, including its replicas. */
+import { KafkaError } from "@samsa/client";
 import { Type } from "typebox";
+import { mayDescribeCluster } from "../../access/may-describe-cluster.ts";
 import { errorMessageOf } from "../../failure.ts";
 import { defineApiOperation } from "../../operation.ts";
 import { describeDisks } from "../../topics/disks.ts";
@@ -7,7 +9,9 @@ import { describeDisks } from "../../topics/disks.ts";
 export const readTopicSizes = defineApiOperation({
   access: "read",
   input: Type.Object({}),
-  async handle({ admin }) {
+  async handle({ admin, kafka }) {
+    if (!(await mayDescribeCluster(kafka)))
+      throw new KafkaError("CLUSTER_AUTHORIZATION_FAILED", "The user needs DESCRIBE on the cluster");
     const bytes = new Map<string, number>();
     const brokers = await describeDisks(admin);
     const directories = brokers.flatMap((broker) => broker.directories ?? []);
