@@ -75,13 +75,16 @@ test("each change is recorded once, with its own result and without secrets", as
   ]);
 });
 
-test("of steady commits from outside a group, the first ten and a rewind are recorded", async () => {
+test("of steady commits from outside a group, those after the tenth are merged until a rewind", async () => {
   const events = await eventsOf(async (admin) => {
     for (let offset = 100; offset < 130; offset++) await admin.groups.alterOffsets("own", [{ ...first, offset }]);
     await admin.groups.alterOffsets("own", [{ ...first, offset: 5 }]);
   });
-  const offsets = events.filter((event) => event.includes("own SUCCESS")).map((event) => Number(event.split("=")[1]));
-  assert.deepEqual(offsets, [100, 101, 102, 103, 104, 105, 106, 107, 108, 109, 5]);
+  const offsets = events
+    .filter((event) => event.includes("own SUCCESS"))
+    .map((event) => Number(event.split(/[=,]/)[1]));
+  assert.deepEqual(offsets, [100, 101, 102, 103, 104, 105, 106, 107, 108, 109, 129, 5]);
+  assert.ok(events.includes("OffsetCommit group:own SUCCESS orders-0=129, repeated=20"));
 });
 
 test("events wait while the audit topic refuses them", async () => {
@@ -97,4 +100,16 @@ test("events wait while the audit topic refuses them", async () => {
     "DeleteTopics topic:missing UNKNOWN_TOPIC_OR_PARTITION",
     "DeleteTopics topic:orders SUCCESS",
   ]);
+});
+
+test("the purges of repartition topics and of a queue's delayed jobs are no events", async () => {
+  const topics = ["app-x-repartition", "orders.delayed", "orders.dead", "flights.delayed"];
+  const events = await eventsOf(async (admin) => {
+    await admin.topics.create(topics.map((name) => ({ name, partitions: 1 })));
+    await admin.records.delete(topics.map((topic) => ({ topic, partition: 0, offset: 0 })));
+  });
+  assert.deepEqual(
+    events.filter((event) => /^DeleteRecords.*SUCCESS/.test(event)).map((event) => event.split(" ")[1]),
+    ["topic:flights.delayed", "topic:orders.dead"],
+  );
 });

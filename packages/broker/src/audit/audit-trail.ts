@@ -9,7 +9,7 @@ import { readAuthorizerSettings } from "@samsa/metadata/configuration";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { type AuditEvent, auditLevelKey, auditTopicKey, auditTrailLoggerName, logAuditEvent } from "./audit-event.ts";
 import { AuditTopicWriter, type AuditTopicWriterOptions } from "./audit-topic-writer.ts";
-import { PeriodicOffsets } from "./periodic-offsets.ts";
+import { RepeatedCommits } from "./repeated-commits.ts";
 
 /** One item of a request, with the error code of its response. */
 export interface RequestedChange {
@@ -30,35 +30,36 @@ const unrecordedCodes: ReadonlySet<number> = new Set([
   errorCode.THROTTLING_QUOTA_EXCEEDED,
 ]);
 
-/** Returns undefined for a node without ACLs and without audit settings. */
-export function openAuditTrail(
-  properties: ReadonlyMap<string, string>,
-  options: AuditTopicWriterOptions,
-): AuditTrail | undefined {
-  const topic = properties.get(auditTopicKey)?.trim() || undefined;
-  const isEnabled =
-    topic !== undefined || properties.has(auditLevelKey) || readAuthorizerSettings(properties) !== undefined;
-  return isEnabled ? new AuditTrail(topic, options) : undefined;
-}
-
 export class AuditTrail {
-  readonly periodicOffsets: PeriodicOffsets;
+  readonly topic: string | undefined;
+  readonly repeatedCommits: RepeatedCommits;
+  readonly #recordsAll: boolean;
   readonly #logger: Logger;
   readonly #writer: AuditTopicWriter | undefined;
 
-  constructor(topic: string | undefined, options: AuditTopicWriterOptions) {
-    this.periodicOffsets = new PeriodicOffsets(options.world.clock);
+  constructor(properties: ReadonlyMap<string, string>, options: AuditTopicWriterOptions) {
+    const topic = properties.get(auditTopicKey)?.trim() || undefined;
+    this.topic = topic;
+    this.repeatedCommits = new RepeatedCommits(options.world.clock);
+    this.#recordsAll =
+      topic !== undefined || properties.has(auditLevelKey) || readAuthorizerSettings(properties) !== undefined;
     this.#logger = options.world.logger.child(auditTrailLoggerName);
     this.#writer = topic === undefined ? undefined : new AuditTopicWriter(topic, options);
   }
 
+  /** A node without ACLs and without audit settings records only deletions. */
+  records(operation: string): boolean {
+    return this.#recordsAll || operation.startsWith("Delete");
+  }
+
   record(event: AuditEvent): void {
+    if (!this.records(event.operation)) return;
     const logged = logAuditEvent(this.#logger, event);
     this.#writer?.add(logged);
   }
 
   recordRequest(
-    { principal, remoteAddress: address }: ForwardedClient,
+    { principal, remoteAddress: address }: Pick<ForwardedClient, "principal" | "remoteAddress">,
     operation: string,
     changes: readonly RequestedChange[],
   ): void {
@@ -71,10 +72,12 @@ export class AuditTrail {
 
   /** Waits briefly until the topic has all events. */
   async flush(): Promise<void> {
+    this.repeatedCommits.flush();
     await this.#writer?.flush();
   }
 
   close(): void {
+    this.repeatedCommits.flush();
     this.#writer?.close();
   }
 }

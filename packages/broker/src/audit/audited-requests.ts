@@ -66,7 +66,7 @@ export function auditorOf(api: string): RequestAuditor | undefined {
   return (request, connection, services) => {
     const { audit } = services;
     const { validateOnly } = request as { readonly validateOnly?: boolean };
-    if (audit === undefined || connection.isForwarded === true || validateOnly === true) return undefined;
+    if (!audit.records(operation) || connection.isForwarded === true || validateOnly === true) return undefined;
     const context = { connection, services, image: services.partitions.visible };
     // The table pairs each name with its messages, which the compiler cannot infer.
     return (response) =>

@@ -35,18 +35,17 @@ interface PartitionChange extends RequestedChange {
   readonly values: readonly (readonly [partition: number, value: unknown])[];
 }
 
-/** Streams applications and queues trim these topics all the time. */
-const trimmedTopics = /(-repartition|-subscription-(registration|response)-topic|\.delayed)$/;
+const repartitionTopics = /-(repartition|subscription-(registration|response)-topic)$/;
 
 export const partitionChanges: ChangeDescribers = {
   DELETE_RECORDS: (request: DeleteRecordsRequest, response: Encodable<DeleteRecordsResponse>, context) =>
     describePartitions(request, response.topics, ({ offset }) => offset, context).filter(
-      (change) => !trimmedTopics.test(change.topic) || !isPeriodic(change, context),
+      ({ topic }) => !isPurgedByItsReader(topic, context),
     ),
   OFFSET_COMMIT(request: OffsetCommitRequest, response: Encodable<OffsetCommitResponse>, context) {
     if (request.generationIdOrMemberEpoch >= 0) return [];
     return describePartitions(request, response.topics, ({ committedOffset }) => committedOffset, context).filter(
-      (change) => !isPeriodic(change, context),
+      (change) => !mergeIfRepeated(change, context),
     );
   },
   OFFSET_DELETE: (request: OffsetDeleteRequest, response: Encodable<OffsetDeleteResponse>, context) =>
@@ -130,17 +129,30 @@ function describePartitions<Partition>(
     );
     const subject = groupId === undefined ? `topic:${topic}` : `group:${groupId}`;
     return Array.from(byCode, ([code, values]) => {
-      const details = values.map(([index, value]) => `${topic}-${index}=${value}`).join(", ");
-      return { subject, code, details, topic, values };
+      return { subject, code, details: formatValues(topic, values), topic, values };
     });
   });
 }
 
-function isPeriodic(
-  { subject, topic, code, values }: PartitionChange,
-  { connection, services }: ChangeContext,
+function formatValues(topic: string, values: PartitionChange["values"]): string {
+  return values.map(([index, value]) => `${topic}-${index}=${value}`).join(", ");
+}
+
+/** Streams applications and queues delete what they have read from these topics all the time. */
+function isPurgedByItsReader(topic: string, { image: { topics } }: ChangeContext): boolean {
+  const [, queue] = /^(.+)\.delayed$/.exec(topic) ?? [];
+  return queue === undefined ? repartitionTopics.test(topic) : topics.topic(`${queue}.dead`) !== undefined;
+}
+
+function mergeIfRepeated(
+  { subject: group, topic, code, values }: PartitionChange,
+  { connection: { listenerName, id, principal, remoteAddress }, services: { audit } }: ChangeContext,
 ): boolean {
-  const key = `${connection.listenerName} ${connection.id} ${code} ${topic} ${printable(subject)}`;
-  const offsets = values.map(([partition, offset]) => [partition, Number(offset)] as const);
-  return services.audit?.periodicOffsets.continuesSeries(key, offsets) === true;
+  const subject = printable(group);
+  const offsets = new Map(values.map(([partition, offset]) => [partition, Number(offset)]));
+  return audit.repeatedCommits.merge(`${listenerName} ${id} ${code} ${topic} ${subject}`, offsets, (last, count) =>
+    audit.recordRequest({ principal, remoteAddress }, "OffsetCommit", [
+      { subject, code, details: `${formatValues(topic, [...last])}, repeated=${count}` },
+    ]),
+  );
 }

@@ -38,8 +38,7 @@ export interface NodeServices {
   readonly clusterId: string;
   /** Handlers use `connection.allows` instead, which calls it. */
   readonly authorizer: Authorizer;
-  /** Undefined if the node records no changes. */
-  readonly audit: AuditTrail | undefined;
+  readonly audit: AuditTrail;
   readonly tls: NodeCertificates;
   readonly tokenChecks: OauthTokenValidators;
   readonly raft: RaftClient<MetadataRecord>;

@@ -67,7 +67,7 @@ export interface KafkaNode {
   readonly stopped: Promise<Error | undefined>;
   /** Creates topics as for a client, and resolves when their partitions can be used. Requires a running node. */
   createTopics(request: CreateTopicsRequest): Promise<CreateTopicsResponse>;
-  /** Adds the change of a sidecar server to the audit trail, if the node has one. */
+  /** Adds the change of a sidecar server to the audit trail. */
   recordChange(event: AuditEvent): void;
   /** The current state of the node; undefined unless it runs. */
   inspect(): NodeInspection | undefined;
@@ -197,7 +197,7 @@ class RunningNode implements KafkaNode {
   }
 
   recordChange(event: AuditEvent): void {
-    this.#parts?.services?.audit?.record(event);
+    this.#parts?.services?.audit.record(event);
   }
 
   inspect(): NodeInspection | undefined {
@@ -286,7 +286,7 @@ class RunningNode implements KafkaNode {
       return;
     }
     const audit = this.#parts?.services?.audit;
-    if (audit !== undefined && this.#fault === undefined) await audit.flush();
+    if (audit?.topic !== undefined && this.#fault === undefined) await audit.flush();
     if (this.#parts !== undefined) await this.#parts.close({ waitMsMax: shutdownDrainTimeoutMs });
     this.#identity.authorizer.close?.();
     this.#world.logger.info(`Node ${this.#identity.config.nodeId} stopped`);

@@ -56,7 +56,7 @@ before(async () => {
   node = await startNode({
     ...{ registry: true, connect: true, sql: true, console: true, logger },
     users: { admin: "secret", shop: "secret", writer: "secret", all: "secret" },
-    topics: { "shop.orders": 1, "bank.pay": 1, _audit: 1 },
+    topics: { "shop.orders": 1, "bank.pay": 1, "planned.seen": 1, _audit: 1 },
     properties: {
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:samsa-node;User:admin",
@@ -91,8 +91,16 @@ after(async () => {
 test("lists show an owner its own connectors and subjects, and log no denials", async () => {
   await send("admin", "POST", `${node.registryAddress}/subjects/bank.pay-value/versions`, schema);
   assert.equal((await send("shop", "GET", `${node.registryAddress}/subjects`)).body, "[]");
-  for (const list of ["listGroups", "listOpenTransactions"])
+  for (const list of ["listGroups", "listOpenTransactions", "readHealth", "findLateGroups", "readThroughput"])
     assert.equal(await statusOf("shop", "POST", `${node.consoleAddress}/api/${list}`, {}), 200);
+  assert.equal(
+    await statusOf("shop", "POST", `${node.consoleAddress}/api/measureTopics`, { topics: ["planned.seen"] }),
+    200,
+  );
+  assert.match(
+    (await send("shop", "POST", `${node.consoleAddress}/api/readTopicSizes`, {})).body,
+    /CLUSTER_AUTHORIZATION_FAILED/,
+  );
   for (const { body } of [
     await send("shop", "GET", `${node.connectAddress}/connectors?expand=info`),
     await send("shop", "POST", `${node.consoleAddress}/api/listConnectors`, {}),
@@ -171,4 +179,15 @@ test("a topic that a producer creates is recorded with its user", async (t) => {
   await kafka.producer().send("automatic", { value: "x" });
   const usersOf = (): string[] => events.filter(({ subject }) => subject === "topic:automatic").map(({ user }) => user);
   await t.waitFor(() => assert.deepEqual(usersOf(), ["User:admin"]), { timeout: 30_000 });
+});
+
+test("a node without ACLs and audit settings logs only deletions", async () => {
+  const logged: string[] = [];
+  const audit: Logger = { ...silentLogger, info: (line) => void logged.push(line) };
+  const logger: Logger = { ...silentLogger, child: (name) => (name === "samsa.audit" ? audit : logger) };
+  await using open = await startNode({ logger });
+  await using client = new Kafka(open.clientOptions);
+  await client.admin().topics.create([{ name: "old" }]);
+  await client.admin().topics.delete(["old"]);
+  assert.deepEqual(logged, ["DeleteTopics"]);
 });

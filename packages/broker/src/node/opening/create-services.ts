@@ -7,7 +7,7 @@ import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { TopicRecoveryService } from "@samsa/tiered";
-import { openAuditTrail } from "../../audit/audit-trail.ts";
+import { AuditTrail } from "../../audit/audit-trail.ts";
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
@@ -57,14 +57,14 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
   const producerIds = new ProducerIdAllocator({ controller, brokerId: config.nodeId, brokerEpoch });
   const backupHolds = new BackupRetentionHolds(clock, partitions);
   startup.closeWith(async () => backupHolds.close());
-  const audit = openAuditTrail(config.properties, {
+  const audit = new AuditTrail(config.properties, {
     world,
     nodeId: config.nodeId,
     partitions,
     brokers: shareCoordinator.brokers,
     controller,
   });
-  startup.closeWith(async () => audit?.close());
+  startup.closeWith(async () => audit.close());
   return {
     world,
     config,
