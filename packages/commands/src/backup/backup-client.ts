@@ -23,6 +23,8 @@ import type { BackupManifest, ConfigValues, ResourceConfigBackup, TopicMetadata 
 export interface ExportedClusterMetadata
   extends Pick<BackupManifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
   readonly hasRemoteStorage: boolean;
+  /** The value of `samsa.audit.topic`, or empty. The brokers create this topic again as soon as it is deleted. */
+  readonly auditTopic: string;
   readonly topics: readonly TopicMetadata[];
   /** Those of `__consumer_offsets` and `__transaction_state` that exist. */
   readonly coordinatorTopics: readonly Pick<TopicMetadata, "name" | "partitionCount">[];
@@ -197,6 +199,7 @@ function metadataOf({
   return {
     clusterId,
     hasRemoteStorage,
+    auditTopic: response.auditTopic,
     standbyTopics,
     followerReports,
     topicDefaults,

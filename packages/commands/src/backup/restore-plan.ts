@@ -64,8 +64,10 @@ export async function planRestore(
       .map(({ name, id }) => [name, id]),
   );
   const schemas = selection.withoutSchemas ? undefined : manifest.topics.find(({ name }) => name === schemasTopic);
+  const savedEvents = `${target.auditTopic}-${Math.floor(manifest.timestamp)}`;
   const saved = selectTopicsToRestore(manifest, selection.topics)
     .map((topic) => (selection.as === undefined ? topic : renamed(topic, selection.as)))
+    .map((topic) => (topic.name === target.auditTopic ? renamed(topic, savedEvents) : topic))
     .filter(({ name }) => name !== schemasTopic);
   if (schemas !== undefined && !existing.has(schemasTopic)) saved.unshift(schemas);
   refuseExisting(
@@ -73,6 +75,8 @@ export async function planRestore(
     selection,
   );
   const warnings: string[] = [];
+  if (saved.some(({ name }) => name === savedEvents))
+    warnings.push(`${target.auditTopic} is restored as ${savedEvents}, because it gets this cluster's audit events.`);
   const { excludedTopics = [] } = manifest;
   if (selection.topics === undefined && excludedTopics.length > 0)
     warnings.push(`The backup was taken without these topics: ${formatTruncatedList(excludedTopics)}.`);

@@ -255,3 +255,25 @@ test("a restore of 1,001 topics opens all with one request, so that an interrupt
     const { code, stderr } = await cluster.samsa("restore", location);
     assert.deepEqual([code, stderr.includes("may not know")], [0, false], stderr);
   }));
+
+test("a cluster that has its own audit events gets the saved ones in another topic", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "samsa-restore-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const properties = { ...settings, "samsa.audit.topic": "_audit" };
+  const runAfterEvent = async (command: string): Promise<string> => {
+    await using node = await startNode({ properties });
+    const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, args);
+    await call("topics", "create", `before-${command}`);
+    await t.waitFor(async () => assert.equal((await call("offsets", "_audit")).code, 0), { timeout: 30_000 });
+    const { code, stderr } = await call(command, folder);
+    assert.equal(code, 0, stderr);
+    await using kafka = new Kafka({ brokers: node.bootstrapServers });
+    const names = (await kafka.admin().topics.list()).map(({ name }) => name);
+    return names
+      .filter((name) => !name.startsWith("__"))
+      .toSorted()
+      .join();
+  };
+  assert.equal(await runAfterEvent("backup"), "_audit,before-backup");
+  assert.match(await runAfterEvent("restore"), /^_audit,_audit-\d+,before-backup,before-restore$/);
+});

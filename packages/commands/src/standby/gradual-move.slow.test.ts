@@ -183,3 +183,20 @@ test("topics that a starting broker does not list are neither deleted nor comple
       assert.equal((await follower.round()).isComplete, true);
     }
   }));
+
+test("a standby with the source's samsa.audit.topic keeps its own events, and is promoted", () =>
+  withPair(
+    1,
+    async (pair) => {
+      await pair.to.admin().users.alter([{ name: "admin", mechanism: "SCRAM-SHA-256", password: "secret" }]);
+      await pair.create("orders");
+      await pair.write("orders", ["a"]);
+      const stop = pair.follow();
+      await pair.equal("orders");
+      await stop();
+      assert.match(await pair.promote(), /Promoted: orders\./);
+      assert.match(pair.lines.join("\n"), /_audit is not copied/);
+      assert.match((await read(pair.to, "_audit")).join(), /user:admin/);
+    },
+    { "samsa.audit.topic": "_audit" },
+  ));

@@ -30,7 +30,11 @@ export function selectTopics(link: Link, names: readonly string[], target: Expor
   // Records cannot be decoded without their schemas, so a pattern such as _.* does not exclude them.
   const isExcluded = (name: string): boolean =>
     name === schemasTopic && !isPromotion ? exclude?.includes(name) === true : matchesAny(exclude, name);
-  return [...new Set(requested?.flatMap(matching) ?? names)].filter(
+  const selected = [...new Set(requested?.flatMap(matching) ?? names)].filter(
     (name) => !isExcluded(name) && (target.standbyTopics.has(name) || mayGetCopy(name)),
   );
+  const { auditTopic } = target;
+  if (!selected.includes(auditTopic) || target.standbyTopics.has(auditTopic)) return selected;
+  link.warnOnce(`${auditTopic} is not copied, because the standby has the same name in samsa.audit.topic.`);
+  return selected.filter((name) => name !== auditTopic);
 }

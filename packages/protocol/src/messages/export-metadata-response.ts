@@ -20,6 +20,7 @@ export interface ExportMetadataResponse {
   configs: ExportMetadataResponseExportedConfig[];
   topicDefaults: ExportMetadataResponseTopicDefault[];
   credentials: ExportMetadataResponseExportedCredential[];
+  auditTopic: string;
 }
 
 export interface ExportMetadataResponseExportedCredential {
@@ -75,7 +76,20 @@ function readExportMetadataResponse(reader: Reader, version: number): ExportMeta
   const topicDefaults = readElements(reader, version, topicDefaultsLength, readTopicDefault, "topicDefaults");
   const credentialsLength = reader.compactArrayLength(10, "credentials");
   const credentials = readElements(reader, version, credentialsLength, readExportedCredential, "credentials");
-  reader.skipTaggedFields();
+  let auditTopic: string = "";
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 0: {
+        auditTopic = reader.compactString("auditTopic");
+        reader.checkTaggedFieldEnd(end, "auditTopic");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     errorCode,
     errorMessage,
@@ -86,6 +100,7 @@ function readExportMetadataResponse(reader: Reader, version: number): ExportMeta
     configs,
     topicDefaults,
     credentials,
+    auditTopic,
   };
 }
 
@@ -172,7 +187,14 @@ function writeExportMetadataResponse(
   const credentials = message.credentials ?? [];
   writer.compactArrayLength(credentials.length);
   writeElements(writer, version, credentials, writeExportedCredential, "credentials");
-  writer.uvarint(0);
+  const auditTopic = message.auditTopic ?? "";
+  const hasAuditTopic = auditTopic !== "";
+  writer.uvarint((hasAuditTopic ? 1 : 0));
+  if (hasAuditTopic) {
+    const begin = writer.beginTaggedField(0);
+    writer.compactString(auditTopic, "auditTopic");
+    writer.endTaggedField(begin);
+  }
 }
 
 function writeExportedTopic(

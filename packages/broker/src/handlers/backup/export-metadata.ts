@@ -19,13 +19,14 @@ export const exportMetadataHandler = defineHandler({
     { operation: "DESCRIBE", resource: clusterResource },
   ],
   refuse: (_, refusal) => refusal,
-  async handle(exchange, { partitions, configuration, clusterId, recoveries }) {
+  async handle(exchange, { partitions, configuration, clusterId, recoveries, audit }) {
     await partitions.settled();
     const { topics, configurations, security, nextProducerId = 0 } = partitions.visible;
     exchange.respond({
       clusterId,
       nextProducerId,
       hasRemoteStorage: recoveries !== undefined,
+      auditTopic: audit.topic ?? "",
       topics: Array.from(topics.byName.values(), ({ name, id, partitions: ofTopic }) => {
         const { replicas = [], removingReplicas = [] } = ofTopic.get(0) ?? {};
         const replicationFactor = replicas.length - removingReplicas.length;
