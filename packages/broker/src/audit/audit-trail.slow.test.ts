@@ -17,6 +17,7 @@ async function eventsOf(work: (admin: Admin) => Promise<void>): Promise<string[]
     settings: {
       "samsa.audit.topic": "_audit",
       "offsets.topic.num.partitions": "1",
+      "share.coordinator.state.topic.num.partitions": "1",
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "allow.everyone.if.no.acl.found": "true",
     },
@@ -112,4 +113,11 @@ test("the purges of repartition topics and of a queue's delayed jobs are no even
     events.filter((event) => /^DeleteRecords.*SUCCESS/.test(event)).map((event) => event.split(" ")[1]),
     ["topic:flights.delayed", "topic:orders.dead"],
   );
+});
+
+test("the offsets that a standby copies to a share group all the time are merged", async () => {
+  const events = await eventsOf(async (admin) => {
+    for (const offset of [...Array(15).keys(), 3]) await admin.shareGroups.alterOffsets("jobs", [{ ...first, offset }]);
+  });
+  assert.ok(events.includes("AlterShareGroupOffsets group:jobs SUCCESS orders-0=14, repeated=5"), events.join("\n"));
 });

@@ -45,7 +45,7 @@ export const partitionChanges: ChangeDescribers = {
   OFFSET_COMMIT(request: OffsetCommitRequest, response: Encodable<OffsetCommitResponse>, context) {
     if (request.generationIdOrMemberEpoch >= 0) return [];
     return describePartitions(request, response.topics, ({ committedOffset }) => committedOffset, context).filter(
-      (change) => !mergeIfRepeated(change, context),
+      (change) => !mergeIfRepeated("OffsetCommit", change, context),
     );
   },
   OFFSET_DELETE: (request: OffsetDeleteRequest, response: Encodable<OffsetDeleteResponse>, context) =>
@@ -54,7 +54,13 @@ export const partitionChanges: ChangeDescribers = {
     request: AlterShareGroupOffsetsRequest,
     response: Encodable<AlterShareGroupOffsetsResponse>,
     context,
-  ) => describePartitions(request, response.errorCode || response.responses, ({ startOffset }) => startOffset, context),
+  ) =>
+    describePartitions(
+      request,
+      response.errorCode || response.responses,
+      ({ startOffset }) => startOffset,
+      context,
+    ).filter((change) => !mergeIfRepeated("AlterShareGroupOffsets", change, context)),
   DELETE_SHARE_GROUP_OFFSETS(
     request: DeleteShareGroupOffsetsRequest,
     response: Encodable<DeleteShareGroupOffsetsResponse>,
@@ -145,14 +151,18 @@ function isPurgedByItsReader(topic: string, { image: { topics } }: ChangeContext
 }
 
 function mergeIfRepeated(
+  operation: string,
   { subject: group, topic, code, values }: PartitionChange,
   { connection: { listenerName, id, principal, remoteAddress }, services: { audit } }: ChangeContext,
 ): boolean {
   const subject = printable(group);
   const offsets = new Map(values.map(([partition, offset]) => [partition, Number(offset)]));
-  return audit.repeatedCommits.merge(`${listenerName} ${id} ${code} ${topic} ${subject}`, offsets, (last, count) =>
-    audit.recordRequest({ principal, remoteAddress }, "OffsetCommit", [
-      { subject, code, details: `${formatValues(topic, [...last])}, repeated=${count}` },
-    ]),
+  return audit.repeatedCommits.merge(
+    `${listenerName} ${id} ${operation} ${code} ${topic} ${subject}`,
+    offsets,
+    (last, count) =>
+      audit.recordRequest({ principal, remoteAddress }, operation, [
+        { subject, code, details: `${formatValues(topic, [...last])}, repeated=${count}` },
+      ]),
   );
 }

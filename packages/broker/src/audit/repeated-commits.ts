@@ -1,6 +1,6 @@
 /**
  * Merges repeated commits from outside a group into one event. A reset of a group is the same request as the commit of a
- * consumer that assigns its own partitions, which may come every second.
+ * consumer that assigns its own partitions, or of a standby, which may come every second.
  *
  * Invariant: each commit is recorded, at once or in a merged event. One that lowers an offset is never merged.
  */
