@@ -18,3 +18,13 @@ test("a source counts with its prefix and the topics that it has written", () =>
   assert.deepEqual(topicsOfConnector("in", { "topic.prefix": "shop" }, ["routed"]), ["routed", "shop."]);
   assert.deepEqual(topicsOfConnector("shop", {}, []), ["shop."]);
 });
+
+test("an unescaped dot counts as a dot once the used topics decide too", () => {
+  const config = { "topics.regex": "shop.public.*" };
+  assert.deepEqual(topicsOfConnector("out", config, []), ["shop"]);
+  assert.deepEqual(topicsOfConnector("out", config, ["shop.public.a"]), ["shop.public.a", "shop.public"]);
+});
+
+test("a mirror's topics count as expressions, so a choice between two prefixes has no owner", () => {
+  assert.deepEqual(topicsOfConnector("in", { topics: "shop.a|bank.b, shop.c" }, []), ["", "shop.c"]);
+});

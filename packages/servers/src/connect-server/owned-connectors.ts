@@ -49,8 +49,13 @@ export function topicsOfConnector(name: string, config: StringMap, used: readonl
     "topics.regex": regex,
     "topic.prefix": prefix,
   } = config;
-  const all = [...used, ...[topics, topic, kafkaTopic].flatMap((list) => splitCommaList(list))];
-  if (regex) all.push(literalPrefixOf(regex));
+  // Few people escape dots. If one has matched another character, a used topic shows that.
+  const startOf = (text: string): string =>
+    literalPrefixOf(used.length > 0 ? text.replace(/(?<=\w)\.(?!\+)/g, "\\.") : text);
+  const listed = [topics, topic, kafkaTopic].flatMap((list) => splitCommaList(list));
+  // The list of a mirror has expressions.
+  const all = [...used, ...listed.map((each) => (/^[\w.-]+$/.test(each) ? each : startOf(each)))];
+  if (regex) all.push(startOf(regex));
   // Database sources name their topics after the connector by default.
   if (prefix || all.length === 0) all.push(`${prefix || name}.`);
   return all;
