@@ -29,11 +29,14 @@ const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
 
 export const browserSuites: readonly Suite[] = filesOfTier("browser")
   .map(stemOf)
-  .map((file) => {
+  .flatMap((file): Suite | Suite[] => {
     const name = basename(file);
     const suite = { name, file, covers: covered[name] ?? consoleFolders, brokers: ["samsa", "apache-kafka"] } as const;
     if (core.includes(name)) return { ...suite, needs: ["chromium"], core: true };
     // Only Samsa can be a standby, or serve a console itself.
-    if (name === "standby" || name === "single-sign-on") return { ...suite, needs: ["chromium"], brokers: ["samsa"] };
+    const onSamsa: Suite = { ...suite, needs: ["chromium"], brokers: ["samsa"] };
+    if (name === "standby") return onSamsa;
+    if (name === "single-sign-on")
+      return [onSamsa, { ...onSamsa, name: `short-${name}`, core: true, only: /TLS proxy|wrong state|client secret/ }];
     return { ...suite, needs: ["chromium", "kafka", ...(otherNeeds[name] ?? [])] };
   });
