@@ -61,14 +61,12 @@ export class CopyTopics {
     this.#context = context;
   }
 
-  configsOf(topic: string): StringMap {
+  defaultsOf(topic: string): { configs: StringMap; optionalConfigs: StringMap } {
     const retention = this.#hasKeys.get(topic) === false ? keylessTopicConfigs : keyedTopicConfigs;
     const definition = this.#definitions.get(topic);
     return {
-      ...retention,
-      [sizeKey]: String(copyRecordBytesMax),
-      ...(this.#hasTables && tableConfigsOf(topic)),
-      ...(definition && { [definitionKey]: definition }),
+      configs: { ...retention, ...(this.#hasTables && tableConfigsOf(topic)) },
+      optionalConfigs: { [sizeKey]: String(copyRecordBytesMax), ...(definition && { [definitionKey]: definition }) },
     };
   }
 

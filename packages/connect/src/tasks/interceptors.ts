@@ -9,6 +9,7 @@ import type { SinkStateStorage } from "../storage/notes.ts";
 import type { ConnectRecord } from "../transforms/transform.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import type { TaskContext } from "./task-context.ts";
+import type { NewTopicSettings } from "./topics.ts";
 
 export type ConsumedBytes = ConsumedRecord<Buffer | null, Buffer | null>;
 
@@ -70,7 +71,7 @@ export type SourceWriter = (work: (send: TransactionSender) => Promise<void>) =>
 export interface SourceInterceptor {
   readonly topics?: {
     /** The defaults of a topic that is created. */
-    configsOf(topic: string): Readonly<Record<string, string>>;
+    defaultsOf(topic: string): Pick<NewTopicSettings, "configs" | "optionalConfigs">;
     /** Called before a definition is committed. `create` creates its topic. Returns whether a copy needs the rows again. */
     define(
       definition: TableDefinition,

@@ -127,14 +127,13 @@ class SourceTask {
     this.#options = options;
     this.#producer = producer;
     const { framework, newTopicSettingsOf, plugin } = context.configuration;
-    this.#topics = new MissingTopicCreator(context.kafka, (topic) => ({
-      ...newTopicSettingsOf(topic),
+    this.#topics = new MissingTopicCreator(context.kafka, (topic) => {
+      const own = newTopicSettingsOf(topic);
       // A compacted topic would refuse dead letters without a key, and drop others.
-      configs:
-        topic === framework["errors.deadletterqueue.topic.name"]
-          ? {}
-          : { ...options.interceptor.topics?.configsOf(topic), ...newTopicSettingsOf(topic).configs },
-    }));
+      if (topic === framework["errors.deadletterqueue.topic.name"]) return { ...own, configs: {} };
+      const defaults = options.interceptor.topics?.defaultsOf(topic);
+      return { ...own, ...defaults, configs: { ...defaults?.configs, ...own.configs } };
+    });
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
     this.#bad = new BadRecordReporter(context);
     this.#stalls = new SourceStallWatch(context.watch, context.kafka.cluster.world.clock);

@@ -6,6 +6,8 @@ export interface NewTopicSettings {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs: Readonly<Record<string, string>>;
+  /** They are left out if the cluster refuses them, as hosted services do. `configs` take precedence. */
+  readonly optionalConfigs?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Kafka's default of `max.message.bytes`, without the batch's header. A lower limit is found by sending. */
@@ -28,15 +30,15 @@ export class MissingTopicCreator {
     const { topics } = this.#kafka.admin();
     const [found] = await topics.describe([name]);
     if (found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") {
-      const { partitions, replicationFactor, configs } = this.#settingsOf(name);
-      const [created] = await topics.create([
-        {
-          name,
-          configs,
-          ...(partitions > 0 ? { partitions } : {}),
-          ...(replicationFactor > 0 ? { replicationFactor } : {}),
-        },
-      ]);
+      const { partitions, replicationFactor, configs, optionalConfigs } = this.#settingsOf(name);
+      const topic = {
+        name,
+        ...(partitions > 0 && { partitions }),
+        ...(replicationFactor > 0 && { replicationFactor }),
+      };
+      let [created] = await topics.create([{ ...topic, configs: { ...optionalConfigs, ...configs } }]);
+      if (optionalConfigs && ["POLICY_VIOLATION", "INVALID_CONFIG"].includes(created?.error?.code ?? ""))
+        [created] = await topics.create([{ ...topic, configs }]);
       const error = created?.error;
       const passes = ["TOPIC_ALREADY_EXISTS", "TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"];
       if (KafkaError.is(error) && !passes.includes(error.code)) throw error;
