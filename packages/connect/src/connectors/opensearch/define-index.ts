@@ -2,6 +2,8 @@
  * Gives an index the fields of its table. A field cannot change its type, so the index is created again for the snapshot
  * that follows. That is left to the user if the index has anything that the sink has not made.
  */
+// biome-ignore lint/style/noRestrictedImports: a pure function
+import { isDeepStrictEqual } from "node:util";
 import { getOwnField, isIntegerKind, parseType } from "@samsa/values";
 import {
   type ColumnDefinition,
@@ -73,19 +75,21 @@ async function recreate(
 ): Promise<void> {
   const { name } = index;
   const refusal = new TableRefused(
-    `The field ${retyped[0]} of the index ${name} needs another type. The sink does not replace an index with aliases, analyzers or other fields, or without the permission. Delete the index, or create it again with the new type; it then gets all rows`,
+    `The field ${retyped[0]} of the index ${name} needs another type. The sink does not replace an index with aliases, analyzers or fields of your own, or without the permission. Delete the index, or create it again with the new type; it then gets all rows`,
   );
   const { aliases = {}, settings = {}, mappings } = (await api.describeIndex(name)) ?? {};
   const fields = Object.entries(mappings?.properties ?? {});
   const known = new Set([...columns, ...formerColumns].map((each) => each.name));
+  const isOwnMapping = (field: string, mapping: unknown): boolean =>
+    formerColumns.some((each) => each.name === field && isDeepStrictEqual(mappingOf(each) ?? mapping, mapping));
   const isCustomized =
     Object.keys(aliases).length > 0 ||
     Object.keys(settings).some((each) => each.startsWith("index.analysis.")) ||
-    fields.some(([field]) => !known.has(field));
-  if (mappings === undefined || isCustomized) throw refusal;
+    fields.some(([field, mapping]) => !known.has(field) || (retyped.includes(field) && !isOwnMapping(field, mapping)));
   const id = (await api.indexIds(name)).get(name);
+  // It is no loss either if the user replaces it.
   index.replacedIds.add(id);
-  if (!(await api.deleteIndex(name))) throw refusal;
+  if (mappings === undefined || isCustomized || !(await api.deleteIndex(name))) throw refusal;
   await api.createIndex(name, {
     settings: Object.fromEntries(Object.entries(settings).filter(([setting]) => !ownSettings.test(setting))),
     mappings: {

@@ -26,7 +26,8 @@ import { isSameColumnType } from "./widening.ts";
 const lockTimeout = "3s";
 /** A value is invalid, equals another one in a unique index, or has a wrong syntax. */
 const conversionErrors = /^(?:22|23505|42601)/;
-const featureNotSupported = "0A000";
+export const featureNotSupported = "0A000";
+const insufficientPrivilege = "42501";
 
 export async function defineTable(sql: TransactionSql, table: TableName, definition: TableDefinition): Promise<void> {
   const { columns, formerColumns, key } = definition;
@@ -52,8 +53,9 @@ export async function defineTable(sql: TransactionSql, table: TableName, definit
       (each) => each.name === name && isSameColumnType(column.typeText, available(each.sqlType)),
     );
     if (former === undefined) continue;
-    if (key.includes(name) && !isWidening(former.sqlType, sqlType)) await sql.unsafe(`DELETE FROM ${quoted}`);
-    await changeType(sql, table, { name, column, type: available(sqlType) });
+    const isKey = key.includes(name);
+    if (isKey && !isWidening(former.sqlType, sqlType)) await sql.unsafe(`DELETE FROM ${quoted}`);
+    await changeType(sql, table, { name, column, type: available(sqlType), isKey });
   }
   const actions = [...added, ...(hasNewKey ? primaryKey : [])].map((each) => `ADD ${each}`);
   if (actions.length > 0) await sql.unsafe(`ALTER TABLE ${quoted} ${actions.join(", ")}`);
@@ -79,11 +81,18 @@ async function dropFormerKey(
   return true;
 }
 
+interface TypeChange {
+  readonly name: string;
+  readonly column: TargetColumn;
+  readonly type: string;
+  readonly isKey: boolean;
+}
+
 /** If the stored values cannot be converted, the column is NULL until the snapshot arrives. */
 async function changeType(
   sql: TransactionSql,
   table: TableName,
-  { name, column, type }: { readonly name: string; readonly column: TargetColumn; readonly type: string },
+  { name, column, type, isKey }: TypeChange,
 ): Promise<void> {
   const collation = column.collation && /^(?:text|char|varchar)/.test(type) ? ` COLLATE ${column.collation}` : "";
   const alter = `ALTER TABLE ${quoteTableName(table)} ALTER ${quoteIdentifier(name)} TYPE ${type}${collation}`;
@@ -94,6 +103,9 @@ async function changeType(
     );
   } catch (error) {
     const { code, detail } = error as { readonly code?: unknown; readonly detail?: string };
+    // The column can stay until a value does not fit. A narrower key has emptied the table, which must not be repeated.
+    const isResized = isKept || (!isKey && isWidening(type, column.typeText));
+    if (isResized && (code === featureNotSupported || code === insufficientPrivilege)) return;
     if (code === featureNotSupported)
       throw new TableRefused(
         `The column ${name} of ${formatTableName(table)} needs the type ${type}, but ${detail ?? "another object depends on it"}. Drop that, and create it again when the column has changed`,

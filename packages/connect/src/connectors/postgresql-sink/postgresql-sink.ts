@@ -18,7 +18,7 @@ import { rowSinkSettings } from "../row-changes/row-settings.ts";
 import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { rejectIfSilent } from "../silent-connection.ts";
 import { openComparedTable } from "./compared-table.ts";
-import { defineTable } from "./define-table.ts";
+import { defineTable, featureNotSupported } from "./define-table.ts";
 import type { SinkTopicAccess } from "./lost-records.ts";
 import { truncatePostgresIdentifier, withTruncatedColumnNames } from "./stored-names.ts";
 import { deleteSinkOffsets, SinkOffsetsTable } from "./stored-offsets.ts";
@@ -119,6 +119,7 @@ function isConcurrentCreation(error: unknown): boolean {
 interface WriteError {
   readonly message: string;
   readonly code?: unknown;
+  readonly detail?: string;
   readonly file?: string;
   readonly where?: string;
 }
@@ -232,7 +233,9 @@ export const postgresqlSink = rowSink(
 const tableErrors = /^(?:0A|2[123B]|4[24]|54011|55P03|P0)/;
 
 function asTableError(error: unknown): unknown {
-  const { code, message } = error as WriteError;
+  const { code, message, detail } = error as WriteError;
+  // This detail names a view. Others can have the values of a row.
+  if (code === featureNotSupported && detail) return new TableRefused(`${message}: ${detail}`);
   return tableErrors.test(String(code)) ? new TableRefused(message) : error;
 }
 
