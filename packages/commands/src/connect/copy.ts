@@ -16,7 +16,7 @@ import {
   type WorkerOpener,
   WorkerResponseError,
 } from "./connect-service.ts";
-import { mostSevereConnectorState } from "./connector-state.ts";
+import { connectorFailureReasons, mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
 import { createProgressPrinter } from "./progress.ts";
@@ -85,13 +85,14 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       const tables = wait ? await waitForSnapshot(service, name, terminal) : undefined;
       if (tables !== undefined) await subscribeSinks(service, names.slice(1));
       const connectors = await connectorsNamed(service, names);
+      const lacksRows = connectors.flatMap(connectorFailureReasons).some((each) => each.includes("(rows-refused)"));
       const done =
-        tables === undefined
+        tables === undefined || lacksRows
           ? ""
           : `The topics have the rows of ${formatCount(tables.length, "table", "en")}. To compare the copies: ${commandLinePrefix()} connect verify ${name}\n`;
       printResult(terminal, options, connectors, () => formatConnectorTable(connectors, Date.now()) + done);
       const hasFailed = connectors.some((each) => mostSevereConnectorState(each) === "FAILED");
-      if (hasFailed || (wait && tables === undefined)) process.exitCode = 1;
+      if (hasFailed || lacksRows || (wait && tables === undefined)) process.exitCode = 1;
     });
 }
 

@@ -70,7 +70,7 @@ async function verify(args: readonly string[], exitCode = 0): Promise<string[]> 
   const results: Result[] = JSON.parse(await samsa(["connect", "verify", ...args, "--json"], exitCode));
   assert(results.length > 0);
   return results.flatMap(({ table, copy, state, reason, differences = [], schema_differences: schema = [] }) => {
-    const details = reason ?? [...schema, ...differences.map(({ kind, key }) => `${kind} ${key}`)].join(", ");
+    const details = [...schema, ...differences.map(({ kind, key }) => `${kind} ${key}`)].join(", ") || (reason ?? "");
     // MongoDB stores only milliseconds.
     const isCut =
       state === "not compared" && /^The copy has only the milliseconds of t, u\..*Nothing else/.test(details);

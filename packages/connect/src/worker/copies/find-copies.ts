@@ -56,20 +56,16 @@ async function readSinks(setup: WorkerContext): Promise<Sink[]> {
   return sinks;
 }
 
-/** Returns the names of the Iceberg tables by their topics. */
-async function readTableNames(
-  kafka: WorkerContext["kafka"],
-  topics: readonly string[],
-): Promise<ReadonlyMap<string, string | null | undefined>> {
+/** Reads the setting with the name of each topic's Iceberg table. */
+async function describeTableNames(kafka: WorkerContext["kafka"], topics: readonly string[]) {
   const resources = topics.map((name) => ({ type: "topic", name }) as const);
-  const found =
-    topics.length === 0 ? [] : await kafka.admin().configs.describe(resources, { keys: ["samsa.table.name"] });
-  return new Map(found.map(({ name, configs }) => [name, configs?.[0]?.value]));
+  return topics.length === 0 ? [] : await kafka.admin().configs.describe(resources, { keys: ["samsa.table.name"] });
 }
 
 /** Returns a list for each topic. */
 export async function listCopyNames(setup: WorkerContext, topics: readonly string[]): Promise<string[][]> {
-  const [sinks, tables] = [await readSinks(setup), await readTableNames(setup.kafka, topics)];
+  const [sinks, found] = [await readSinks(setup), await describeTableNames(setup.kafka, topics)];
+  const tables = new Map(found.map(({ name, configs }) => [name, configs?.[0]?.value]));
   return topics.map((topic) => [
     ...sinks.flatMap(({ name, reads }) => (reads(topic) ? name : [])),
     ...(tables.get(topic) ? ["tables"] : []),
@@ -171,8 +167,11 @@ async function tableCopies(
   topic: string,
   isExpected: boolean,
 ): Promise<(Copy | SkippedCopy)[]> {
-  const tableName = (await readTableNames(kafka, [topic])).get(topic);
+  const [found] = await describeTableNames(kafka, [topic]);
+  const tableName = found?.configs?.[0]?.value;
   const name = "tables";
+  if (isExpected && found?.error?.code === "TOPIC_AUTHORIZATION_FAILED")
+    return [{ name, reason: "The worker's user needs DESCRIBE_CONFIGS on the topic." }];
   if (!tableName) return isExpected ? [{ name, reason: "The table is missing.", state: "different" }] : [];
   const table = openTopicTable?.(tableName);
   if (table === undefined) return [{ name, reason: "The node of this worker runs no tables server." }];

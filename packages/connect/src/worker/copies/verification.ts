@@ -39,6 +39,7 @@ const standstillMsMax = 90_000;
 const repairRoundsMax = 100;
 /** A migration just before the start of a verification may take so long to reach the copies. */
 const migrationMsMax = 15_000;
+const definitionsHint = "Missing tables and columns arrive if the source has profile=copy and table.definitions=true.";
 
 export interface VerificationOptions {
   readonly setup: WorkerContext;
@@ -87,7 +88,7 @@ function detailsOf(sides: Sides, { rows, differences, isComplete, changing, sche
 
 /** Returns why a comparison without differences does not prove that the copy is equal. */
 function doubtsOf({ rows, digests }: Sides, { changing, isComplete }: Comparison): string[] {
-  const doubts = [...(rows.losses ?? [])];
+  const doubts = Array.from(rows.losses ?? [], (loss) => (loss.endsWith(".") ? loss : `${loss}.`));
   if (digests.cutColumns.size > 0)
     doubts.push(
       `The copy has only the milliseconds of ${[...digests.cutColumns].join(", ")}. The sink's time.handling.mode=string keeps all digits.`,
@@ -129,7 +130,11 @@ export async function verifyTable(options: VerificationOptions, table: DatabaseT
   if (source.framework.transforms.length > 0)
     return [resultOf("", { state: "skipped", reason: "The source transforms the rows." })];
   const verifyCopy = async (copy: Copy | SkippedCopy): Promise<CopyResult> => {
-    if ("reason" in copy) return resultOf(copy.name, { state: copy.state ?? "skipped", reason: copy.reason });
+    if ("reason" in copy) {
+      const { state = "skipped", reason } = copy;
+      const needsHint = state === "different" && !publishesDefinitions(source.written);
+      return resultOf(copy.name, { state, reason: needsHint ? `${reason} ${definitionsHint}` : reason });
+    }
     const outcome = await new CopyVerification(options, table, copy).run().catch((error: unknown): Outcome => {
       signal.throwIfAborted();
       return { state: "failed", reason: source.hide(copy.hide(messageWithCauses(error))) };
@@ -183,15 +188,18 @@ class CopyVerification {
     const first = await this.#compare(sides);
     if (differs(first) && printJson((await this.#table.open()).fields) !== printJson(rows.fields))
       throw new Error("The table was altered meanwhile.");
-    if (differs(first) && !this.#options.repairs) return { state: "different", ...detailsOf(sides, first) };
+    const schemaRemedy = publishesDefinitions(this.#options.source.written)
+      ? "A sink adds missing tables and columns when it is restarted. Change other types in the copy."
+      : `${definitionsHint} Change other types in the copy.`;
+    if (differs(first) && !this.#options.repairs)
+      return {
+        state: "different",
+        ...detailsOf(sides, first),
+        ...(first.schema.length > 0 && { reason: schemaRemedy }),
+      };
     const last = differs(first) ? await this.#repair(sides, first) : first;
     if (differs(last)) {
-      const remedy =
-        last.schema.length === 0
-          ? "Change the rows in the copy."
-          : publishesDefinitions(this.#options.source.written)
-            ? "Change the table in the copy."
-            : "Give the source profile=copy and table.definitions=true, or change the table in the copy.";
+      const remedy = last.schema.length === 0 ? "Change the rows in the copy." : schemaRemedy;
       const reason = `The repair has not removed these differences. ${remedy}`;
       return { state: "different", ...detailsOf(sides, last), reason };
     }
