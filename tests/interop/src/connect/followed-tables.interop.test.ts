@@ -1,81 +1,38 @@
 /** Copies follow the definitions of their tables, fail one table at a time, and resume snapshots. The tests build on each other. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { run } from "../processes.ts";
-import { TableFixture } from "../tables/table-fixture.ts";
 import { openReaders } from "../tables/table-readers.ts";
-import { freePorts, samsaCommand } from "../targets.ts";
 import { BinlogServer } from "./binlog-server.ts";
 import { eventually } from "./copied-database.ts";
+import { request, startCopyingNode } from "./migrations/copying-node.ts";
 import { MongodbServer } from "./mongodb/mongodb-server.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 
-const [connectPort] = await freePorts(1);
 const [postgres, mysql, mongo, sinks] = await Promise.all([
   PostgresServer.start(),
   BinlogServer.start(),
   MongodbServer.start(),
   RedisAndSearchSinks.start(),
 ]);
-const node = await TableFixture.open({
-  "samsa.servers": "connect,tables",
-  "samsa.connect.port": String(connectPort),
-  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-  "allow.everyone.if.no.acl.found": "true",
-});
+const { node, samsa, copy, connector, untilStatus, untilHealthy, inPostgres, untilCopyHas, untilCopied } =
+  await startCopyingNode(postgres);
 const readers = openReaders();
 after(async () => {
   for (const each of [readers, node]) await each[Symbol.asyncDispose]();
   for (const server of [postgres, mysql, mongo, sinks]) await server.close();
 });
 
-const samsa = (...args: string[]) =>
-  run(...samsaCommand([...args, "--bootstrap-server", node.setup.bootstrap]), { timeoutMs: 300_000 });
-const copy = (name: string, url: string, targets: readonly string[], ...others: string[]) =>
-  samsa("connect", "copy", name, url, ...others, ...targets.flatMap((target) => ["--to", target]));
-
-async function request(method: string, url: string, body?: object): Promise<string> {
-  const response = await fetch(url, {
-    method,
-    headers: { "content-type": "application/json" },
-    ...(body && { body: JSON.stringify(body) }),
-  });
-  const text = await response.text();
-  assert(response.ok, text);
-  return text;
-}
-
-const connector = (method: string, path: string, body?: object) =>
-  request(method, `http://127.0.0.1:${connectPort}/connectors/${path}`, body);
-const untilStatus = (name: string, pattern: RegExp) =>
-  eventually(async () => assert.match(await connector("GET", `${name}/status`), pattern));
-const untilHealthy = (name: string) => untilStatus(name, /^(?!.*"trace":").*"tasks".*RUNNING/);
-
-async function inPostgres(database: string, statement: string): Promise<string[]> {
-  const sql = postgres.connect(database);
-  return (await sql.unsafe(statement).finally(() => sql.end())).map((row) => Object.values(row).join());
-}
-
 async function inMysql(statement: string): Promise<void> {
   const connection = await mysql.connect();
   await connection.query(statement).finally(() => connection.end());
 }
 
-const untilCopyHas = (query: string, rows: string[], database = "copy") =>
-  eventually(async () => assert.deepEqual(await inPostgres(database, query), rows));
 const untilTableHas = (table: string, columns: string, rows: string[]) =>
   eventually(async () => {
     const sql = `SELECT ${columns} FROM samsa.kafka."${table}" ORDER BY 1`;
     assert.deepEqual((await readers.query({ engine: "duckdb", catalog: node.catalog, sql })).map(String), rows);
   });
-const layoutOf = (table: string): string =>
-  `SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = '${table}'::regclass AND attnum > 0 AND NOT attisdropped AND attname <> 'mine' ORDER BY 1`;
-
-async function untilCopied(table: string, database = "copy"): Promise<void> {
-  for (const query of [layoutOf(table), `SELECT md5((to_jsonb(t) - 'mine')::text) FROM ${table} t ORDER BY 1`])
-    await untilCopyHas(query, await inPostgres("shop", query), database);
-}
 
 async function countRecords(topic: string): Promise<number> {
   let count = 0;
@@ -236,6 +193,19 @@ test("a row that its topic refuses stops no table, and arrives when the limit is
   await limit(100_000);
   await untilCopied("orders");
   await untilHealthy("shop");
+});
+
+test("an index with a field of its user's waits alone for another type, and gets all rows when it is deleted", async () => {
+  const index = `${sinks.searchUrl}/posts`;
+  await request("PUT", index, { mappings: { properties: { s: { type: "text", analyzer: "whitespace" } } } });
+  await inPostgres("shop", "CREATE TABLE posts (id int PRIMARY KEY, s text); INSERT INTO posts VALUES (1, '7')");
+  await eventually(() => request("GET", `${index}/_doc/1`));
+  await inPostgres("shop", "ALTER TABLE posts ALTER s TYPE int USING s::int");
+  await untilStatus("shop-opensearch", /public.posts waits/);
+  assert.match(await request("GET", `${index}/_mapping`), /whitespace/);
+  await request("DELETE", index);
+  await eventually(async () => assert.match(await request("GET", `${index}/_doc/1`), /"s":7/));
+  await untilHealthy("shop-opensearch");
 });
 
 test("a row of 16 MB is inserted and updated", async () => {

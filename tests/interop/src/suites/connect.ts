@@ -17,6 +17,7 @@ export const connectSuites: readonly Suite[] = [
     [
       { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"] },
       { name: "followed-tables", needs: ["postgres-server", "mariadb", "mongodb", "redis", "search", "tables"] },
+      { name: "followed-postgresql", needs: ["postgres-server"], core: true },
       {
         name: "followed-tables-mysql",
         file: "followed-tables",
