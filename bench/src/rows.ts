@@ -204,7 +204,7 @@ function preparedRows(size: string, batch: string): Record<string, BenchmarkRow>
       higherIsBetter: true,
     },
     [`produce${size}Cpu`]: { work: "the same: broker CPU", unit: cpuPerGb, ratio: { needed: 0.6, aim: 0.25 } },
-    [`fetch${size}Rate`]: { work: `fetch 1 MiB at a time, batches of ${batch}`, unit: "GB/s" },
+    [`fetch${size}Rate`]: { work: `fetch 1 MiB at a time, batches of ${batch}`, unit: "GB/s", higherIsBetter: true },
     [`fetch${size}Cpu`]: {
       work: "the same: broker CPU",
       unit: cpuPerGb,
