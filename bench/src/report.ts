@@ -83,21 +83,25 @@ function boundText({ row }: BenchmarkResult): string {
   if (bound === undefined) return "| |";
   const sign = row.higherIsBetter ? "≥" : "≤";
   const unit = row.own === undefined ? "×" : row.unit;
-  return `| ${sign} ${bound.needed} ${unit} | ${bound.aim} ${unit} |`;
+  return `${sign} ${bound.needed} ${unit} | ${bound.aim} ${unit} |`;
+}
+
+/** The figures without their limits, for the published pages. */
+export function formatFigures(results: readonly BenchmarkResult[], rival: Baseline = apacheKafka): string {
+  const lines = results.map(({ row, work, samsa, kafka, ratio, ratioMin, ratioMax }) => {
+    const spread = ratioMin === ratioMax ? "" : ` (${shown(ratioMin)} to ${shown(ratioMax)})`;
+    const ratioText = Number.isNaN(ratio) ? "" : `${shown(ratio)} ×${spread}`;
+    return `| ${work}, ${row.unit} | ${shown(samsa)} | ${shown(kafka)} | ${ratioText} |`;
+  });
+  return [`| work | Samsa | ${rival.title} | ratio (spread) |`, "|---|---|---|---|", ...lines].join("\n");
 }
 
 export function formatMarkdownReport(results: readonly BenchmarkResult[], rival: Baseline = apacheKafka): string {
   const verdictText = { aim: "aim reached", needed: "reached", missed: "**missed**", "": "" };
-  const lines = results.map((result) => {
-    const { row, work, samsa, kafka, ratio, ratioMin, ratioMax, verdict } = result;
-    const ratioText = Number.isNaN(ratio) ? "" : `${shown(ratio)} × (${shown(ratioMin)} to ${shown(ratioMax)})`;
-    return `| ${work}, ${row.unit} | ${shown(samsa)} | ${shown(kafka)} | ${ratioText} ${boundText(result)} ${verdictText[verdict]} |`;
-  });
-  return [
-    `| work | Samsa | ${rival.title} | ratio (spread) | needed | aim | |`,
-    "|---|---|---|---|---|---|---|",
-    ...lines,
-  ].join("\n");
+  const verdicts = results.map((result) => ` ${boundText(result)} ${verdictText[result.verdict]} |`);
+  const limits = [" needed | aim | |", "---|---|---|", ...verdicts];
+  const lines = formatFigures(results, rival).split("\n");
+  return lines.map((line, index) => line + limits[index]).join("\n");
 }
 
 const drawing = { rowHeight: 22, labelWidth: 470, barWidth: 330, ratioMax: 1.5, top: 56, font: 12 };

@@ -11,7 +11,7 @@ import {
   bareLoop,
   compareWithLimits,
   drawSvgReport,
-  formatMarkdownReport,
+  formatFigures,
 } from "./report.ts";
 import { limitRows, rows } from "./rows.ts";
 
@@ -64,7 +64,7 @@ export function writeResults(results: Results, order: readonly string[]): void {
     "",
     group.caption,
     "",
-    formatMarkdownReport(compared, baselineOf(group)),
+    formatFigures(compared, baselineOf(group)),
   ]);
   const head = [
     "# Side by side with Apache Kafka 4.3.1",

@@ -11,7 +11,7 @@ import { bundleSamsa } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { cpuSecondsOf } from "../cpu.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
-import { compareWithLimits, formatMarkdownReport, type Rounds } from "../report.ts";
+import { compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "../report.ts";
 import { drawLatencyChart, type LatencySeries } from "./chart.ts";
 import { driftFigures, latencyFigures, rowsOfPhase } from "./figures.ts";
 import { type MeasuredSecond, percentileMs } from "./latency.ts";
@@ -134,11 +134,10 @@ function report({ phaseNames, kinds, out }: SteadyOptions, runs: Rounds, series:
   const rows = phaseNames.flatMap((name) => rowsOfPhase(name, kinds.length > 1 && !phases[name]!.isSamsaOnly));
   const results = compareWithLimits(runs, {}, Object.fromEntries(rows));
   const caption = `Runs: ${runs.length}. ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}.`;
-  const text = `${formatMarkdownReport(results)}\n\n${caption}\n`;
-  console.log(`\n${text}`);
+  console.log(`\n${formatMarkdownReport(results)}\n\n${caption}\n`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
   if (out === undefined) return;
-  writeFileSync(`${out}.md`, text);
+  writeFileSync(`${out}.md`, `${formatFigures(results)}\n\n${caption}\n`);
   writeFileSync(`${out}.svg`, drawLatencyChart(series, caption));
   console.log(`Wrote ${out}.md and ${out}.svg`);
 }
