@@ -1,6 +1,7 @@
 /** The responses to monitoring requests, on the console's port and on a separate one. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { request } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
@@ -30,6 +31,20 @@ test("the console port serves health and metrics without starting the console pr
   const ready = await send(`${address}/readyz`, { accept: "application/json" });
   assert.deepEqual([ready.status, JSON.parse(ready.body)], [200, { ok: true, reasons: [] }]);
   assert.equal((await send(`${address}/healthz`, { host: "foreign.example" })).status, 403);
+});
+
+test("the reference lists each metric of a node with its labels", async () => {
+  const reference = readFileSync(new URL("../../../../docs/reference/metrics.md", import.meta.url), "utf8");
+  const rows = reference.replaceAll("`", "").matchAll(/^\| (\w+) \| \w+ \| (.*?) \|/gm);
+  const listed = new Map(Array.from(rows, ([, name, labels]) => [name, labels]));
+  await using node = await startNode({ metricsPort: 0, topics: { orders: 1 } });
+  const { body } = await send(node.metricsAddress ?? assert.fail("it has metrics"));
+  assert.match(body, /^kafka_log_log_size\{/m);
+  for (const [sample, name = ""] of body.matchAll(/^(\w+).*/gm)) {
+    const labels = sample.match(/\w+(?==")/g) ?? [];
+    const isTotal = labels.length === 0 && name.includes("_brokertopicmetrics_");
+    assert.equal(listed.get(name), isTotal ? "topic" : labels.join(", "), sample);
+  }
 });
 
 test("a request for /metrics on a connection that has already loaded a console page gets a redirect", async () => {
