@@ -15,10 +15,13 @@ function signatureOf({ parameters, result }: SqlFunction): string {
   return code(`(${parameters.join(", ")})${typeof result === "string" ? ` → ${result}` : ""}`);
 }
 
-function rowOf([name, overloads]: [string, SqlFunction[]]): string[] {
-  // Overloads often share sentences.
-  const texts = new Set(overloads.flatMap((each) => each.description.split(/(?<=\.) /)));
-  return [code(name), overloads.map(signatureOf).join("<br>"), description(name, [...texts].join(" ").trim())];
+/** Overloads with the same description share a row. */
+function rowsOf([name, overloads]: [string, SqlFunction[]]): string[][] {
+  const firstDescription = overloads.find((each) => each.description)?.description;
+  return Array.from(
+    Map.groupBy(overloads, (each) => each.description || firstDescription),
+    ([text, alike]) => [code(name), alike.map(signatureOf).join("<br>"), description(name, text)],
+  );
 }
 
 export function functionsPage(): string {
@@ -32,7 +35,7 @@ export function functionsPage(): string {
         functions.filter((each) => each.kind === kind),
         ({ name }) => name,
       );
-      return [heading, table(["function", "types", "description"], Array.from(byName, rowOf))];
+      return [heading, table(["function", "types", "description"], [...byName].flatMap(rowsOf))];
     }),
   ]);
 }

@@ -16,7 +16,7 @@ export function numberFunctions({ random }: Pick<World, "random">): readonly Sql
     ...roundings,
     ...extremes,
     scalar("LOG", ["DOUBLE", "DOUBLE"], "DOUBLE", logarithm, { description: logText }),
-    scalar("PI", [], "DOUBLE", () => Math.PI, { description: "The circumference of a circle with this diameter." }),
+    scalar("PI", [], "DOUBLE", () => Math.PI, { description: "The number π, about 3.14159." }),
     scalar("RANDOM", [], "DOUBLE", () => random.integer(2 ** 48) / 2 ** 48, {
       description: "A random number from 0 (inclusive) to 1 (exclusive).",
     }),

@@ -38,7 +38,7 @@ const firstField = (value: SqlValue): SqlValue => (value as Row)[0] ?? null;
 const otherColumnsMax = 8;
 
 const topDescription =
-  "The greatest values in descending order. With more columns the result has a STRUCT for each row: sort_col, col0, col1 …";
+  "The greatest values in descending order. With more columns the result has a STRUCT for each row: sort_col, col0, col1 and so on.";
 
 /** Each further column has its own type variable. */
 const tops: readonly AggregateFunction[] = Array.from({ length: otherColumnsMax + 1 }, (_, others) => {
