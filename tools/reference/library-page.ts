@@ -93,7 +93,8 @@ export function libraryPage(entry: string, source: string): string {
   });
   const linkTo = (tree: Tree): string => `[${nameOf(tree)}](#${nameOf(tree).toLowerCase()})`;
   const titled = (title: string, body: string): string => body && `## ${title}\n\n${body}`;
-  const links = (matches: (tree: Tree) => boolean): string => types.filter(matches).map(linkTo).join(", ");
+  const links = (matches: (tree: Tree) => boolean): string =>
+    [...new Set(types.filter(matches).map(linkTo))].join(", ");
   return page(code(entry === "index" ? "samsa" : `samsa/${entry}`), [
     `All exports, and the types that they use. [The guide](../../develop/${guides[entry] ?? entry}.md) has examples.`,
     titled(

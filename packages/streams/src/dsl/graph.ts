@@ -19,6 +19,7 @@ export class Graph {
     this.#topology = topology;
   }
 
+  /** Adds a step that reads the topics. */
   source<Key, Value>(
     name: string,
     topics: string | readonly string[],
@@ -28,6 +29,7 @@ export class Graph {
     return this;
   }
 
+  /** Adds your own processor after the steps in `from`. */
   processor<Key, Value>(
     name: string,
     create: () => Processor<Key, Value, RecordContext<unknown, unknown>>,
@@ -39,6 +41,7 @@ export class Graph {
     return this;
   }
 
+  /** Adds a step that writes the records of the steps in `from` to the topic. */
   sink<Key, Value>(name: string, topic: string, { from, ...types }: Behind & Partial<RecordTypes<Key, Value>>): this {
     this.#topology.addSink(name, this.#known(from, name), topic, this.#typesOf(name, types));
     return this;

@@ -358,7 +358,8 @@ export class Stream<Key, Value> {
   }
 
   /**
-   * Writes the records to a topic that already exists. `topic` can be a function that returns the topic of each record.
+   * Writes the records to a topic, which must exist unless the broker creates topics automatically. `topic` can be a
+   * function that returns the topic of each record.
    */
   to(topic: string | TopicNameExtractor<Key, Value>, options: Produced<Key, Value> = {}): void {
     const what = typeof topic === "string" ? `the topic ${topic}` : `what goes to the topics of ${topic.name}`;

@@ -15,6 +15,7 @@ export interface Decider<Command, Event, State> {
    * sender receives the error's `message` and `code`.
    */
   readonly decide: (command: Command, state: State) => readonly Event[];
+  /** Returns the state after an event. */
   readonly evolve: (state: State, event: Event) => State;
 }
 

@@ -9,6 +9,7 @@ import { sessionValueGetter } from "./tables/table-rows.ts";
 import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
 
 export interface SessionWindows {
+  /** The longest time from one record of a session to the next. */
   readonly gapMs: number;
   /** How long after the gap a session still accepts late records. */
   readonly graceMs: number;

@@ -15,7 +15,9 @@ export const unlimitedWindowEndMs: number = Number.MAX_SAFE_INTEGER;
 export interface TimeWindows {
   /** The start of the first window; 0 by default. */
   readonly startMs?: number;
+  /** The length of a window, which includes its start and excludes its end. */
   readonly sizeMs: number;
+  /** The time from the start of one window to that of the next. */
   readonly advanceMs: number;
   /** How long after its end a window accepts late records. */
   readonly graceMs: number;

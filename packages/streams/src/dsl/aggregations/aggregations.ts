@@ -44,6 +44,7 @@ export class Aggregations<Key, Value, RowKey> {
     this.#by = by;
   }
 
+  /** Counts the records of each key. The type of the counts is `int64` by default. */
   count(options: Materialized<Key, number> = {}): Table<RowKey, number> {
     return this.#total("KSTREAM-AGGREGATE-", countAggregator, options, int64);
   }
@@ -53,6 +54,7 @@ export class Aggregations<Key, Value, RowKey> {
     return this.#total("KSTREAM-REDUCE-", reduceAggregator(combine), options, this.#group.step.value);
   }
 
+  /** Computes a total for each key. It starts as `initial()`, and `add` returns the next one. */
   aggregate<Total>(
     initial: () => Total,
     add: (total: Total, value: Value, key: Key) => Total,

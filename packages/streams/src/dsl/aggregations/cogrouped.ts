@@ -57,6 +57,7 @@ export class Cogrouped<Key, Total> {
     return new Cogrouped(this.#topology, [...this.#parts, part], this.#sources);
   }
 
+  /** Computes one total for each key from all streams. It starts as `initial()`. */
   aggregate(initial: () => Total, options: Materialized<Key, Total> = {}): Table<Key, Total> {
     return this.#total(createKeyedAggregationStep<Key, unknown, Total>, initial, options);
   }
@@ -152,6 +153,7 @@ export class Cogrouped<Key, Total> {
 }
 
 export interface CogroupedWindows<Key, Total> {
+  /** Computes one total for each key and window from all streams. It starts as `initial()`. */
   aggregate(initial: () => Total, options?: Materialized<Key, Total>): Table<Windowed<Key>, Total>;
 }
 

@@ -21,6 +21,7 @@ export class SessionAggregations<Key, Value> {
     this.#by = by;
   }
 
+  /** Counts the records of each key and session. */
   count(options: Materialized<Key, number> = {}): Table<Windowed<Key>, number> {
     const merge = (count: number | null, next: number): number => (count ?? 0) + next;
     return this.#total("KSTREAM-AGGREGATE-", { ...countAggregator, merge }, options, int64);
