@@ -7,7 +7,7 @@ import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
-import { compareWithLimits, formatMarkdownReport, type Rounds } from "./report.ts";
+import { compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "./report.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -36,12 +36,12 @@ export function bundleSamsa(): void {
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
 }
 
-/** The exit code is 1 if a limit is missed. */
-export function printComparison(name: string, rounds: Rounds, rows: Parameters<typeof compareWithLimits>[2]): void {
+/** Returns the figures without their limits, as Markdown. The exit code is 1 if a limit is missed. */
+export function printComparison(name: string, rounds: Rounds, rows: Parameters<typeof compareWithLimits>[2]): string {
   const results = compareWithLimits(rounds, {}, rows);
-  console.log(`\n${formatMarkdownReport(results)}\n`);
-  console.log(
-    `${name} run, ${rounds.length} rounds, ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`,
-  );
+  const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
+  const caption = `${name} run, ${rounds.length} rounds, ${machine}`;
+  console.log(`\n${formatMarkdownReport(results)}\n\n${caption}`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
+  return `${formatFigures(results)}\n\n${caption}\n`;
 }

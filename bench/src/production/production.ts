@@ -2,7 +2,9 @@
  * `npm run bench -- production`: compressed JSON from several producers to 100 partitions, on one node and on three.
  * Both kinds of brokers keep running, so that they stay warm, and take turns at each workload.
  */
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { bundleSamsa, printComparison } from "../beside-kafka.ts";
@@ -64,7 +66,8 @@ export async function runProductionBench(words: readonly string[]): Promise<void
       }
     }
   }
-  printComparison("production", rounds, Object.fromEntries(chosen.flatMap(rowsOf)));
+  const figures = printComparison("production", rounds, Object.fromEntries(chosen.flatMap(rowsOf)));
+  if (words.length === 0) writeFileSync(join(import.meta.dirname, "../../results/production.md"), figures);
 }
 
 function loadOf({ codec, batch }: Workload): Load {
