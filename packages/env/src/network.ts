@@ -59,12 +59,17 @@ export interface Connection {
 interface TlsSettings {
   /** The trusted authorities, instead of the system's. */
   readonly ca?: string | Buffer | readonly (string | Buffer)[] | undefined;
+  /** The own certificate chain, as PEM. */
   readonly cert?: string | Buffer | undefined;
+  /** The private key of `cert`, as PEM. */
   readonly key?: string | Buffer | undefined;
+  /** Decrypts `key`. */
   readonly passphrase?: string | undefined;
   /** With OpenSSL's names. */
   readonly ciphers?: string | undefined;
+  /** The oldest accepted TLS version. */
   readonly minVersion?: TlsVersion | undefined;
+  /** The newest accepted TLS version. */
   readonly maxVersion?: TlsVersion | undefined;
 }
 

@@ -10,7 +10,9 @@ export interface FaultRule {
   readonly disconnect?: "before" | "after";
   /** The request waits until the fault is cleared, and is then executed. */
   readonly hang?: true;
+  /** Limits the fault to requests of this API, such as `Produce`. */
   readonly api?: ApiName;
+  /** Limits the fault to clients with this id. */
   readonly clientId?: string;
   /** Limits `error` to this topic of a request. */
   readonly topic?: string;

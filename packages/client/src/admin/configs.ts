@@ -70,11 +70,13 @@ export interface DescribeConfigsOptions extends CallOptions {
 }
 
 export interface ConfigChange extends ConfigResource {
+  /** New values by setting name. */
   readonly set?: Readonly<Record<string, string>>;
   /** Settings to reset to their inherited or default values. */
   readonly remove?: readonly string[];
-  /** Adds values to list settings; `subtract` removes values. */
+  /** Adds values to list settings. */
   readonly append?: Readonly<Record<string, string>>;
+  /** Removes values from list settings. */
   readonly subtract?: Readonly<Record<string, string>>;
 }
 

@@ -5,6 +5,7 @@ import type { OnMissing } from "./requests/requests.ts";
 import type { HangingTransaction, TransactionsAdmin } from "./transactions.ts";
 
 export interface HangingTransactionSearchOptions extends CallOptions {
+  /** Receives the error of a broker that does not respond, with which the call would otherwise reject. */
   readonly onMissing?: OnMissing;
 }
 

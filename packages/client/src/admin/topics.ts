@@ -28,6 +28,7 @@ export interface TopicToCreate {
   readonly replicationFactor?: number;
   /** The brokers of each partition's replicas, the preferred leader first. It replaces both numbers above. */
   readonly assignments?: readonly (readonly number[])[];
+  /** Topic settings, such as `retention.ms`. */
   readonly configs?: Readonly<Record<string, string>>;
 }
 

@@ -44,6 +44,7 @@ export interface ListTransactionsOptions extends CallOptions {
   readonly durationMs?: number;
   /** An RE2 pattern that the whole transactional id has to match. Needs Kafka 4.1. */
   readonly transactionalIdPattern?: string;
+  /** Receives the error of a broker that does not respond; the call then returns a partial result. */
   readonly onMissing?: OnMissing;
 }
 

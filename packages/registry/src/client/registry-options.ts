@@ -24,6 +24,7 @@ export interface RegistryOptions {
   readonly url: string | readonly string[];
   /** For HTTP Basic authentication. */
   readonly username?: string;
+  /** The password of `username`. */
   readonly password?: string;
   /** For HTTP Bearer authentication. A function is called for each request. */
   readonly token?: string | (() => string | Promise<string>);

@@ -82,10 +82,12 @@ export function isSqlFunction(value: unknown): value is SqlFunction {
 }
 
 export interface FunctionOptions {
+  /** The text that `DESCRIBE FUNCTION` shows. */
   readonly description?: string;
 }
 
 export interface ScalarFunctionOptions extends FunctionOptions {
+  /** Calls the function also with NULL arguments. By default the result is then NULL. */
   readonly takesNull?: boolean;
 }
 

@@ -28,6 +28,7 @@ interface SessionStoreOptions<Key, Value> {
 }
 
 interface WindowStoreOptions<Key, Value> extends SessionStoreOptions<Key, Value> {
+  /** The size of all windows. */
   readonly sizeMs: number;
 }
 

@@ -22,11 +22,13 @@ export type Partitioner<Key, Value> = (value: Value, key: Key, partitionCount: n
 
 /** How records are written to a topic. */
 export interface Produced<Key, Value> extends Typed<Key, Value> {
+  /** Chooses the partition of each record. */
   readonly partitioner?: Partitioner<Key, Value>;
 }
 
 /** `store` names the store for the rows of a table. */
 export interface Materialized<Key, Value> extends Typed<Key, Value>, StoreSettings {
+  /** The name of the state store. */
   readonly store?: string;
 }
 

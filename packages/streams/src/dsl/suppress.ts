@@ -19,11 +19,13 @@ interface Room extends Named, Pick<Materialized<unknown, unknown>, "changelog"> 
 
 /** Emits one final result for each window, when the window closes. The application stops if the buffer is full. */
 export interface UntilWindowCloses extends Room {
+  /** Emits only the final result of each window. */
   readonly untilWindowCloses: true;
 }
 
 /** Emits the latest value of a row when `forMs` of stream time have passed since its first buffered update. */
 export interface UntilTime extends Room {
+  /** How long the updates of a key are buffered, in stream time. */
   readonly forMs: number;
   /**
    * What happens when the buffer is full: `emit` (the default) emits the oldest updates early, `stop` stops the

@@ -10,9 +10,11 @@ import type { ValueAndTimestamp } from "./key-value-store.ts";
 export type StoreRow = readonly [key: Buffer, row: ValueAndTimestamp<Buffer>];
 
 export interface KeyRange {
+  /** The first key (inclusive). */
   readonly from?: Buffer;
   /** The last key (inclusive). */
   readonly to?: Buffer;
+  /** Returns the keys in descending order. */
   readonly isReversed?: boolean;
 }
 

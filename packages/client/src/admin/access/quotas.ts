@@ -48,7 +48,9 @@ export interface Quota {
 
 export interface QuotaChange {
   readonly entity: QuotaEntity;
+  /** New values by quota name, such as `producer_byte_rate`. */
   readonly set?: Readonly<Record<string, number>>;
+  /** The names of the quotas to remove. */
   readonly remove?: readonly string[];
 }
 

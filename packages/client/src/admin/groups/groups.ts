@@ -44,6 +44,7 @@ export interface ListGroupsOptions extends CallOptions {
   readonly states?: readonly string[];
   /** Lists only groups of these types. Upper and lower case are the same. */
   readonly types?: readonly string[];
+  /** Receives the error of a broker that does not respond; the call then returns a partial result. */
   readonly onMissing?: OnMissing;
 }
 
