@@ -38,7 +38,8 @@ test("the log view shows which records are local and which are in remote storage
   const partitions = [{ topic: "kept", partition: 0 }];
   const offset = async (at: "earliest-local" | "latest-tiered"): Promise<number> =>
     (await records.offsets(partitions, at))[0]?.offset ?? -1;
-  while ((await offset("earliest-local")) < 2500);
+  // A segment has about 1,000 records. In the end four are copied, and three of them are deleted locally.
+  while ((await offset("earliest-local")) < 2500 || (await offset("latest-tiered")) < 3500);
   const [localStart, copied] = [await offset("earliest-local"), (await offset("latest-tiered")) + 1];
 
   const page = await openPage("/topics/kept?log=open");

@@ -170,6 +170,8 @@ test("a table that its target refuses waits alone, also through a kill, and then
   await inMysql("INSERT INTO crm.quick VALUES ('php', 'a\\0b')");
   await untilStatus("shop-postgresql", /(?=.*public.refunds waits).*view report/);
   await untilStatus("crm-postgresql", /crm.quick waits.*null.character.replacement/);
+  // A kill between the deletion and the creation of an index is reported as a lost target.
+  await eventually(async () => assert.match(await request("GET", `${sinks.searchUrl}/users/_mapping`), /"c6 text"/));
   await node.broker.kill();
   await node.startBroker();
   await inPostgres("shop", "DELETE FROM refunds WHERE id = 7; INSERT INTO orders VALUES (3)");

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Kafka } from "@samsa/client";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { freePorts } from "../targets.ts";
 import { type Drill, drill, startCluster } from "./drill.ts";
@@ -87,7 +88,9 @@ drill(
       ...stated("samsa connect add back mirror source.cluster.bootstrap.servers=new:9092 topics=orders"),
       ...url,
     ]);
-    await eventuallyEquals(async () => /billing/.test(await old.samsa(["groups"])), true);
+    // The group's first offset can be 0, if the mirror has not copied its record yet.
+    await using kafka = new Kafka({ brokers: old.brokers });
+    await eventuallyEquals(async () => ((await kafka.admin().groups.offsets("billing"))[0]?.offset ?? 0) > 0, true);
     await drill.samsa([...stated("samsa connect remove back"), ...url]);
     assert.match(await old.samsa([...consume, "--until-end"]), /^before\nafter\n(?!before|after)/);
     assert.match(await old.samsa([...consume, "--group", "billing", "--max-messages", "1"]), /^after/);
