@@ -1,6 +1,6 @@
 /**
  * `examples/shop` in a project that has installed the package: PostgreSQL's orders arrive with defaults alone in SQL's
- * totals, Redis, DuckDB and a browser. Only the ports and the data directory differ from a user's run.
+ * totals, Redis, DuckDB and a browser. Only the ports and the directories differ from a user's run.
  */
 import assert from "node:assert/strict";
 import { cpSync, writeFileSync } from "node:fs";
@@ -31,6 +31,7 @@ async function nodeOptions(data: string, names: readonly string[]): Promise<stri
   const [port, controllerPort, ...ports] = await freePorts(3 + names.length);
   return [
     `log.dirs=${join(project, data, "data")}`,
+    `samsa.tables.location=${join(project, data, "tables")}`,
     `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
     `controller.quorum.bootstrap.servers=127.0.0.1:${controllerPort}`,
     ...["console", ...names].map((name, index) => `samsa.${name}.port=${ports[index]}`),
@@ -115,7 +116,8 @@ test("a node warns if it starts without the registry, Connect or SQL server alth
     try {
       await node.printed(new RegExp(` WARN .*--${missing}\\b`), timeoutMs);
       await node.printed(/Samsa is ready/, timeoutMs);
-      assert.equal(node.output().match(/ WARN /g)?.length, 1, node.output());
+      // The table waits only if it has not committed the last order yet.
+      assert.equal(node.output().match(/ WARN (?!.*waits for its schema registry)/g)?.length, 1, node.output());
     } finally {
       await node.end("SIGTERM");
     }
