@@ -8,6 +8,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { uuidToBytes } from "@samsa/protocol";
+import { eventuallyEquals } from "../connect/conditions.ts";
 import { deleteTopics } from "../requests/admin.ts";
 import { openRawConnection } from "../requests/raw-connection.ts";
 import { findCoordinator } from "../requests/raw-coordinators.ts";
@@ -51,8 +52,20 @@ before(async () => {
     walkers.push(walker);
     for (const [index, name] of Object.keys(topics).entries())
       await createInPlace(setup.bootstrap, walker, name, index);
+    await untilTopicsAreAssigned(walker);
   }
 });
+
+/** Apache Kafka's coordinator learns of a topic some time after its creation. */
+async function untilTopicsAreAssigned(walker: RandomWalkGroup): Promise<void> {
+  const member = { name: "m0", instanceId: null, topics: [], epoch: 0, owned: {} };
+  const subscription = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: Object.keys(topics) };
+  let groups = 0;
+  await eventuallyEquals(async () => {
+    walker.begin(`probe-${groups++}`);
+    return Object.keys((await walker.beat(member, subscription, {})).owned ?? {}).sort();
+  }, Object.keys(topics));
+}
 
 after(async () => {
   for (const walker of walkers) walker.close();

@@ -14,7 +14,9 @@ const sessionTimeoutMs = Number(session);
 const consumer = kafka.consumer({ group, topics: topic, from: "earliest", sessionTimeoutMs, commitIntervalMs: 50 });
 process.once("SIGTERM", () => void consumer.close());
 for await (const records of consumer.batches()) {
-  for (const { partition, offset } of records) console.log(`took ${partition} ${offset}`);
+  // A kill loses the output that waits for a full pipe, so it must be written before the commit.
+  const lines = records.map(({ partition, offset }) => `took ${partition} ${offset}\n`);
+  await new Promise((resolve) => process.stdout.write(lines.join(""), resolve));
   const last = records.at(-1);
   if (last === undefined) continue;
   try {

@@ -4,6 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { eventuallyEquals } from "../connect/conditions.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import {
@@ -33,6 +35,9 @@ for (const partitions of [1, 300]) {
   test(`franz-go consumes ${partitions} partitions with fetch sessions (${brokerUnderTest})`, async () => {
     const topic = `followed-${partitions}`;
     await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
+    // A large topic appears some time after the response, and franz-go retries an unknown topic only four times.
+    await using kafka = new Kafka({ brokers: setup.bootstrap });
+    await eventuallyEquals(async () => (await kafka.admin().topics.list()).some(({ name }) => name === topic), true);
     const steps = 500;
     const { stdout } = await run(paths.franz, ["follow", setup.bootstrap, topic, String(partitions), String(steps)]);
     assert.equal(Number(stdout.toString()), (steps * 9) / 10 + (steps / 10) * 20);
