@@ -80,3 +80,20 @@ test("a fenced consumer loses its partitions, and rejoins its group when the app
     break;
   }
 });
+
+test("a static leader that returns rebalances only if one of its topics was created meanwhile", async () => {
+  await using kafka = new Kafka({ brokers: node.bootstrapServers });
+  const join = async (): Promise<{ partitions: number; generation: number | undefined }> => {
+    const assigned = Promise.withResolvers<number>();
+    await using consumer = kafka.consumer({
+      ...{ group: "static", instanceId: "a", topics: ["orders", "later"] },
+      onAssigned: (partitions) => assigned.resolve(partitions.length),
+    });
+    consumer.run(() => {}).catch(assigned.reject);
+    return { partitions: await assigned.promise, generation: consumer.group?.generation };
+  };
+  assert.deepEqual(await join(), { partitions: 1, generation: 1 });
+  assert.deepEqual(await join(), { partitions: 1, generation: 1 });
+  await kafka.admin().topics.create([{ name: "later", partitions: 2 }]);
+  assert.deepEqual(await join(), { partitions: 3, generation: 2 });
+});

@@ -39,6 +39,7 @@ import {
   encodeAssignment,
   encodeSubscription,
 } from "./consumer-protocol.ts";
+import { hasAssignedAll } from "./stored-assignment.ts";
 
 const joinApi = { request: joinGroupRequest, response: joinGroupResponse };
 const syncApi = { request: syncGroupRequest, response: syncGroupResponse };
@@ -193,7 +194,7 @@ export class ClassicMembership implements Membership {
   }
 
   async #join(owner: AssignmentListener): Promise<void> {
-    const { settings, groupId, topics, assignors } = this.#options;
+    const { cluster, settings, groupId, topics, assignors } = this.#options;
     const deadline = this.#deadline(settings.rebalanceTimeoutMs + responseMsMax);
     if (!this.#isCooperative) await this.#revoke(this.#owned);
     this.#joinedChanges = topics.changes;
@@ -244,6 +245,8 @@ export class ClassicMembership implements Membership {
     );
     if (synced.errorCode !== errorCode.NONE)
       throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`, null, "READ");
+    if (joined.skipAssignment && !(await hasAssignedAll(cluster, groupId, assignments, this.#deadline(this.#briefMs))))
+      throw KafkaError.ofCode(errorCode.REBALANCE_IN_PROGRESS, "a partition is not assigned");
     const partitions = decodeAssignment(synced.assignment);
     const { memberId, leader: leaderId, generationId: generation, protocolName } = joined;
     owner.joined?.({ memberId, leaderId, generation, assignor: protocolName ?? "", partitions });
