@@ -97,3 +97,23 @@ test("a static leader that returns rebalances only if one of its topics was crea
   await kafka.admin().topics.create([{ name: "later", partitions: 2 }]);
   assert.deepEqual(await join(), { partitions: 3, generation: 2 });
 });
+
+for (const role of ["leader", "follower"])
+  test(`a static ${role} that returns without one of its topics is not assigned that topic`, async () => {
+    await using kafka = new Kafka({ brokers: node.bootstrapServers });
+    await kafka.admin().topics.create(["kept", "dropped"].map((name) => ({ name: `${name}-${role}`, partitions: 1 })));
+    const join = async (instanceId: string, topics: string[]) => {
+      const assigned = Promise.withResolvers<string[]>();
+      const consumer = kafka.consumer({
+        ...{ group: role, instanceId, topics },
+        onAssigned: (partitions) => assigned.resolve(partitions.map(({ topic }) => topic)),
+      });
+      consumer.run(() => {}).catch(assigned.reject);
+      return { consumer, topics: await assigned.promise };
+    };
+    if (role === "follower") await join("other", ["orders"]);
+    const first = await join("a", [`kept-${role}`, `dropped-${role}`]);
+    assert.equal(first.topics.length, 2);
+    await first.consumer.close();
+    assert.deepEqual((await join("a", [`kept-${role}`])).topics, [`kept-${role}`]);
+  });

@@ -82,6 +82,7 @@ export class ClassicMembership implements Membership {
    */
   #assignedBy: ReadonlyMap<string, number | undefined> = new Map();
   #isLeader = false;
+  #hasSynced = false;
   /** The value of `topics.changes` at the last join. */
   #joinedChanges = 0;
   /** Aborts the requests to the group when the member leaves. */
@@ -153,8 +154,12 @@ export class ClassicMembership implements Membership {
 
   /** Never rejects. A static member sends no leave request, so the group keeps its partitions for it. */
   async #sendLeave(deadline: Deadline): Promise<void> {
+    if (this.#memberId !== unknownMemberId && this.#options.settings.instanceId === undefined)
+      await this.#removeMember(deadline);
+  }
+
+  async #removeMember(deadline: Deadline): Promise<void> {
     const memberId = this.#memberId;
-    if (memberId === unknownMemberId || this.#options.settings.instanceId !== undefined) return;
     this.#memberId = unknownMemberId;
     this.#generation = noGeneration;
     const { groupId } = this.#options;
@@ -246,11 +251,25 @@ export class ClassicMembership implements Membership {
     if (synced.errorCode !== errorCode.NONE)
       throw KafkaError.ofCode(synced.errorCode, `syncing with group ${groupId}`, null, "READ");
     if (joined.skipAssignment && !(await hasAssignedAll(cluster, groupId, assignments, this.#deadline(this.#briefMs))))
-      throw KafkaError.ofCode(errorCode.REBALANCE_IN_PROGRESS, "a partition is not assigned");
+      throw KafkaError.ofCode(errorCode.REBALANCE_IN_PROGRESS, "the stored assignment is incomplete or unknown");
     const partitions = decodeAssignment(synced.assignment);
+    if (!this.#hasSynced) await this.#refuseFormerTopics(partitions);
     const { memberId, leader: leaderId, generationId: generation, protocolName } = joined;
     owner.joined?.({ memberId, leaderId, generation, assignor: protocolName ?? "", partitions });
     await this.#take(owner, partitions);
+  }
+
+  /**
+   * A static member that returns gets its stored assignment, whatever it subscribes to now. It leaves then, because a
+   * follower's join starts no rebalance. This happens once: another client's leader may assign such topics again.
+   */
+  async #refuseFormerTopics(assigned: readonly TopicPartition[]): Promise<void> {
+    this.#hasSynced = true;
+    const { settings, assignors } = this.#options;
+    if (settings.instanceId === undefined || assignors.some((each) => "custom" in each)) return;
+    if (assigned.every(({ topic }) => this.#subscribed.includes(topic))) return;
+    await this.#removeMember(this.#deadline(leaveMsMax));
+    throw KafkaError.ofCode(errorCode.REBALANCE_IN_PROGRESS, "an assigned topic is not subscribed");
   }
 
   /** If the cluster does not list its topics soon, the last list is used, because the group waits for this member. */
