@@ -59,7 +59,7 @@ export interface Connection {
 interface TlsSettings {
   /** The trusted authorities, instead of the system's. */
   readonly ca?: string | Buffer | readonly (string | Buffer)[] | undefined;
-  /** The own certificate chain, as PEM. */
+  /** This side's certificate chain, as PEM. */
   readonly cert?: string | Buffer | undefined;
   /** The private key of `cert`, as PEM. */
   readonly key?: string | Buffer | undefined;

@@ -10,7 +10,7 @@ import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { WebSocket } from "ws";
 import { serverAddressKeys } from "./definition/define-server.ts";
-import { findFreePort } from "./process/free-ports.ts";
+import { freePort } from "@samsa/env/free-ports";
 import { serverDefinitions } from "./server-table.ts";
 
 const all = Object.fromEntries(serverDefinitions.map(({ name }) => [name, true]));
@@ -77,10 +77,10 @@ async function checkWebSocket(address: string): Promise<void> {
 
 /** One node for all checks, because each server's process takes seconds to load its sources. */
 test("each server beside a node checks login, origin and request size, serves /healthz, and stops with its node", async (t) => {
-  const inside = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
-  const users = await findFreePort("127.0.0.1", inside + 1);
+  const inside = await freePort();
+  const users = await freePort();
   // Nothing listens at the advertised port, as inside a container whose port is mapped to another.
-  const mapped = await findFreePort("127.0.0.1", users + 1);
+  const mapped = await freePort();
   t.mock.timers.enable();
   await using node = await startNode({
     ...all,

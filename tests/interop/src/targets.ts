@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "./free-ports.ts";
+import { freePorts } from "@samsa/env/free-ports";
 import { kafkaDirectory, kafkaVersion, paths } from "./install.ts";
 import { type Daemon, type RunResult, run, startDaemon } from "./processes.ts";
 

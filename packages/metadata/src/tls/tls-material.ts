@@ -14,7 +14,7 @@ import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 export type TlsSettingLookup = (key: string) => string | undefined;
 
 export interface TlsKeysAndCertificates {
-  /** The own certificate chain and its private key, as PEM. */
+  /** This side's certificate chain and its private key, as PEM. */
   readonly own: { readonly key: string; readonly cert: string } | undefined;
   /** The trusted CA certificates; undefined for the platform's own. */
   readonly ca: readonly string[] | undefined;

@@ -13,11 +13,11 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { clientOptionsFromFile } from "@samsa/commands/connection";
-import { isPortFree } from "@samsa/servers/free-ports";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { writeSecurityFiles } from "../security/secure-files.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
 import { formatProperties } from "../settings/write-properties.ts";
-import { controllerPort, resolveLocalCluster } from "./cluster-file.ts";
+import { resolveLocalCluster } from "./cluster-file.ts";
 import { readSharedNodeSettings } from "./common-settings.ts";
 import { localClusterNodeSettings } from "./node-settings.ts";
 
@@ -77,16 +77,6 @@ test("a configuration file sets listeners and security for all local nodes, each
   assert(!settings.has("controller.quorum.voters"));
 });
 
-async function firstOfFreePorts(count: number): Promise<number> {
-  for (let port = 20_000 + (process.pid % 10_000); ; port += count) {
-    const ports = Array.from({ length: count }, (_, index) => port + index);
-    const free = await Promise.all(
-      ports.flatMap((each) => [each, controllerPort(each, 1)]).map((each) => isPortFree("127.0.0.1", each)),
-    );
-    if (free.every((each) => each)) return port;
-  }
-}
-
 interface Started {
   readonly process: ChildProcessWithoutNullStreams;
   readonly lines: Interface;
@@ -110,7 +100,7 @@ async function waitForLine({ lines, process: child }: Started, text: string): Pr
 
 test("start --brokers 3 runs three nodes, restarts a killed node, stops all nodes, and resumes with their data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-brokers-"));
-  const port = await firstOfFreePorts(3);
+  const port = await firstPortOfCluster();
   const brokers = [0, 1, 2].map((index) => `127.0.0.1:${port + index}`);
   const first = start(directory, "--brokers", "3", "--port", String(port));
   context.after(() => {
@@ -158,7 +148,7 @@ async function copiesEachPartition(kafka: Kafka): Promise<void> {
 
 test("the configuration from samsa security init starts a secured cluster with remote storage in a directory", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-secured-"));
-  const port = await firstOfFreePorts(2);
+  const port = await firstPortOfCluster();
   await writeSecurityFiles({ directory: join(directory, "secure"), hosts: [], port });
   const settings = ["samsa.console.port=-1", "remote.log.manager.task.interval.ms=200"];
   const overrides = settings.flatMap((setting) => ["--override", setting]);
@@ -191,7 +181,7 @@ test("the configuration from samsa security init starts a secured cluster with r
 
 test("after start --join adds a second node, new topics get two replicas, and so do old ones after the suggested reassignment", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
-  const port = await firstOfFreePorts(4);
+  const port = await firstPortOfCluster();
   const [first, second] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 2}`];
   const single = start(directory, "--port", String(port));
   context.after(() => {
@@ -235,7 +225,7 @@ test("after start --join adds a second node, new topics get two replicas, and so
 
 test("a node that joins with start --join inherits the Iceberg tables location, and warns of default.replication.factor=1", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
-  const port = await firstOfFreePorts(3);
+  const port = await firstPortOfCluster();
   const single = start(
     directory,
     "--port",

@@ -11,7 +11,7 @@ import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { startNode } from "samsa";
 import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
-import { findFreePort } from "../process/free-ports.ts";
+import { freePort } from "@samsa/env/free-ports";
 import { LogLevels } from "../process/log-levels.ts";
 import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
@@ -52,8 +52,8 @@ test("every Connect worker serves every request with the user's permissions, and
     { ...permission, principal: "User:ben", operation: "DESCRIBE" },
   ]);
   const world = createRealWorld({ logger: silentLogger });
-  const serve = async (from: number) => {
-    const port = await findFreePort("127.0.0.1", from);
+  const serve = async () => {
+    const port = await freePort();
     const opened = await openTestWorker(node.clientOptions, {
       connectors: { counter },
       port,
@@ -74,8 +74,8 @@ test("every Connect worker serves every request with the user's permissions, and
     };
     return { address, opened, id: `127.0.0.1:${port}`, [Symbol.asyncDispose]: close };
   };
-  const first = await serve(18_083);
-  await using second = await serve(18_183);
+  const first = await serve();
+  await using second = await serve();
   const request = async (at: { readonly address: string }, user: "anna" | "ben", call: string, body?: object) => {
     const [method = "", path = ""] = call.split(" ");
     const headers = { authorization: `Basic ${btoa(`${user}:${users[user]}`)}` };

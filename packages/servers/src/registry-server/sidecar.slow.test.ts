@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { loginSettingsForUsers } from "samsa/initial-users";
-import { findFreePort } from "../process/free-ports.ts";
+import { freePort } from "@samsa/env/free-ports";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 
@@ -41,8 +41,8 @@ test("a node runs a schema registry and a Connect worker, which its SQL server a
   const directory = mkdtempSync(join(tmpdir(), "samsa-registry-"));
   context.after(() => rmSync(directory, { recursive: true }));
   // Chosen in advance, because the SQL server needs the port before the registry listens.
-  const port = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
-  const connectPort = await findFreePort("127.0.0.1", port + 1);
+  const port = await freePort();
+  const connectPort = await freePort();
   const overrides = [
     ...loginSettingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
     ["samsa.console.port", "0"],

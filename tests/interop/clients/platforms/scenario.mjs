@@ -4,14 +4,14 @@
  *
  *   RUNTIME scenario.mjs STEP…
  *
- * SAMSA_EXECUTABLE replaces the installed command. WITHOUT_LMDB leaves out state on disk.
+ * SAMSA_EXECUTABLE replaces the installed command. WITHOUT_LMDB leaves out state on disk. CLUSTER_PORT is the first
+ * port of the cluster.
  */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import fs from "node:fs";
-import { createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import zlib from "node:zlib";
@@ -331,12 +331,9 @@ const steps = {
     await spawnSamsa(["dump-log", "--verify", join("data", "orders-0")], cwd).result();
   },
   async cluster() {
-    const probe = createServer().listen(0, "127.0.0.1");
-    await once(probe, "listening");
-    const { port } = probe.address();
-    await once(probe.close(), "close");
+    const port = process.env.CLUSTER_PORT ?? "19092";
     const settings = overrides({ "samsa.console.port": -1, "samsa.tables.port": -1 });
-    const nodes = spawnSamsa(["start", "--brokers", "3", "--port", `${port}`, ...settings]);
+    const nodes = spawnSamsa(["start", "--brokers", "3", "--port", port, ...settings]);
     await nodes.printed(/(Samsa is ready.*){3}/s);
     const kafka = connect({ brokers: `127.0.0.1:${port}` });
     assert.equal((await kafka.producer().send("orders", { value: "a" })).offset, 0);

@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import {
   brokerUnderTest,
-  freePorts,
   type NodeSetup,
   type RunningBroker,
   removeSetup,
@@ -45,8 +45,7 @@ const output = async (call: string) => (await run(...commandOf(call))).stdout.to
 const refusal = async (call: string) => (await run(...commandOf(call), { exitCodes: [1] })).stderr;
 
 async function joinNodes(name: string, options: readonly string[], readyLine: RegExp): Promise<Daemon> {
-  // The nodes take the free ports after the first.
-  const [port] = await freePorts(4);
+  const port = await firstPortOfCluster();
   const overrides = [`log.dirs=${join(setup.directory, name)}`, "samsa.console.port=-1"];
   const args = ["start", "--join", setup.bootstrap, "--port", `${port}`, ...options];
   const daemon = startDaemon(...samsaCommand([...args, ...overrides.flatMap((each) => ["--override", each])]));

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cpSync, globSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { run } from "../processes.ts";
 import { installMsMax } from "./packed-package.ts";
 
@@ -32,6 +33,7 @@ export async function runScenario(
   runtime: readonly string[],
   steps: readonly string[],
 ): Promise<void> {
-  const output = await runWithFiles(project, [...runtime, "scenario.mjs", ...steps]);
+  const port = `CLUSTER_PORT=${await firstPortOfCluster()}`;
+  const output = await runWithFiles(project, [port, ...runtime, "scenario.mjs", ...steps]);
   assert.deepEqual(output.match(/(?<=^passed )\w+/gm), steps, output);
 }

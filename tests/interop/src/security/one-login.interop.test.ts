@@ -7,12 +7,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { type RunOptions, run, startDaemon } from "../processes.ts";
 
 const main = join(import.meta.dirname, "../../../../packages/samsa/src/main.ts");
 const servers = ["registry", "connect", "sql", "tables", "web", "console"];
 const freePorts = servers.flatMap((name) => ["--override", `samsa.${name}.port=0`]);
-const port = Number(process.env.SAMSA_FIRST_PORT ?? 21_000 + (process.pid % 400) * 20);
+const port = await firstPortOfCluster();
 const schema = '{"type":"record","name":"Order","fields":[{"name":"city","type":"string"}]}';
 
 function project(context: TestContext, ...connection: readonly string[]) {

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { after, before, test } from "node:test";
+import { freePort } from "@samsa/env/free-ports";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
 
@@ -46,12 +47,6 @@ async function openService(respond: (request: Received) => number, retryAfter = 
       await once(server, "close");
     },
   };
-}
-
-/** A port that nobody uses. */
-async function freePort(): Promise<number> {
-  await using service = await openService(() => 200);
-  return Number(service.host.split(":")[1]);
 }
 
 test("the HTTP sink sends each record with an idempotency key, and retries outages but not rejections", async () => {
