@@ -7,10 +7,10 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
+import { freePort } from "@samsa/env/free-ports";
 import { type RunningNode, startNode } from "samsa";
 import { WebSocket } from "ws";
 import { serverAddressKeys } from "./definition/define-server.ts";
-import { freePort } from "@samsa/env/free-ports";
 import { serverDefinitions } from "./server-table.ts";
 
 const all = Object.fromEntries(serverDefinitions.map(({ name }) => [name, true]));

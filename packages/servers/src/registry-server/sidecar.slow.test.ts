@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { loginSettingsForUsers } from "samsa/initial-users";
 import { freePort } from "@samsa/env/free-ports";
+import { loginSettingsForUsers } from "samsa/initial-users";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 

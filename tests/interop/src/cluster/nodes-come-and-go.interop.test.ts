@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import {
   brokerUnderTest,

@@ -1,7 +1,7 @@
 /** Scenarios of producers and transactions. */
 import { connect as connectSocket } from "node:net";
-import type { AuthenticationProviderArgs, LogEntry } from "kafkajs";
 import { freePorts } from "@samsa/env/free-ports";
+import type { AuthenticationProviderArgs, LogEntry } from "kafkajs";
 import { type Scenario, until } from "./scenario.ts";
 
 const byPartition = <Item extends { partition: number }>(items: Item[]) =>
