@@ -12,18 +12,18 @@ const blocks = { firstPort: 20_000, ports: 50, count: 240 };
 const clusterOffsets = [0, 1000, 2000];
 const unused: number[] = [];
 
-export async function freePort(): Promise<number> {
-  return (await freePorts(1))[0]!;
-}
-
 /** Never returns a port twice. */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports: number[] = [];
-  while (ports.length < count) {
+export async function freePort(): Promise<number> {
+  for (;;) {
     const port = unused.shift();
     if (port === undefined) unused.push(...(await takeBlocks([0])));
-    else if (await isFree(port)) ports.push(port);
+    else if (await isFree(port)) return port;
   }
+}
+
+export async function freePorts(count: number): Promise<number[]> {
+  const ports: number[] = [];
+  while (ports.length < count) ports.push(await freePort());
   return ports;
 }
 
@@ -31,7 +31,7 @@ export async function freePorts(count: number): Promise<number[]> {
 export async function firstPortOfCluster(): Promise<number> {
   for (;;) {
     const ports = await takeBlocks(clusterOffsets);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return ports[0]!;
+    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return Math.min(...ports);
   }
 }
 
