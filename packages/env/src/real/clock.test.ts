@@ -4,8 +4,8 @@ import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { realClock } from "./clock.ts";
 
-function fired(delayMs: number): Promise<void> {
-  return new Promise((resolve) => realClock.setTimer(delayMs, resolve));
+function fired(delayMs: number, callback?: () => void): Promise<void> {
+  return new Promise((resolve) => realClock.setTimer(delayMs, () => resolve(callback?.())));
 }
 
 test("a timer of the real clock never fires before its delay has passed", async () => {
@@ -18,11 +18,27 @@ test("a timer of the real clock never fires before its delay has passed", async 
 
 test("real timers never fire synchronously, and timers with equal delays fire in the order they were set", async () => {
   const order: number[] = [];
-  for (let index = 0; index < 5; index++) realClock.setTimer(1, () => order.push(index));
+  const timers = [0, 1, 2, 3, 4].map((index) => fired(1, () => order.push(index)));
   assert.deepEqual(order, []);
-  await fired(4);
+  await Promise.all(timers);
   assert.deepEqual(order, [0, 1, 2, 3, 4]);
 });
+
+for (const isCancelled of [false, true]) {
+  test(`a timer that wakes early ${isCancelled ? "and is cancelled does not block" : "fires before"} a later one with the same delay`, async (t) => {
+    let nowMs = 0;
+    t.mock.method(performance, "now", () => nowMs);
+    const order: string[] = [];
+    const first = realClock.setTimer(1, () => order.push("first"));
+    // Node runs this between the two, so only the first wakes early.
+    setTimeout(() => {
+      nowMs = 1;
+      if (isCancelled) first.cancel();
+    }, 1);
+    await fired(1, () => order.push("second"));
+    assert.deepEqual(order, isCancelled ? ["second"] : ["first", "second"]);
+  });
+}
 
 test("a cancelled timer does not fire, and a delay over 24 days does not overflow", async () => {
   let calls = 0;

@@ -58,7 +58,11 @@ function runDeferred(): void {
   }
 }
 
+/** The timers that woke and wait again, by delay and in order. Later ones with the same delay must not pass them. */
+const postponed = new Map<number, Set<RealTimer>>();
+
 class RealTimer implements Timer {
+  readonly #delayMs: number;
   readonly #dueMs: number;
   readonly #callback: () => void;
   readonly #background: boolean;
@@ -66,6 +70,7 @@ class RealTimer implements Timer {
 
   constructor(delayMs: number, callback: () => void, background: boolean) {
     assert(!Number.isNaN(delayMs), "the timer delay must be a number");
+    this.#delayMs = delayMs;
     this.#dueMs = performance.now() + delayMs;
     this.#callback = callback;
     this.#background = background;
@@ -79,11 +84,23 @@ class RealTimer implements Timer {
 
   #wake(): void {
     const leftMs = this.#dueMs - performance.now();
-    if (leftMs > 0) this.#sleep(leftMs);
-    else this.#callback();
+    const waiting = postponed.get(this.#delayMs);
+    if (leftMs > 0 || (waiting !== undefined && waiting.values().next().value !== this)) {
+      postponed.set(this.#delayMs, (waiting ?? new Set<RealTimer>()).add(this));
+      this.#sleep(Math.max(1, leftMs));
+      return;
+    }
+    this.#forget();
+    this.#callback();
+  }
+
+  #forget(): void {
+    const waiting = postponed.get(this.#delayMs);
+    if (waiting?.delete(this) && waiting.size === 0) postponed.delete(this.#delayMs);
   }
 
   cancel(): void {
     clearTimeout(this.#timeout);
+    this.#forget();
   }
 }
