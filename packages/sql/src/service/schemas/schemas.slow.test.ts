@@ -262,7 +262,8 @@ test("on a SQL server without a user-defined function, the queries that depend o
   const error = (message: string) => {
     const name = /^CSAS_([A-Z]+)_.*cannot execute.*HIDE/.exec(message)?.[1];
     if (name !== undefined) failed.add(name);
-    if (name === "DOWNSTREAM") resolve();
+    // The queries fail in any order.
+    if (failed.size === 3) resolve();
   };
   await using second = await openSql({ ...options, logger: { ...silentLogger, error } });
   await promise;
