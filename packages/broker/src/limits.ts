@@ -101,6 +101,6 @@ export const telemetrySamplesPerClientMax = 10_000;
 /** The number of samples of all clients together. */
 export const telemetrySamplesTotalMax = 200_000;
 /** Unused buffers are kept up to this total. It covers the tail cache, and the requests and fetches of a busy replica. */
-export const bufferPoolIdleBytesMax = 96 * 1024 * 1024;
+export const bufferPoolIdleBytesMax = 128 * 1024 * 1024;
 
 assert(concurrentProducesMax <= connectionRequestsQueuedMax);

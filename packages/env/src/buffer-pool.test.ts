@@ -7,7 +7,7 @@ import { createBufferPool } from "./buffer-pool.ts";
 test("a pooled buffer has exactly the requested length in every size class", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
   fc.assert(
-    fc.property(fc.integer({ min: 0, max: 20 << 20 }), (length) => {
+    fc.property(fc.integer({ min: 0, max: 80 << 20 }), (length) => {
       const shared = pool.take(length);
       assert.equal(shared.bytes.length, length);
       assert.ok(pool.bytesHeld >= length);
@@ -18,7 +18,7 @@ test("a pooled buffer has exactly the requested length in every size class", () 
 });
 
 test("a pooled buffer above the smallest size class wastes at most a quarter of its memory", () => {
-  for (let length = 257; length < 17 << 20; length = Math.ceil(length * 1.01)) {
+  for (let length = 257; length < 65 << 20; length = Math.ceil(length * 1.01)) {
     const pool = createBufferPool({ bytesMax: 0 });
     pool.take(length);
     assert.ok(pool.bytesHeld >= length && pool.bytesHeld <= length * 1.25 + 1, `${length}: ${pool.bytesHeld}`);
@@ -75,16 +75,18 @@ test("the buffer pool evicts the buffers that were unused for longest", () => {
   assert.equal(pool.bytesHeld, 144 * 1024);
 });
 
-test("the buffer pool reuses the memory of a follower's largest default fetch", () => {
-  const pool = createBufferPool({ bytesMax: 32 << 20 });
-  const first = pool.take((10 << 20) + 1000);
-  first.release();
-  assert.equal(pool.take((10 << 20) + 2000).bytes.buffer, first.bytes.buffer);
+test("the buffer pool reuses the memory of a follower's largest default fetch and of a 30 MiB request", () => {
+  const pool = createBufferPool({ bytesMax: 64 << 20 });
+  for (const length of [10 << 20, 30 << 20]) {
+    const first = pool.take(length + 1000);
+    first.release();
+    assert.ok(pool.take(length + 2000).bytes.buffer === first.bytes.buffer);
+  }
 });
 
 test("the buffer pool can overwrite released buffers, so that a use after release becomes visible", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
-  for (const length of [10, 17 << 20]) {
+  for (const length of [10, 65 << 20]) {
     const shared = pool.take(length);
     const late = shared.bytes;
     late.fill(1);

@@ -13,8 +13,8 @@ import assert from "node:assert";
 import type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
 
 const smallestClassBytes = 256;
-/** Holds the response to a follower's fetch, of 10 MiB by default. Allocating these causes full garbage collections. */
-const pooledBytesMax = 16 * 1024 * 1024;
+/** Holds a follower's fetch, or a producer's backlog in one request. Allocating these causes full garbage collections. */
+const pooledBytesMax = 64 * 1024 * 1024;
 const smallestPower = Math.log2(smallestClassBytes);
 const classCount = (Math.log2(pooledBytesMax) - smallestPower) * 4 + 1;
 const poisonByte = 0xdb;
