@@ -80,6 +80,23 @@ test("a small append in a busy directory passes the large appends of other parti
   assert(completed.every((each) => each.logEndOffset === 1));
 });
 
+for (const [bytesMax, isCached] of [
+  [mebibyte, true],
+  [1, false],
+] as const) {
+  test(`after a file read ${isCached ? "up to the end, new batches are" : "that stops early, new batches are not"} cached`, async () => {
+    const { t, log, context } = await openLog();
+    context.pace.busyFor(60_000);
+    const request = { bytesMax, minOneBatch: true, upTo: Number.POSITIVE_INFINITY };
+    for (const value of ["a", "b"]) await t.append(log, value);
+    await t.settle(new Promise((done) => log.read({ ...request, offset: 0 }, done)));
+    await t.append(log, "c");
+    const done = mock.fn();
+    log.read({ ...request, offset: 2 }, done);
+    assert.strictEqual(done.mock.callCount(), isCached ? 1 : 0, "only a cached read is synchronous");
+  });
+}
+
 test("without a budget no active segment is flushed", async () => {
   const { t, log, pass } = await openLog();
   for (const value of [large, large]) await t.append(log, value);

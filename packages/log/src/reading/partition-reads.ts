@@ -27,7 +27,15 @@ export class PartitionLogReader {
       request.includeAborted === true ? (result: ReadResult) => done(this.#withAborted(request, result)) : done;
     const kept = this.#state.tail.read(bounded);
     if (kept !== undefined) finish(kept);
-    else this.#reader.read(bounded, finish);
+    else this.#readFiles(bounded, finish);
+  }
+
+  /** A reader that got all there was has reached the end, although under steady appends none of its reads is empty. */
+  #readFiles(request: ReadRequest, done: (result: ReadResult) => void): void {
+    this.#reader.read(request, (result) => {
+      if (result.sizeInBytes > 0 && result.cutShort === undefined) this.#state.tail.markInUse();
+      done(result);
+    });
   }
 
   /**
