@@ -32,7 +32,7 @@ var (
 	rate       = flag.Int("rate", 0, "records a second; 0 for no limit")
 	valueBytes = flag.Int("valueBytes", 1000, "the size of a value")
 	keys       = flag.Int("keys", 1_000_000, "the number of different keys")
-	modes      = map[string]func(){"measure": measure, "produce": produce, "replay": replay, "connect": connect, "metadata": metadata}
+	modes      = map[string]func(){"measure": measure, "produce": produce, "replay": replay, "connect": connect, "join": join, "metadata": metadata}
 	background = context.Background()
 )
 
@@ -176,6 +176,18 @@ func connect() {
 	})
 }
 
+// Every five seconds, a consumer joins a group, reads for two seconds, commits and leaves.
+func join() {
+	inRounds(5*time.Second, func(client *kgo.Client) error {
+		limited, cancel := context.WithTimeout(background, 2*time.Second)
+		defer cancel()
+		for fetches := (kgo.Fetches{}); limited.Err() == nil; fetches = client.PollFetches(limited) {
+			check(fetches.Err())
+		}
+		return client.CommitUncommittedOffsets(background)
+	}, kgo.ConsumerGroup(*topic), kgo.ConsumeTopics(*topic))
+}
+
 // Ten times a second, a new client requests all metadata.
 func metadata() {
 	inRounds(100*time.Millisecond, func(client *kgo.Client) error {
@@ -184,13 +196,13 @@ func metadata() {
 	})
 }
 
-func inRounds(interval time.Duration, work func(*kgo.Client) error) {
+func inRounds(interval time.Duration, work func(*kgo.Client) error, options ...kgo.Opt) {
 	var served atomic.Int64
 	for start, ticks := time.Now(), time.Tick(interval); isRunning(start); <-ticks {
 		var round sync.WaitGroup
 		for range *clients {
 			round.Go(func() {
-				client := open()
+				client := open(options...)
 				defer client.Close()
 				check(work(client))
 				served.Add(1)

@@ -37,11 +37,15 @@ export function bundleSamsa(): void {
 }
 
 /** Returns the figures without their limits, as Markdown. The exit code is 1 if a limit is missed. */
-export function printComparison(name: string, rounds: Rounds, rows: Parameters<typeof compareWithLimits>[2]): string {
+export function printComparison(
+  name: string,
+  rounds: Rounds,
+  rows: Parameters<typeof compareWithLimits>[2],
+): { markdown: string; caption: string } {
   const results = compareWithLimits(rounds, {}, rows);
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
   const caption = `${name} run, ${rounds.length} rounds, ${machine}`;
   console.log(`\n${formatMarkdownReport(results)}\n\n${caption}`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
-  return `${formatFigures(results)}\n\n${caption}\n`;
+  return { markdown: `${formatFigures(results)}\n\n${caption}\n`, caption };
 }

@@ -66,7 +66,7 @@ export async function runProductionBench(words: readonly string[]): Promise<void
       }
     }
   }
-  const figures = printComparison("production", rounds, Object.fromEntries(chosen.flatMap(rowsOf)));
+  const { markdown: figures } = printComparison("production", rounds, Object.fromEntries(chosen.flatMap(rowsOf)));
   if (words.length === 0) writeFileSync(join(import.meta.dirname, "../../results/production.md"), figures);
 }
 

@@ -51,9 +51,14 @@ async function compaction({ node, seconds }: PhaseContext, rate = 150_000): Prom
   return () => node.runClient("produce", { topic, seconds, valueBytes: 100, rate });
 }
 
-async function connect({ node, seconds }: PhaseContext, clients = 300): Promise<Work> {
+async function connect({ node, seconds }: PhaseContext): Promise<Work> {
   const topic = await node.createTopic(1);
-  return () => node.runClient("connect", { topic, seconds, clients });
+  return () => node.runClient("connect", { topic, seconds, clients: 300 });
+}
+
+async function comeAndGo({ node, seconds }: PhaseContext): Promise<Work[]> {
+  const flags = { topic: await node.createTopic(1), seconds };
+  return [() => node.runClient("connect", { ...flags, clients: 30 }), () => node.runClient("join", flags)];
 }
 
 async function create({ node }: PhaseContext): Promise<Work> {
@@ -78,7 +83,8 @@ async function metrics({ node, seconds }: PhaseContext): Promise<Work> {
 }
 
 async function mixed(context: PhaseContext): Promise<Work> {
-  const [main, ...others] = [await bulk(context, 3), await compaction(context, 15_000), await connect(context, 30)];
+  const main = await bulk(context, 3);
+  const others = [await compaction(context, 15_000), ...(await comeAndGo(context))];
   return async () => (await Promise.all([main(), ...others.map((work) => work())]))[0];
 }
 

@@ -2,16 +2,16 @@
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { cpus, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
-import { bundleSamsa } from "../beside-kafka.ts";
+import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { cpuSecondsOf } from "../cpu.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
-import { compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "../report.ts";
+import type { Rounds } from "../report.ts";
 import { drawLatencyChart, type LatencySeries } from "./chart.ts";
 import { driftFigures, latencyFigures, rowsOfPhase } from "./figures.ts";
 import { type MeasuredSecond, percentileMs } from "./latency.ts";
@@ -132,12 +132,9 @@ async function measureDisk(seconds: number): Promise<number> {
 /** The exit code is 1 if a limit is missed. */
 function report({ phaseNames, kinds, out }: SteadyOptions, runs: Rounds, series: readonly LatencySeries[]): void {
   const rows = phaseNames.flatMap((name) => rowsOfPhase(name, kinds.length > 1 && !phases[name]!.isSamsaOnly));
-  const results = compareWithLimits(runs, {}, Object.fromEntries(rows));
-  const caption = `Runs: ${runs.length}. ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}.`;
-  console.log(`\n${formatMarkdownReport(results)}\n\n${caption}\n`);
-  if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
+  const { markdown, caption } = printComparison("steady", runs, Object.fromEntries(rows));
   if (out === undefined) return;
-  writeFileSync(`${out}.md`, `${formatFigures(results)}\n\n${caption}\n`);
+  writeFileSync(`${out}.md`, markdown);
   writeFileSync(`${out}.svg`, drawLatencyChart(series, caption));
   console.log(`Wrote ${out}.md and ${out}.svg`);
 }
