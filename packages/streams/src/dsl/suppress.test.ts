@@ -1,6 +1,6 @@
 /**
  * These tests show which updates are buffered, and what a restart keeps of them. The emitted updates are compared with
- * Kafka Streams in testing/kafka-streams.slow.test.ts.
+ * Kafka Streams in testing/kafka-streams.test.ts.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,5 +1,5 @@
 /**
- * The internal topics of an application as they are sent to the broker. testing/kafka-streams.slow.test.ts compares them
+ * The internal topics of an application as they are sent to the broker. testing/kafka-streams.test.ts compares them
  * with those of Kafka Streams.
  */
 import assert from "node:assert/strict";

@@ -1,6 +1,6 @@
 /**
  * These tests show what applications see of totals over several streams. The totals themselves are compared with Kafka
- * Streams in testing/kafka-streams.slow.test.ts.
+ * Streams in testing/kafka-streams.test.ts.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,6 +1,6 @@
 /**
  * These tests show what applications see of windows. The totals of windows are compared with Kafka Streams in
- * testing/kafka-streams.slow.test.ts.
+ * testing/kafka-streams.test.ts.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
