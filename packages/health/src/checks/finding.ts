@@ -1,46 +1,58 @@
 /** The result of a check: one cause, how bad it is, and what to do. */
 
-import { type ProblemSeverity, problemCodes } from "../problems/catalogue.ts";
+import type { Release } from "@samsa/env";
+import {
+  isProblemCode,
+  type ProblemCode,
+  type ProblemSeverity,
+  problemCodes,
+  problemKinds,
+} from "../problems/catalogue.ts";
 import type { OwnedProblem } from "../problems/problem-source.ts";
 
-/** Scripts and alerts use the codes, so a code never changes its meaning. */
-const clusterFindingCodes = [
-  "cluster-unreachable",
-  "no-quorum",
-  "node-down",
-  "voter-lagging",
-  "voter-replaced",
-  "partitions-offline",
-  "replicas-out-of-sync",
-  "single-replicas",
-  "no-spare-replica",
-  "min-insync-replicas-1",
-  "log-directory-offline",
-  "disk-low",
-  "disk-full",
-  "disk-slow",
-  "certificate-expiring",
-  "certificate-expired",
-  "settings-differ",
-  "tables-not-shared",
-  "reassignment-stalled",
-  "throttle-forgotten",
-  "transaction-hanging",
-  "server-failed",
-  "remote-storage-lagging",
-  "journal-stalled",
-  "backup-old",
-  "restore-unfinished",
-  "standby-following",
-  "standby-behind",
-  "standby-stopped",
-  "standby-source-written",
-  "check-failed",
-] as const;
+/** The codes, each with the release that introduced it. Scripts and alerts use them, so none changes its meaning. */
+const clusterFindingReleases = {
+  "cluster-unreachable": "0.5",
+  "no-quorum": "0.5",
+  "node-down": "0.5",
+  "voter-lagging": "0.5",
+  "voter-replaced": "0.5",
+  "partitions-offline": "0.5",
+  "replicas-out-of-sync": "0.5",
+  "single-replicas": "0.5",
+  "no-spare-replica": "0.5",
+  "min-insync-replicas-1": "0.5",
+  "log-directory-offline": "0.5",
+  "disk-low": "0.5",
+  "disk-full": "0.5",
+  "disk-slow": "0.7",
+  "certificate-expiring": "0.5",
+  "certificate-expired": "0.5",
+  "settings-differ": "0.5",
+  "tables-not-shared": "0.7",
+  "reassignment-stalled": "0.5",
+  "throttle-forgotten": "0.5",
+  "transaction-hanging": "0.5",
+  "server-failed": "0.5",
+  "remote-storage-lagging": "0.5",
+  "journal-stalled": "0.5",
+  "backup-old": "0.5",
+  "restore-unfinished": "0.5",
+  "standby-following": "0.6",
+  "standby-behind": "0.6",
+  "standby-stopped": "0.6",
+  "standby-source-written": "0.7",
+  "check-failed": "0.5",
+} as const satisfies Readonly<Record<string, Release>>;
 
-export const findingCodes = [...clusterFindingCodes, ...problemCodes] as const;
+export type FindingCode = keyof typeof clusterFindingReleases | ProblemCode;
 
-export type FindingCode = (typeof findingCodes)[number];
+export const findingCodes = [...Object.keys(clusterFindingReleases), ...problemCodes] as readonly FindingCode[];
+
+/** Returns the release that introduced the code. */
+export function releaseOfFinding(code: FindingCode): Release {
+  return isProblemCode(code) ? problemKinds[code].since : clusterFindingReleases[code];
+}
 
 /**
  * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure. `notice`:
