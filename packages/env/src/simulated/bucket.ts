@@ -12,6 +12,8 @@ import {
   type ObjectStoreErrorKind,
   type StoredObject,
 } from "../object-store.ts";
+import { SimulatedClock } from "./clock.ts";
+import { CostCounter } from "./costs.ts";
 
 export interface BucketRequest {
   readonly kind: "put" | "get" | "delete" | "list";
@@ -37,15 +39,18 @@ export class SimulatedBucket {
   /** The store as the host with this clock uses it. */
   from(clock: Clock): ObjectStore {
     const { objects } = this;
+    const counter = counterOf(clock);
     return {
       location: "simulated bucket",
       put: (key, content) =>
         this.#request(clock, { kind: "put", key }, async (isCutShort) => {
           const bytes = await read(content, isCutShort);
+          counter.countBytes("networkBytes", bytes.length);
           if (!isCutShort) objects.set(key, bytes);
         }),
       putNew: (key, content) =>
         this.#request(clock, { kind: "put", key }, async (isCutShort) => {
+          countContent(counter, content);
           if (objects.has(key)) return false;
           if (!isCutShort) objects.set(key, Buffer.from(content));
           return true;
@@ -54,7 +59,9 @@ export class SimulatedBucket {
         this.#request(clock, { kind: "get", key }, async () => {
           const bytes = objects.get(key);
           if (bytes === undefined) throw failure("missing", key);
-          return Buffer.from(bytes.subarray(from, to));
+          const content = Buffer.from(bytes.subarray(from, to));
+          countContent(counter, content);
+          return content;
         }),
       delete: async (keys) => {
         for (const key of keys)
@@ -73,13 +80,29 @@ export class SimulatedBucket {
 
   async #request<T>(clock: Clock, request: BucketRequest, work: (isCutShort: boolean) => Promise<T>): Promise<T> {
     const fault = this.faultOf(request);
-    await sleep(clock, fault === "late" ? lateMs : wayMs);
-    if (fault === "refused" || fault === "unavailable") throw failure(fault, request.key);
-    const result = await work(fault === "cut short");
-    await sleep(clock, wayMs);
-    if (fault === "cut short" || fault === "unanswered") throw failure("unavailable", request.key);
-    return result;
+    const counter = counterOf(clock);
+    const roundTrip = counter.nextRoundTrip;
+    counter.costs.bucketRequests++;
+    try {
+      await sleep(clock, fault === "late" ? lateMs : wayMs);
+      if (fault === "refused" || fault === "unavailable") throw failure(fault, request.key);
+      const result = await work(fault === "cut short");
+      await sleep(clock, wayMs);
+      if (fault === "cut short" || fault === "unanswered") throw failure("unavailable", request.key);
+      return result;
+    } finally {
+      counter.endRoundTrip(roundTrip);
+    }
   }
+}
+
+function counterOf(clock: Clock): CostCounter {
+  return clock instanceof SimulatedClock ? clock.counter : new CostCounter();
+}
+
+function countContent(counter: CostCounter, content: Uint8Array): void {
+  counter.countBytes("networkBytes", content.length);
+  counter.countBuffer(content.length);
 }
 
 async function read(content: ObjectContent, isCutShort: boolean): Promise<Buffer> {

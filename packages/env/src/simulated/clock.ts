@@ -1,6 +1,7 @@
 /** Virtual time. It does not advance while code runs, and jumps to the next event. */
 import assert from "node:assert";
 import type { Clock, Timer } from "../clock.ts";
+import type { CostCounter } from "./costs.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 /** Virtual time starts at 2026-01-01T00:00:00Z, for realistic timestamps. */
@@ -22,6 +23,11 @@ export class SimulatedClock implements Clock {
     this.#timeline = timeline;
     this.#process = process;
     this.#error = error;
+  }
+
+  /** Lets a bucket, which knows only the clock of a host, count that host's costs. */
+  get counter(): CostCounter {
+    return this.#process.counter;
   }
 
   nowMs(): number {

@@ -62,6 +62,8 @@ export class SimulatedConnection implements Connection {
   #waitsForRoom = false;
   #arrived: PipeEvent[] = [];
   #lastSentUs = 0;
+  /** At the end that accepted the connection: the round trip of the latest request, which its responses end. */
+  #servedRoundTrip: number | undefined;
 
   constructor(
     internet: SimulatedInternet,
@@ -88,9 +90,24 @@ export class SimulatedConnection implements Connection {
     this.#owner = owner;
   }
 
-  /** The client's first item requests the connection, the server's confirms it. */
-  sendOpen(): void {
-    this.#outgoing.send({ kind: "open" });
+  get remoteHost(): string {
+    return this.#outgoing.to.name;
+  }
+
+  requestOpen(): void {
+    this.#process.counter.costs.connectionsOpened++;
+    this.#outgoing.send({ kind: "open", roundTrip: this.#process.counter.nextRoundTrip });
+  }
+
+  confirmOpen(roundTrip: number): void {
+    this.#servedRoundTrip = roundTrip;
+    this.#outgoing.send({ kind: "open", roundTrip });
+  }
+
+  /** From now on, nothing arrives in either direction. */
+  forget(): void {
+    this.#outgoing.forget();
+    if (this.peer !== undefined) this.peer.#outgoing.forget();
   }
 
   open(): void {
@@ -104,10 +121,19 @@ export class SimulatedConnection implements Connection {
   /** An item has arrived at the other host. */
   #reached(to: NetworkHost, item: PipeEvent): void {
     if (this.peer !== undefined) this.peer.receive(item);
-    else if (item.kind === "open") this.#internet.accept(this, this.#host, to);
+    else if (item.kind === "open") this.#internet.accept(this, this.#host, to, item.roundTrip);
+  }
+
+  #countArrival(item: PipeEvent): void {
+    const { counter } = this.#process;
+    if (item.kind === "data") counter.countBytes("networkBytes", item.bytes.length);
+    else if (item.kind !== "open") return;
+    if (this.#servedRoundTrip === undefined) counter.endRoundTrip(item.roundTrip);
+    else this.#servedRoundTrip = item.roundTrip;
   }
 
   receive(item: PipeEvent): void {
+    this.#countArrival(item);
     if (this.#state === "closed") {
       if (item.kind === "data") this.#outgoing.send({ kind: "reset", code: "ECONNRESET" });
     } else if (item.kind === "open") this.open();
@@ -137,7 +163,7 @@ export class SimulatedConnection implements Connection {
     while (!this.#paused && this.#isOpen) {
       const [item] = this.#arrived;
       if (item === undefined) break;
-      if (item.kind === "data") readBytes += this.#fill(item.bytes);
+      if (item.kind === "data") readBytes += this.#fill(item);
       else {
         this.#arrived.shift();
         if (item.kind === "reset") this.fail(item.code);
@@ -153,12 +179,14 @@ export class SimulatedConnection implements Connection {
   }
 
   /** Copies as many bytes as fit into one of the owner's buffers. */
-  #fill(bytes: Buffer): number {
+  #fill(item: PipeEvent & { kind: "data" }): number {
+    const { bytes } = item;
     const buffer = this.#owner?.buffer();
     assert(buffer !== undefined && buffer.length > 0, "the receive buffer must not be empty");
+    this.#process.counter.countBuffer(buffer.length);
     const length = bytes.copy(buffer);
     if (length === bytes.length) this.#arrived.shift();
-    else this.#arrived[0] = { kind: "data", bytes: bytes.subarray(length) };
+    else this.#arrived[0] = { ...item, bytes: bytes.subarray(length) };
     this.#owner?.received(length);
     return length;
   }
@@ -195,6 +223,7 @@ export class SimulatedConnection implements Connection {
   }
 
   #enqueue(bytes: BufferOrFileRange, done: Done | undefined): void {
+    if (!(bytes instanceof SimulatedFileRange)) this.#process.counter.countBuffer(bytes.length);
     this.#queue.push({ bytes, left: bytes.length, done });
     this.queuedBytes += bytes.length;
   }
@@ -219,13 +248,19 @@ export class SimulatedConnection implements Connection {
       }
       sent = true;
       this.#unreadBytes += segment.length;
-      if (segment.length > 0) this.#outgoing.send({ kind: "data", bytes: segment });
+      if (segment.length > 0) this.#sendData(segment);
     }
     if (sent) this.#schedule("sent", sentUs, () => this.#notifySent(dones));
     if (this.#ending && this.#queue.length === 0) {
       this.#outgoing.send({ kind: "end" });
       this.#close(undefined);
     }
+  }
+
+  #sendData(bytes: Buffer): void {
+    const { counter } = this.#process;
+    counter.countBytes("networkBytes", bytes.length);
+    this.#outgoing.send({ kind: "data", bytes, roundTrip: this.#servedRoundTrip ?? counter.nextRoundTrip });
   }
 
   /** Removes and returns a copy of the next bytes in the queue, at most `room`; or the error of a file. */

@@ -154,6 +154,8 @@ export class SimulatedFileSystem implements FileSystem {
     const { current } = this.#disk.file("read", path);
     const content = Buffer.alloc(current.size);
     current.read(content, 0);
+    this.process.counter.countBytes("fileBytesRead", content.length);
+    this.process.counter.countBuffer(content.length);
     return content;
   }
 
@@ -247,6 +249,9 @@ export class SimulatedFileSystem implements FileSystem {
   drawFault(operation: FileOperation, path: string): string | undefined {
     if (!this.process.alive) return "EIO";
     const { timeline, files } = this;
+    const { costs } = this.process.counter;
+    costs.fileCalls++;
+    if (operation === "sync" || operation === "syncDirectory") costs.fileSyncs++;
     timeline.trace.text(operation);
     timeline.trace.text(path);
     const isThere = files.disk.find(path) !== undefined;

@@ -61,19 +61,24 @@ export class SimulatedFile implements File {
   }
 
   writeNow(parts: readonly Buffer[], position: number): void {
-    const bytes = Buffer.concat(parts);
+    const bytes = this.#join(parts);
     this.#assertFree(position, position + bytes.length);
     this.#write(bytes, position);
   }
 
   write(parts: readonly Buffer[], position: number, done: (error: FileSystemError | undefined) => void): void {
-    const bytes = Buffer.concat(parts);
+    const bytes = this.#join(parts);
     const inProgress = { node: this.#node, bytes, position };
     this.#system.files.pendingWrites.add(inProgress);
     this.#enqueue("write", position, position + bytes.length, () => {
       this.#system.files.pendingWrites.delete(inProgress);
       done(attempt(() => this.#write(bytes, position)).error);
     });
+  }
+
+  #join(parts: readonly Buffer[]): Buffer {
+    for (const { length } of parts) this.#system.process.counter.countBuffer(length);
+    return Buffer.concat(parts);
   }
 
   #write(bytes: Buffer, position: number): void {
@@ -86,6 +91,7 @@ export class SimulatedFile implements File {
     const requested =
       code === undefined ? bytes.length : code === "EBADF" ? 0 : timeline.prng.integer(bytes.length + 1);
     const written = files.disk.write(this.#node, bytes.subarray(0, requested), position);
+    this.#system.process.counter.countBytes("fileBytesWritten", written);
     this.#node.modifiedMs = this.#system.nowMs();
     if (code !== undefined) throw new FileSystemError({ code, operation: "write", path: this.path, written });
     if (written === bytes.length) return;
@@ -107,7 +113,11 @@ export class SimulatedFile implements File {
 
   #read(target: Buffer, position: number): number {
     this.#system.now("read", this.path);
-    return this.#node.current.read(target, position);
+    const bytesRead = this.#node.current.read(target, position);
+    const { counter } = this.#system.process;
+    counter.countBytes("fileBytesRead", bytesRead);
+    counter.countBuffer(target.length);
+    return bytesRead;
   }
 
   readCached(target: Buffer, position: number): number | undefined {

@@ -5,7 +5,9 @@
 import { Simulation, type SimulationOptions } from "./simulation.ts";
 
 export { createBufferPool } from "../buffer-pool.ts";
+export { assertGrowth } from "./assert-growth.ts";
 export { type BucketFault, type BucketRequest, SimulatedBucket } from "./bucket.ts";
+export type { Costs } from "./costs.ts";
 export { type FaultKind, faultKinds } from "./faults.ts";
 export { SimulatedFileRange } from "./file-range.ts";
 export { serveSimulatedHttp } from "./http.ts";

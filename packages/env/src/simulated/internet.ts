@@ -5,6 +5,7 @@
  * hosts takes time.
  */
 import { SimulatedConnection } from "./connection.ts";
+import { CostCounter } from "./costs.ts";
 import { isLoopback, NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
 import { SimulatedPipe } from "./pipe.ts";
@@ -50,7 +51,7 @@ export class SimulatedInternet {
   readonly timeline: SimulationTimeline;
   readonly conditions = faultlessConditions();
   /** Segments in flight do not belong to any host's process. */
-  readonly wire: HostProcess = { host: "wire", alive: true };
+  readonly wire: HostProcess = { host: "wire", alive: true, counter: new CostCounter() };
   readonly blockedPipes = new Set<SimulatedPipe>();
   observer: NetworkObserver | undefined;
   readonly #hosts: NetworkHost[] = [];
@@ -120,7 +121,7 @@ export class SimulatedInternet {
   }
 
   /** Asks the host `to` to accept the connection of `client`, whose end is at `from`. */
-  accept(client: SimulatedConnection, from: NetworkHost, to: NetworkHost): void {
+  accept(client: SimulatedConnection, from: NetworkHost, to: NetworkHost, roundTrip: number): void {
     const listener = to.listenerFor(client.remotePort, from === to);
     if (listener === undefined || this.#refuses(to)) {
       const ports = { localPort: client.remotePort, remotePort: client.localPort };
@@ -143,7 +144,7 @@ export class SimulatedInternet {
     );
     server.peer = client;
     client.peer = server;
-    server.sendOpen();
+    server.confirmOpen(roundTrip);
     server.own(listener.accept(server));
     server.open();
   }

@@ -10,6 +10,13 @@ export interface BoundListener {
   readonly accept: ConnectionAcceptor;
 }
 
+interface ConnectionEnd {
+  readonly remoteHost: string;
+  abandon(response: "reset" | "silence"): void;
+  forget(): void;
+  thawed(): void;
+}
+
 const wildcards = new Set(["", "0.0.0.0", "::"]);
 const loopbacks = new Set(["localhost", "127.0.0.1", "::1"]);
 const firstEphemeralPort = 49_152;
@@ -24,7 +31,7 @@ export class NetworkHost {
   connectionCount = 0;
   readonly listeners = new Map<number, BoundListener>();
   /** Its ends of connections, so that a kill can reset them. */
-  readonly ends = new Set<{ abandon(response: "reset" | "silence"): void; thawed(): void }>();
+  readonly ends = new Set<ConnectionEnd>();
   /** How many of the next connections are refused. */
   refusals = 0;
   #nextEphemeralPort = firstEphemeralPort;

@@ -409,3 +409,35 @@ test("an observer of the simulated network sees data in flight, delayed and deli
   assert.deepEqual(seen, ["data client → server:9092", "data held", "data client → server:9092", "data over"]);
   assert.equal(hashes[0], hashes[1]);
 });
+
+test("a forgotten connection carries nothing, its sender fails after 15 minutes, and a new connection works", async () => {
+  const { simulation, server, client, connection, run } = await connected();
+  await run();
+  simulation.network.forgetConnections("client");
+  connection.write([Buffer.from("lost")]);
+  await run({ forMs: 900_000 });
+  assert.equal(client.error, undefined);
+  await run();
+  assert.equal(client.code, "ETIMEDOUT");
+  assert.deepEqual(server.events, ["opened"]);
+
+  simulation
+    .world("client")
+    .network.connect({ host: "server", port: 9092 }, new Recorder())
+    .write([Buffer.from("new")]);
+  await run();
+  assert.equal(server.bytes.toString(), "new");
+});
+
+test("a forgotten connection hides the end of its peer, and connections with other hosts continue", async () => {
+  const { simulation, server, client, connection, run } = await connected();
+  await run();
+  simulation.network.forgetConnections("server", "another");
+  connection.write([Buffer.from("kept")]);
+  await run();
+  assert.equal(server.bytes.toString(), "kept");
+  simulation.network.forgetConnections("server", "client");
+  simulation.kill("server");
+  await run();
+  assert(!client.events.includes("closed"));
+});

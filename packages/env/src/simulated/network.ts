@@ -67,7 +67,7 @@ export class SimulatedNetwork implements Network {
     connection.own(owner);
     if (!this.#process.alive) connection.abandon("silence");
     else if (to === undefined) connection.fail("ENOTFOUND");
-    else connection.sendOpen();
+    else connection.requestOpen();
     return connection;
   }
 

@@ -10,9 +10,10 @@ import type { NetworkHost } from "./network-host.ts";
 import type { ConnectionDirection } from "./network-observer.ts";
 import type { ScheduledEvent } from "./timeline.ts";
 
+/** `roundTrip` is the number that the client's `CostCounter` gave to the request, also in its response. */
 export type PipeEvent =
-  | { readonly kind: "open" }
-  | { readonly kind: "data"; readonly bytes: Buffer }
+  | { readonly kind: "open"; readonly roundTrip: number }
+  | { readonly kind: "data"; readonly bytes: Buffer; readonly roundTrip: number }
   | { readonly kind: "acknowledge"; readonly bytes: number }
   | { readonly kind: "end" }
   | { readonly kind: "reset"; readonly code: string };
@@ -29,6 +30,9 @@ export interface PipeCallbacks {
   lost(code: string): void;
 }
 
+/** How long Linux retransmits with its default `tcp_retries2`. */
+const forgottenRetransmissionMs = 924_600;
+
 export class SimulatedPipe {
   readonly from: NetworkHost;
   readonly to: NetworkHost;
@@ -36,7 +40,8 @@ export class SimulatedPipe {
   readonly #internet: SimulatedInternet;
   readonly #ends: PipeCallbacks;
   #lastArrivalUs = 0;
-  #dropped = false;
+  /** `dropped`: a segment was lost, and both ends will fail. `forgotten`: nothing arrives, not even a reset. */
+  #state: "working" | "dropped" | "forgotten" = "working";
   #held: PipeEvent[] = [];
   #givingUp: ScheduledEvent | undefined;
 
@@ -55,14 +60,14 @@ export class SimulatedPipe {
 
   send(item: PipeEvent): void {
     const { timeline, conditions } = this.#internet;
-    if (this.#dropped) return;
-    if (item.kind === "data" && timeline.prng.chance(conditions.dropProbability)) {
+    if (this.#state === "dropped") return;
+    if (item.kind === "data" && this.#state === "working" && timeline.prng.chance(conditions.dropProbability)) {
       this.#drop();
       return;
     }
     if (item.kind === "data" && item.bytes.length > 1 && timeline.prng.chance(conditions.splitProbability)) {
       timeline.count("network-split");
-      for (const bytes of this.#cut(item.bytes)) this.#sendWhole({ kind: "data", bytes });
+      for (const bytes of this.#cut(item.bytes)) this.#sendWhole({ ...item, bytes });
     } else this.#sendWhole(item);
   }
 
@@ -108,7 +113,7 @@ export class SimulatedPipe {
   #drop(): void {
     const { timeline, conditions, wire } = this.#internet;
     timeline.count("network-drop");
-    this.#dropped = true;
+    this.#state = "dropped";
     const stallUs = timeline.prng.within(conditions.dropStallMs) * 1000;
     timeline.schedule(wire, "stall over", stallUs, () => {
       this.#ends.lost("ETIMEDOUT");
@@ -116,8 +121,30 @@ export class SimulatedPipe {
     });
   }
 
+  forget(): void {
+    if (this.#state !== "working") return;
+    this.#state = "forgotten";
+    this.#givingUp?.cancel();
+    this.#givingUp = undefined;
+    this.#internet.blockedPipes.delete(this);
+    for (const item of this.#held.splice(0)) this.#discard(item);
+  }
+
+  #discard(item: PipeEvent): void {
+    const { timeline, observer, wire } = this.#internet;
+    observer?.over(item);
+    if (item.kind === "acknowledge") return;
+    this.#givingUp ??= timeline.schedule(wire, "retransmission over", forgottenRetransmissionMs * 1000, () =>
+      this.#ends.lost("ETIMEDOUT"),
+    );
+  }
+
   #reach(item: PipeEvent): void {
     const { observer } = this.#internet;
+    if (this.#state === "forgotten") {
+      this.#discard(item);
+      return;
+    }
     if (this.#held.length === 0 && !this.#internet.isBlocked(this.from, this.to)) {
       observer?.over(item);
       this.#ends.arrived(item);

@@ -3,6 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Connection, ConnectionOwner } from "../network.ts";
 import type { World } from "../world.ts";
+import { CostCounter } from "./costs.ts";
 import { createSimulation, faultKinds, type Simulation } from "./index.ts";
 import { SeededPrng } from "./prng.ts";
 import { SimulationTimeline } from "./timeline.ts";
@@ -279,7 +280,7 @@ test("a simulated process that has ended gets no more events and has no more eff
 
 test("the simulation does not retain many cancelled timers until they are due", () => {
   const timeline = new SimulationTimeline(new SeededPrng(1));
-  const process = { host: "host", alive: true };
+  const process = { host: "host", alive: true, counter: new CostCounter() };
   const order: number[] = [];
   for (let count = 0; count < 50_000; count++) {
     const event = timeline.schedule(process, "timer", 1_000_000 + ((count * 7919) % 50_000), () =>

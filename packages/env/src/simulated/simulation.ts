@@ -10,6 +10,7 @@ import { createHttp } from "../http.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import type { World } from "../world.ts";
 import { type ClockSkew, SimulatedClock } from "./clock.ts";
+import { CostCounter, type Costs, totalCosts } from "./costs.ts";
 import { SimulatedDisk } from "./disk.ts";
 import { type DiskHeadMovement, SimulatedDiskHead } from "./disk-head.ts";
 import { DirectoryInode, FileInode, type UnsyncedWritePolicy } from "./disk-node.ts";
@@ -90,6 +91,11 @@ export interface SimulatedNetworkControl {
   isolate(host: string): void;
   heal(from: string, to: string): void;
   healAll(): void;
+  /**
+   * Drops the host's present connections without a reset, as a NAT or firewall does that forgets them: all of them, or
+   * those with `peer`. New connections work. Only an end that sends notices it, after 15 minutes.
+   */
+  forgetConnections(host: string, peer?: string): void;
   /** Refuses the next connection attempts to this host. */
   refuseNext(host: string, times?: number): void;
   /** Notifies this observer of everything that is sent from now on. */
@@ -128,6 +134,24 @@ export class Simulation {
   /** How often each fault has occurred. */
   get faultCounts(): Readonly<FaultCounts> {
     return this.#timeline.faults;
+  }
+
+  /**
+   * Sets the costs of all hosts to zero. Also fixes the network's latency at its maximum, because a fast round trip that
+   * fits into a slow one would count as sequential.
+   */
+  startCounting(): void {
+    for (const { process } of this.#hosts.values()) process.counter.reset();
+    const { conditions } = this.#internet;
+    for (const name of ["latencyUs", "loopbackLatencyUs"] as const)
+      conditions[name] = { min: conditions[name].max, max: conditions[name].max };
+  }
+
+  /** Returns the costs of one host since `startCounting`, or the total of all hosts. */
+  costs(host?: string): Costs {
+    assert(host === undefined || this.#hosts.has(host), `there is no host ${host}`);
+    const hosts = host === undefined ? [...this.#hosts.values()] : [this.#host(host)];
+    return totalCosts(hosts.map(({ process }) => process.counter));
   }
 
   /** Returns the hash of all events so far: if two runs with the same seed differ anywhere, so do their hashes. */
@@ -187,7 +211,7 @@ export class Simulation {
   restart(name: string): World {
     const host = this.#host(name);
     assert(!host.process.alive, `${name} is running`);
-    host.process = { host: name, alive: true };
+    host.process = { ...host.process, alive: true };
     host.network.process = host.process;
     host.network.isOn = true;
     host.world = this.#createWorld(name, host.process, host.network, host.files, host.clockError);
@@ -237,7 +261,7 @@ export class Simulation {
   #host(name: string): Host {
     const known = this.#hosts.get(name);
     if (known !== undefined) return known;
-    const process: HostProcess = { host: name, alive: true };
+    const process: HostProcess = { host: name, alive: true, counter: new CostCounter() };
     const files: SimulatedHostStorage = {
       disk: new SimulatedDisk(),
       head: new SimulatedDiskHead(),
@@ -306,6 +330,11 @@ export class Simulation {
         internet.restore(to, from);
       },
       healAll: () => internet.restoreAll(),
+      forgetConnections: (host, peer) => {
+        for (const end of this.#host(host).network.ends) {
+          if (peer === undefined ? end.remoteHost !== host : end.remoteHost === peer) end.forget();
+        }
+      },
       refuseNext: (host, times = 1) => {
         this.#host(host).network.refusals += times;
       },

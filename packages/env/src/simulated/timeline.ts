@@ -7,6 +7,7 @@
  * host, kind and generator state of every event.
  */
 import assert from "node:assert";
+import type { CostCounter } from "./costs.ts";
 import { type FaultCounts, type FaultKind, zeroFaultCounts } from "./faults.ts";
 import type { SeededPrng } from "./prng.ts";
 import { EventTraceHash } from "./trace.ts";
@@ -15,6 +16,8 @@ import { EventTraceHash } from "./trace.ts";
 export interface HostProcess {
   readonly host: string;
   alive: boolean;
+  /** Shared by all processes of the host. */
+  readonly counter: CostCounter;
 }
 
 export interface ScheduledEvent {
