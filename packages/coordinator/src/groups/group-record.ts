@@ -47,7 +47,12 @@ import { type CoordinatorRecordUnion, createRecordSerde } from "../runtime/recor
 
 const kinds = {
   LegacyOffsetCommit: { key: legacyOffsetCommitKey, value: legacyOffsetCommitValue, valueVersion: 0 },
-  OffsetCommit: { key: offsetCommitKey, value: offsetCommitValue, valueVersion: offsetCommitVersion },
+  OffsetCommit: {
+    key: offsetCommitKey,
+    value: offsetCommitValue,
+    valueVersion: offsetCommitVersion,
+    isReplaceable: true,
+  },
   GroupMetadata: { key: groupMetadataKey, value: groupMetadataValue, valueVersion: 3 },
   ConsumerGroupMetadata: { key: consumerGroupMetadataKey, value: consumerGroupMetadataValue, valueVersion: 0 },
   ConsumerGroupPartitionMetadata: {

@@ -12,6 +12,7 @@ import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, RequestContext } from "./coordinator-operation.ts";
 import { CoordinatorShard } from "./coordinator-shard.ts";
 import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
+import { LoadTimeSlices } from "./load-time-slices.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 export interface CoordinatorRuntimeOptions<State, Record> {
@@ -36,9 +37,11 @@ export interface CoordinatorRuntimeOptions<State, Record> {
 export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> {
   readonly #options: CoordinatorRuntimeOptions<State, Record>;
   readonly #shards = new Map<number, CoordinatorShard<State, Record>>();
+  readonly #slices: LoadTimeSlices;
 
   constructor(options: CoordinatorRuntimeOptions<State, Record>) {
     this.#options = options;
+    this.#slices = new LoadTimeSlices(options.clock);
   }
 
   /** Called when this broker becomes the leader of the partition. */
@@ -48,6 +51,7 @@ export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> 
     const shard = new CoordinatorShard<State, Record>({
       ...options,
       log,
+      slices: this.#slices,
       createState: (services) => createState(services, partition),
     });
     this.#shards.set(partition, shard);

@@ -14,6 +14,7 @@ import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
 import { appendErrorToCoordinatorError, replayCoordinatorLog } from "./load-log.ts";
+import type { LoadTimeSlices } from "./load-time-slices.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 export interface CoordinatorShardOptions<State, Record> {
@@ -22,6 +23,7 @@ export interface CoordinatorShardOptions<State, Record> {
   readonly logger: Logger;
   readonly log: CoordinatorLog;
   readonly serde: RecordSerde<Record>;
+  readonly slices: LoadTimeSlices;
   readonly image: () => MetadataImage;
   readonly compression: () => Compression;
   /** The longest time that a response waits for records to be committed. */
@@ -161,7 +163,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   }
 
   #begin(): void {
-    const { log, serde, logger, createState, needsCommittedLog } = this.#options;
+    const { log, serde, slices, logger, createState, needsCommittedLog } = this.#options;
     const life: Life<State> = {
       state: createState(this.#servicesOf(() => life)),
       timers: new Map(),
@@ -189,7 +191,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       loaded();
       return undefined;
     };
-    replayCoordinatorLog(log, life.state, { serde, isOver })
+    replayCoordinatorLog(log, life.state, { serde, slices, isOver })
       .then(replayed)
       .catch((error: unknown) => {
         if (isOver()) return;

@@ -9,6 +9,8 @@ export interface CoordinatorRecordSchema<Key, Value> {
   readonly value: MessageCodec<Value>;
   /** The version in which values are written, or a function that returns it for a value. All versions can be read. */
   readonly valueVersion: number | ((value: Value) => number);
+  /** A value has no effect on the state once its key has a later value, so a load may skip it. */
+  readonly isReplaceable?: boolean;
 }
 
 export type CoordinatorRecordUnion<Kinds> = {
@@ -21,6 +23,8 @@ export interface RecordSerde<Record> {
   encode(record: Record): { key: Buffer; value: Buffer | null };
   /** Returns undefined for unknown record types, which are skipped. Throws ProtocolError. */
   decode(key: Buffer | null, value: Buffer | null): Record | undefined;
+  /** The numbers of the types with `isReplaceable`. */
+  readonly replaceableTypes?: readonly number[];
 }
 
 const numberBytes = 2;
@@ -33,6 +37,7 @@ export function createRecordSerde<Kinds extends { readonly [type: string]: unkno
   const byType = kinds as unknown as { readonly [type: string]: CoordinatorRecordSchema<object, object> };
   const byNumber = new Map(Object.entries(byType).map(([type, kind]) => [kind.key.apiKey, { type, kind }]));
   return {
+    replaceableTypes: Object.values(byType).flatMap(({ key, isReplaceable }) => (isReplaceable ? key.apiKey : [])),
     encode(record) {
       const { type, key, value } = record as unknown as { type: string; key: object; value: object | null };
       const kind = byType[type] as CoordinatorRecordSchema<object, object>;

@@ -7,7 +7,7 @@ import { toPartitionSet } from "./partition-set.ts";
 import { type TransactionMetadata, transactionStatuses, unsetTransactionField } from "./transaction.ts";
 
 const kinds = {
-  TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1 },
+  TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1, isReplaceable: true },
 } as const;
 
 export type TransactionRecord = CoordinatorRecordUnion<typeof kinds>;
@@ -28,12 +28,12 @@ export function transactionRecordSerde(transactionVersion: () => number): Record
   const newSerde = createRecordSerde(kinds);
   const oldSerde = createRecordSerde({ TransactionLog: { ...kinds.TransactionLog, valueVersion: oldVersion } });
   return {
+    ...newSerde,
     encode(record) {
       const { value } = record;
       if (transactionVersion() > 0 || value === null) return newSerde.encode(record);
       return oldSerde.encode({ ...record, value: { ...value, ...notInOldVersion } });
     },
-    decode: newSerde.decode,
   };
 }
 
