@@ -177,13 +177,14 @@ class Parked implements PartitionWaiter, FetchSessionWaiter, DelayedFetch {
   }
 
   #enoughBytes(): boolean {
-    const { isolation, bytesMin } = this.#options;
+    const { isolation, bytesMin, session } = this.#options;
     let bytes = 0;
     for (const waited of this.#waitedFor) {
       const { partition, upTo, appendedBytes, bytesThere, target } = waited;
       if (partition === undefined) continue;
       // In another epoch, the next read decides whether the partition can still be read here.
       if (partition.leaderEpoch !== waited.leaderEpoch) return true;
+      if (session?.owesHighWatermark(waited) === true) return true;
       const { remoteArrivals = -1 } = waited;
       if (remoteArrivals >= 0 && remoteArrivals !== partition.remoteArrivals) return true;
       const moved = fetchOffsetLimit(partition, isolation) > upTo;

@@ -160,6 +160,7 @@ export class FetchOperation {
     for (const result of results) {
       if (result.errorCode !== errorCode.NONE || result.sendsElsewhere) return true;
       if (result.bytesThere >= fetchMinBytesPerPartitionMax) return true;
+      if (this.#context.session?.owesHighWatermark(result) === true) return true;
       bytes += result.bytesThere;
     }
     return bytes >= this.#bytesMin;

@@ -88,11 +88,10 @@ export class FetchRequester {
   /** Returns the broker that the client should read from instead; -1 if it should stay here. */
   preferredReplica(partition: HostedPartition, offset: number): number {
     if (this.#rack === undefined || !partition.isLeader) return noReplica;
-    return selectPreferredReadReplica(
-      partition,
-      { offset, rack: this.#rack, listenerName: this.#listenerName },
-      this.#services,
-    );
+    const reader = { offset, rack: this.#rack, listenerName: this.#listenerName };
+    const replicaId = selectPreferredReadReplica(partition, reader, this.#services);
+    if (replicaId !== noReplica) partition.noteConsumerAt(replicaId);
+    return replicaId;
   }
 
   /** A follower has every record below its fetch offset. Returns an error code if its progress does not count. */

@@ -133,6 +133,8 @@ export class PartitionLeadership {
   epochStartOffset = 0;
   /** This node has led all epochs from this one on. */
   firstEpoch = -1;
+  /** The followers that consumers were sent to. Consumers return to the leader when it changes, but not when they end. */
+  followersWithConsumers: Set<number> | undefined;
 
   constructor(context: PartitionLeaderContext) {
     this.#context = context;

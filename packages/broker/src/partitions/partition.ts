@@ -507,6 +507,17 @@ export class HostedPartition {
     return this.#leadership?.readersOf(offset) ?? [];
   }
 
+  /** A consumer was sent to this follower. */
+  noteConsumerAt(replicaId: number): void {
+    if (this.#leadership === undefined) return;
+    this.#leadership.followersWithConsumers ??= new Set();
+    this.#leadership.followersWithConsumers.add(replicaId);
+  }
+
+  hasConsumersAt(replicaId: number): boolean {
+    return this.#leadership?.followersWithConsumers?.has(replicaId) === true;
+  }
+
   addWaiter(waiter: PartitionWaiter): WaiterListEntry<PartitionWaiter> {
     if (this.#waiters === undefined) {
       this.#waiters = new WaiterList();

@@ -14,6 +14,7 @@ import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { HostedPartition, RemoteLogAccess } from "../partitions/partition.ts";
+import { type FetchSizeLimits, nextPartitionFetchBytes } from "./fetch-size.ts";
 import { FollowerPartition } from "./follower-partition.ts";
 import { type FollowerFetchPosition, FollowerFetchSessionClient } from "./follower-session.ts";
 import { LeaderOffsetClient } from "./leader-offset-client.ts";
@@ -23,9 +24,9 @@ const fetchApi = { request: fetchRequest, response: fetchResponse, lowestVersion
 const replicaStateVersion = 15;
 
 /** `replica.fetch.*` */
-export interface ReplicaFetchSettings {
-  readonly partitionBytesMax: number;
-  readonly responseBytesMax: number;
+export interface ReplicaFetchSettings extends FetchSizeLimits {
+  /** The operator has set `partitionBytesMax`, so fetches do not grow beyond it. */
+  readonly isSizeFixed: boolean;
   readonly bytesMin: number;
   readonly waitMsMax: number;
   readonly backoffMs: number;
@@ -44,6 +45,8 @@ export interface ReplicaFetcherContext {
   addressOf(brokerId: number): BrokerAddress | undefined;
   /** Whether the replication quota may delay any partition. */
   readonly isThrottled: boolean;
+  /** Whether the replication quota applies to the partition. */
+  hasQuota(partition: HostedPartition): boolean;
   /** How long the quota delays the partition. */
   throttledMs(partition: HostedPartition): number;
   received(partition: HostedPartition, bytes: number): void;
@@ -71,10 +74,13 @@ export class ReplicaFetcher {
   #inFlight: { readonly connection: BrokerConnection; readonly epoch: number | undefined } | undefined;
   /** The last logged reason why the leader could not be reached. */
   #lastError = "";
+  /** The bytes to request for each partition. */
+  #partitionBytes: number;
 
   constructor(leaderId: number, context: ReplicaFetcherContext) {
     this.#leaderId = leaderId;
     this.#context = context;
+    this.#partitionBytes = context.fetchSettings.partitionBytesMax;
   }
 
   /** Starts following the partition, or starts again in another leader epoch. */
@@ -180,6 +186,7 @@ export class ReplicaFetcher {
 
   async #fetch(): Promise<void> {
     const { backoffMs } = this.#context.fetchSettings;
+    const startMs = this.#context.world.clock.monotonicMs();
     let response: PooledResponse<FetchResponse>;
     try {
       response = await this.#request();
@@ -190,10 +197,19 @@ export class ReplicaFetcher {
       return;
     }
     try {
+      this.#adaptSize(response.message, startMs);
       await this.#onResponse(response);
     } finally {
       response.frame.release();
     }
+  }
+
+  #adaptSize({ responses }: FetchResponse, startMs: number): void {
+    const { fetchSettings, world } = this.#context;
+    if (fetchSettings.isSizeFixed) return;
+    const partitionBytes = responses.flatMap(({ partitions }) => partitions.map(({ records }) => records?.length ?? 0));
+    const fetch = { partitionBytes, durationMs: world.clock.monotonicMs() - startMs };
+    this.#partitionBytes = nextPartitionFetchBytes(this.#partitionBytes, fetch, fetchSettings);
   }
 
   async #onResponse({ message: response, frame }: PooledResponse<FetchResponse>): Promise<void> {
@@ -239,7 +255,10 @@ export class ReplicaFetcher {
   *#positionsOf(partitions: Iterable<FollowerPartition>): IterableIterator<[string, FollowerFetchPosition]> {
     const { partitionBytesMax } = this.#context.fetchSettings;
     for (const followed of partitions) {
-      if (!this.#resting.has(followed)) yield [followed.name, followed.position(partitionBytesMax)];
+      if (this.#resting.has(followed)) continue;
+      // A throttled copy would exceed its rate in larger bursts.
+      const isDefault = this.#partitionBytes === partitionBytesMax || this.#context.hasQuota(followed.partition);
+      yield [followed.name, followed.position(isDefault ? partitionBytesMax : this.#partitionBytes)];
     }
   }
 

@@ -160,9 +160,13 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
     return this.#followerQuota.isExceeded;
   }
 
+  hasQuota(partition: HostedPartition): boolean {
+    return this.#counts("follower", partition) && !partition.isInSync(this.nodeId);
+  }
+
   throttledMs(partition: HostedPartition): number {
-    if (!this.#followerQuota.isExceeded || !this.#counts("follower", partition)) return 0;
-    return partition.isInSync(this.nodeId) ? 0 : Math.min(this.#followerQuota.leftMs, throttleCheckMs);
+    if (!this.#followerQuota.isExceeded || !this.hasQuota(partition)) return 0;
+    return Math.min(this.#followerQuota.leftMs, throttleCheckMs);
   }
 
   received(partition: HostedPartition, bytes: number): void {
@@ -230,6 +234,7 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
 function fetchSettingsOf(configuration: BrokerConfig): ReplicaFetchSettings {
   return {
     partitionBytesMax: configuration.number("replica.fetch.max.bytes"),
+    isSizeFixed: configuration.isSet("replica.fetch.max.bytes"),
     responseBytesMax: configuration.number("replica.fetch.response.max.bytes"),
     bytesMin: configuration.number("replica.fetch.min.bytes"),
     waitMsMax: configuration.number("replica.fetch.wait.max.ms"),

@@ -270,6 +270,15 @@ export class FetchSession {
     this.#waiters.notifyEach((waiter) => waiter.sessionOver());
   }
 
+  /**
+   * Whether the follower needs a response now, because its consumers wait for the new high watermark. Other followers
+   * get it with the next records, which saves a fetch for each commit.
+   */
+  owesHighWatermark({ partition, target }: DelayedFetchPartition): boolean {
+    if (!this.privileged || partition?.hasConsumersAt(this.replicaId) !== true) return false;
+    return target instanceof SessionTarget && partition.log.highWatermark > target.highWatermark;
+  }
+
   /** Records what the response is about to report; returns the results that are new to the client, in their order. */
   takeChanged<T extends CachedPartitionState>(results: readonly T[]): T[] {
     const named: T[] = [];
