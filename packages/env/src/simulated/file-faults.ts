@@ -39,6 +39,16 @@ export interface ActiveFileFault {
   remove(): void;
 }
 
+/** Makes the asynchronous calls below one directory slow, as if it were on a disk of its own. */
+export interface FileDelay {
+  /** The prefix of the affected paths. */
+  readonly under: string;
+  /** All operations if undefined. */
+  readonly operations?: readonly FileOperation[];
+  /** Added to the disk's latency. The call holds its thread meanwhile. */
+  readonly latencyMs: number;
+}
+
 /** May be changed at any time. */
 export interface DiskConditions {
   /** The delay of operations in the thread pool; synchronous ones take no time. */
@@ -92,6 +102,19 @@ class Rule implements ActiveFileFault {
 
 export class FileFaults {
   readonly #rules = new Set<Rule>();
+  readonly #delays = new Set<FileDelay>();
+
+  addDelay(delay: FileDelay): { remove(): void } {
+    this.#delays.add(delay);
+    return { remove: () => void this.#delays.delete(delay) };
+  }
+
+  delayMs(operation: FileOperation, path: string): number {
+    let totalMs = 0;
+    for (const { under, operations, latencyMs } of this.#delays)
+      if (path.startsWith(under) && (operations?.includes(operation) ?? true)) totalMs += latencyMs;
+    return totalMs;
+  }
 
   add(fault: FileFault): ActiveFileFault {
     const rule = new Rule(fault, this.#rules);

@@ -14,6 +14,7 @@ import type { SimulatedDiskHead } from "./disk-head.ts";
 import { DirectoryInode, type FileInode } from "./disk-node.ts";
 import { SimulatedFile } from "./file.ts";
 import { classifyFileFault, type DiskConditions, type FileFaults, type FileOperation } from "./file-faults.ts";
+import type { PoolThreads } from "./pool-threads.ts";
 import { sparsePageSizeBytes } from "./sparse-bytes.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
@@ -39,9 +40,17 @@ export class SimulatedFileSystem implements FileSystem {
   readonly timeline: SimulationTimeline;
   readonly process: HostProcess;
   readonly files: SimulatedHostStorage;
+  readonly threads: PoolThreads;
   readonly #clock: SimulatedClock;
 
-  constructor(timeline: SimulationTimeline, process: HostProcess, files: SimulatedHostStorage, clock: SimulatedClock) {
+  constructor(
+    timeline: SimulationTimeline,
+    process: HostProcess,
+    files: SimulatedHostStorage,
+    clock: SimulatedClock,
+    threads: PoolThreads,
+  ) {
+    this.threads = threads;
     this.timeline = timeline;
     this.process = process;
     this.files = files;
@@ -228,15 +237,15 @@ export class SimulatedFileSystem implements FileSystem {
    */
   call<T>(operation: FileOperation, path: string, effect: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
-      if (!this.process.alive) return;
-      this.timeline.schedule(this.process, operation, this.drawLatencyUs(), () => {
+      const finish = (): void => {
         try {
           this.now(operation, path);
           resolve(effect());
         } catch (error) {
           reject(error);
         }
-      });
+      };
+      this.threads.submit({ kind: operation, drawDurationUs: () => this.drawLatencyUs(operation, path), finish });
     });
   }
 
@@ -260,10 +269,10 @@ export class SimulatedFileSystem implements FileSystem {
     return code;
   }
 
-  drawLatencyUs(): number {
+  drawLatencyUs(operation: FileOperation, path: string): number {
     const { prng } = this.timeline;
     const { latencyUs, slowMs, slowProbability } = this.files.conditions;
-    const drawnUs = prng.within(latencyUs);
+    const drawnUs = prng.within(latencyUs) + this.files.faults.delayMs(operation, path) * 1000;
     if (!prng.chance(slowProbability)) return drawnUs;
     this.timeline.count("file-slow");
     return drawnUs + prng.within(slowMs) * 1000;

@@ -7,20 +7,24 @@ import { type File, type FileRange, FileSystemError } from "../file-system.ts";
 import type { FileInode } from "./disk-node.ts";
 import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedFileSystem } from "./file-system.ts";
+import type { PoolJob } from "./pool-threads.ts";
 
-type Kind = "read" | "write" | "sync";
+type Kind = "read" | "write" | "sync" | "close";
 
 interface Call {
   readonly kind: Kind;
   readonly from: number;
   readonly to: number;
-  readonly atUs: number;
+  readonly job: PoolJob;
+  /** The earlier calls that must finish first. The call holds no thread while it waits for them. */
+  blockerCount: number;
+  readonly followers: Call[];
 }
 
 const notCachedProbability = 0.1;
 
 function mustFollow(later: Kind, earlier: Call): boolean {
-  return earlier.kind === "write" || (earlier.kind === "read" && later === "write");
+  return later === "close" || earlier.kind === "write" || (earlier.kind === "read" && later === "write");
 }
 
 export class SimulatedFile implements File {
@@ -178,7 +182,7 @@ export class SimulatedFile implements File {
   /** Waits for pending operations. */
   close(): Promise<void> {
     if (this.#closed === undefined) {
-      const closing = new Promise<void>((resolve) => this.#enqueue("write", 0, Number.POSITIVE_INFINITY, resolve));
+      const closing = new Promise<void>((resolve) => this.#enqueue("close", 0, Number.POSITIVE_INFINITY, resolve));
       this.#closed = closing;
     }
     return this.#closed;
@@ -192,19 +196,32 @@ export class SimulatedFile implements File {
 
   #enqueue(kind: Kind, from: number, to: number, effect: () => void): void {
     this.#assertOpen();
-    const { timeline, process } = this.#system;
-    if (!process.alive) return;
-    let atUs = timeline.nowUs + this.#system.drawLatencyUs() + this.#seekUs(from, to);
+    const { threads } = this.#system;
+    const call: Call = {
+      kind,
+      from,
+      to,
+      blockerCount: 0,
+      followers: [],
+      job: {
+        kind: `${kind} of a file`,
+        drawDurationUs: () => this.#system.drawLatencyUs(kind === "close" ? "open" : kind, this.path) + this.#seekUs(from, to),
+        finish: () => {
+          this.#calls.delete(call);
+          for (const follower of call.followers) if (--follower.blockerCount === 0) threads.submit(follower.job);
+          effect();
+        },
+      },
+    };
     for (const earlier of this.#calls) {
       const overlaps = from < earlier.to && earlier.from < to;
-      if (overlaps && mustFollow(kind, earlier)) atUs = Math.max(atUs, earlier.atUs);
+      if (!overlaps || !mustFollow(kind, earlier)) continue;
+      call.blockerCount++;
+      earlier.followers.push(call);
     }
-    const call: Call = { kind, from, to, atUs };
+    if (!this.#system.process.alive) return;
     this.#calls.add(call);
-    timeline.schedule(process, `${kind} of a file`, atUs - timeline.nowUs, () => {
-      this.#calls.delete(call);
-      effect();
-    });
+    if (call.blockerCount === 0) threads.submit(call.job);
   }
 
   /** Operations on the whole file do not move the head. */

@@ -19,6 +19,7 @@ import type { FaultCounts } from "./faults.ts";
 import {
   type ActiveFileFault,
   type DiskConditions,
+  type FileDelay,
   type FileFault,
   FileFaults,
   type FileOperation,
@@ -30,6 +31,7 @@ import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
+import { defaultThreadCount, PoolThreads, type PoolThreadsControl } from "./pool-threads.ts";
 import { SeededPrng } from "./prng.ts";
 import { SimulatedRandom } from "./random.ts";
 import { SimulatedThreadPool } from "./thread-pool.ts";
@@ -66,6 +68,8 @@ export interface SimulatedDiskControl {
   readonly headMovement: DiskHeadMovement;
   /** Makes operations fail. */
   fail(fault: FileFault): ActiveFileFault;
+  /** Delays the calls below a directory. Calls that have started keep their latency after `remove`. */
+  delay(delay: FileDelay): { remove(): void };
   /** Makes the next such operation fail. */
   failNext(operation: FileOperation, options?: { code?: string; under?: string }): ActiveFileFault;
   /** Returns the names in the directory, sorted; none if it does not exist. Does not affect the trace. */
@@ -102,12 +106,16 @@ export interface SimulatedNetworkControl {
   observe(observer: NetworkObserver): void;
 }
 
-interface Host {
-  readonly name: string;
+/** The parts of a host that survive its processes. */
+interface Machine {
   readonly network: NetworkHost;
   readonly files: SimulatedHostStorage;
-  readonly control: SimulatedDiskControl;
+  readonly threads: PoolThreadsControl;
   readonly clockError: ClockSkew;
+}
+
+interface Host extends Machine {
+  readonly control: SimulatedDiskControl;
   process: HostProcess;
   world: World;
 }
@@ -168,6 +176,10 @@ export class Simulation {
     return this.#host(host).control;
   }
 
+  threads(host: string): PoolThreadsControl {
+    return this.#host(host).threads;
+  }
+
   /** Changes the host's wall clock: `aheadMs` may be negative. Durations remain correct. */
   skewClock(host: string, aheadMs: number): void {
     this.#host(host).clockError.aheadMs = aheadMs;
@@ -214,7 +226,7 @@ export class Simulation {
     host.process = { ...host.process, alive: true };
     host.network.process = host.process;
     host.network.isOn = true;
-    host.world = this.#createWorld(name, host.process, host.network, host.files, host.clockError);
+    host.world = this.#createWorld(host.process, host);
     this.#internet.releaseBlocked();
     return host.world;
   }
@@ -270,30 +282,30 @@ export class Simulation {
       pendingWrites: new Set(),
     };
     const network = this.#internet.addHost(name, process);
-    const clockError = { aheadMs: 0 };
-    const world = this.#createWorld(name, process, network, files, clockError);
-    const host: Host = { name, network, files, control: new DiskControl(files), clockError, process, world };
+    const threads = { threadCount: defaultThreadCount, longestWaitMs: 0 };
+    const machine: Machine = { network, files, threads, clockError: { aheadMs: 0 } };
+    const host: Host = {
+      ...machine,
+      control: new DiskControl(files),
+      process,
+      world: this.#createWorld(process, machine),
+    };
     this.#hosts.set(name, host);
     return host;
   }
 
-  #createWorld(
-    name: string,
-    process: HostProcess,
-    network: NetworkHost,
-    files: SimulatedHostStorage,
-    clockError: ClockSkew,
-  ): World {
+  #createWorld(process: HostProcess, { network, files, threads, clockError }: Machine): World {
+    const pool = new PoolThreads(this.#timeline, process, threads);
     const clock = new SimulatedClock(this.#timeline, process, clockError);
     const connections = new SimulatedNetwork(this.#internet, network);
     return {
       clock,
       random: new SimulatedRandom(this.#timeline.prng),
-      files: new SimulatedFileSystem(this.#timeline, process, files, clock),
+      files: new SimulatedFileSystem(this.#timeline, process, files, clock, pool),
       network: connections,
       http: createHttp(clock, createSimulatedHttpTransport(connections)),
-      threads: new SimulatedThreadPool(this.#timeline, process),
-      logger: this.#logger(name),
+      threads: new SimulatedThreadPool(this.#timeline, process, pool),
+      logger: this.#logger(process.host),
       countsFrom,
     };
   }
@@ -370,6 +382,10 @@ class DiskControl implements SimulatedDiskControl {
 
   fail(fault: FileFault): ActiveFileFault {
     return this.#files.faults.add(fault);
+  }
+
+  delay(delay: FileDelay): { remove(): void } {
+    return this.#files.faults.addDelay(delay);
   }
 
   failNext(operation: FileOperation, options: { code?: string; under?: string } = {}): ActiveFileFault {

@@ -4,6 +4,7 @@
  */
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
 import type { WorkerProgram, WorkerThreads } from "../worker-threads.ts";
+import type { PoolThreads } from "./pool-threads.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 import { SimulatedWorkerThreads } from "./worker-threads.ts";
 
@@ -12,8 +13,10 @@ const workUs = { min: 50, max: 3000 };
 export class SimulatedThreadPool implements ThreadPool {
   readonly #timeline: SimulationTimeline;
   readonly #process: HostProcess;
+  readonly #threads: PoolThreads;
 
-  constructor(timeline: SimulationTimeline, process: HostProcess) {
+  constructor(timeline: SimulationTimeline, process: HostProcess, threads: PoolThreads) {
+    this.#threads = threads;
     this.#timeline = timeline;
     this.#process = process;
   }
@@ -23,8 +26,7 @@ export class SimulatedThreadPool implements ThreadPool {
   }
 
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void {
-    if (!this.#process.alive) return;
-    this.#timeline.schedule(this.#process, "thread pool", this.#timeline.prng.within(workUs), () => {
+    const finish = (): void => {
       let result: T;
       try {
         result = work.now();
@@ -33,6 +35,7 @@ export class SimulatedThreadPool implements ThreadPool {
         return;
       }
       done(undefined, result);
-    });
+    };
+    this.#threads.submit({ kind: "thread pool", drawDurationUs: () => this.#timeline.prng.within(workUs), finish });
   }
 }
