@@ -126,6 +126,12 @@ export interface OffsetForTimestampResult {
   readonly leaderEpoch: number;
 }
 
+/** Selects producers of a partition; all if it is empty. */
+export interface ProducerSelection {
+  readonly onlyOpenTransactions?: boolean | undefined;
+  readonly producerIds?: ReadonlySet<number> | undefined;
+}
+
 /** A producer's state for DescribeProducers. */
 export interface ActiveProducer {
   readonly producerId: number;

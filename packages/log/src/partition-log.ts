@@ -28,6 +28,7 @@ import type {
   EpochEndOffset,
   LocalLogStartState,
   OffsetForTimestampResult,
+  ProducerSelection,
   ReadRequest,
   ReadResult,
   SegmentDescription,
@@ -186,7 +187,16 @@ export class PartitionLog {
 
   /** The idempotent and transactional producers that have not expired. */
   get activeProducers(): ActiveProducer[] {
-    return Array.from(this.#state.producers.entries, (entry) => ({
+    return this.selectProducers({});
+  }
+
+  /** The producers with an open transaction. The cost does not depend on the number of other producers. */
+  get openTransactions(): ActiveProducer[] {
+    return this.selectProducers({ onlyOpenTransactions: true });
+  }
+
+  selectProducers(selection: ProducerSelection): ActiveProducer[] {
+    return Array.from(this.#state.producers.select(selection), (entry) => ({
       producerId: entry.producerId,
       producerEpoch: entry.epoch,
       lastSequence: entry.lastSequence,

@@ -102,7 +102,7 @@ export class LostLogRecovery {
     const { offset } = behind;
     const isLost = offset > log.logEndOffset;
     // A segment is copied after its transactions have ended, so the markers of open ones are lost.
-    if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
+    if (!isLost && log.openTransactions.length === 0) return true;
     const last = remote.at(offset - 1, behind);
     const open = last && (await reader.openTransactions(identity, last));
     const stored = last && open && (await reader.stateBehind(identity, last).catch(ignoreDamage));

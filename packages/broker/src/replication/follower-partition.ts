@@ -309,7 +309,7 @@ function appendTo(log: PartitionLog, records: Buffer, owner: SharedBuffer): Prom
 /** A transaction can be open although DeleteRecords has removed all of its records. */
 function isBlank(log: PartitionLog): boolean {
   if (log.localStartOffset < log.logEndOffset) return false;
-  return log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0);
+  return log.openTransactions.length === 0;
 }
 
 /** Whether an offset between `from` and the end of the batches has no record, which results from compaction. */

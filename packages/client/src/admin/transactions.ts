@@ -2,7 +2,6 @@
  * `admin.transactions`: lists and describes transactions and their producers, fences producers and aborts hanging
  * transactions.
  */
-import { describeProducersRequest } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
 import { describeTransactionsRequest } from "@samsa/protocol/messages/describe-transactions-request";
 import { describeTransactionsResponse } from "@samsa/protocol/messages/describe-transactions-response";
@@ -13,6 +12,7 @@ import { listTransactionsResponse } from "@samsa/protocol/messages/list-transact
 import { writeTxnMarkersRequest } from "@samsa/protocol/messages/write-txn-markers-request";
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
 import type { CallOptions } from "../cluster/deadline.ts";
+import { selectProducersRequest } from "../connections/producers-message.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { groupPartitionsByTopic, type TopicPartition } from "../offsets/topic-partition.ts";
 import { findHangingTransactions, type HangingTransactionSearchOptions } from "./hanging-transactions.ts";
@@ -68,6 +68,14 @@ export interface ActiveProducer {
   readonly transactionStartOffset: number;
 }
 
+/** A partition can have millions of producers. Samsa's brokers send only the selected ones; others send all. */
+export interface DescribeProducersOptions extends CallOptions {
+  /** Only producers with an open transaction in the partition. */
+  readonly onlyOpenTransactions?: boolean;
+  /** Only these producers. */
+  readonly producerIds?: readonly number[];
+}
+
 /**
  * A transaction that is still open in a partition, although its coordinator no longer knows it and will never end it.
  */
@@ -81,7 +89,7 @@ export interface HangingTransaction extends TopicPartition {
 const keptIn = "__transaction_state";
 const listApi = { request: listTransactionsRequest, response: listTransactionsResponse };
 const describeApi = { request: describeTransactionsRequest, response: describeTransactionsResponse };
-const producersApi = { request: describeProducersRequest, response: describeProducersResponse };
+const producersApi = { request: selectProducersRequest, response: describeProducersResponse };
 const markersApi = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
 const initApi = { request: initProducerIdRequest, response: initProducerIdResponse, highestVersion: 5 };
 const durationVersion = 1;
@@ -178,9 +186,13 @@ export class TransactionsAdmin {
   /** Returns the producers that have recently written to each partition, according to its leader. */
   async producers(
     partitions: readonly TopicPartition[],
-    options: CallOptions = {},
+    options: DescribeProducersOptions = {},
   ): Promise<Outcome<TopicPartition, { readonly producers: readonly ActiveProducer[] }>[]> {
     const deadline = this.#requests.deadline(options);
+    const { onlyOpenTransactions = false, producerIds } = options;
+    const ids = producerIds && new Set(producerIds);
+    const isSelected = ({ producerId, transactionStartOffset }: ActiveProducer): boolean =>
+      (!onlyOpenTransactions || transactionStartOffset >= 0) && ids?.has(producerId) !== false;
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
       const topics = groupPartitionsByTopic(led, ({ partition }) => partition);
       const response = await this.#requests.sendOnce({
@@ -189,6 +201,8 @@ export class TransactionsAdmin {
         deadline,
         message: () => ({
           topics: topics.map(({ name, partitions: indexes }) => ({ name, partitionIndexes: indexes })),
+          onlyOpenTransactions,
+          producerIds,
         }),
       });
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
@@ -199,14 +213,16 @@ export class TransactionsAdmin {
             found,
             `describing the producers of ${topic}-${found.partitionIndex}`,
             () => ({
-              producers: found.activeProducers.map((producer) => ({
-                producerId: Number(producer.producerId),
-                producerEpoch: producer.producerEpoch,
-                lastSequence: producer.lastSequence,
-                lastTimestamp: Number(producer.lastTimestamp),
-                coordinatorEpoch: producer.coordinatorEpoch,
-                transactionStartOffset: Number(producer.currentTxnStartOffset),
-              })),
+              producers: found.activeProducers
+                .map((producer) => ({
+                  producerId: Number(producer.producerId),
+                  producerEpoch: producer.producerEpoch,
+                  lastSequence: producer.lastSequence,
+                  lastTimestamp: Number(producer.lastTimestamp),
+                  coordinatorEpoch: producer.coordinatorEpoch,
+                  transactionStartOffset: Number(producer.currentTxnStartOffset),
+                }))
+                .filter(isSelected),
             }),
             "READ",
           );

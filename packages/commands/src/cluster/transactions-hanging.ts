@@ -30,12 +30,14 @@ export async function findHangingTransactions(
   admin: Admin,
   options: HangingOptions,
 ): Promise<void> {
-  const described = await admin.transactions.producers(await candidates(admin, options));
+  const described = await admin.transactions.producers(await candidates(admin, options), {
+    onlyOpenTransactions: true,
+  });
   const found = successfulOutcomes(terminal, described);
   const latestMs = Date.now() - options.maxTransactionTimeout * minuteMs;
   const open = found.flatMap(({ topic, partition, producers }) =>
     producers
-      .filter(({ transactionStartOffset, lastTimestamp }) => transactionStartOffset >= 0 && lastTimestamp <= latestMs)
+      .filter(({ lastTimestamp }) => lastTimestamp <= latestMs)
       .map((producer) => ({ topic, partition, ...producer })),
   );
   const missing: PartialResultError[] = [];

@@ -216,7 +216,10 @@ async function abort(terminal: Terminal, admin: Admin, options: TransactionsOpti
   const { startOffset, producerId, producerEpoch, coordinatorEpoch } = options;
   const where = `${partition.topic}-${partition.partition}`;
   if (startOffset !== undefined) {
-    const [found] = successfulOutcomes(terminal, await admin.transactions.producers([partition]));
+    const [found] = successfulOutcomes(
+      terminal,
+      await admin.transactions.producers([partition], { onlyOpenTransactions: true }),
+    );
     if (found === undefined) return;
     const hanging = found.producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);
     if (hanging === undefined) throw new StartError(`No open transaction starts at offset ${startOffset} of ${where}.`);

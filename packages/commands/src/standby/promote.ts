@@ -166,14 +166,12 @@ async function abortCopiedTransactions(
 ): Promise<TopicPartition[]> {
   const partitions = partitionsOf(topics);
   if (partitions.length === 0) return [];
-  const open = requireAllSucceeded(await admin.transactions.producers(partitions)).flatMap(
-    ({ topic, partition, producers }) =>
-      producers
-        .filter(
-          ({ producerId, transactionStartOffset }) =>
-            transactionStartOffset >= 0 && producerId >= remappedProducerIdBase,
-        )
-        .map((producer) => ({ topic, partition, ...producer })),
+  const open = requireAllSucceeded(
+    await admin.transactions.producers(partitions, { onlyOpenTransactions: true }),
+  ).flatMap(({ topic, partition, producers }) =>
+    producers
+      .filter(({ producerId }) => producerId >= remappedProducerIdBase)
+      .map((producer) => ({ topic, partition, ...producer })),
   );
   for (const some of splitIntoChunks(open)) await Promise.all(some.map((each) => admin.transactions.abort(each)));
   return open;

@@ -160,13 +160,14 @@ class StateReader {
     );
     const described = await transactions.producers(
       partitions.filter(({ topic }) => readable.has(topic)).map(({ topic, partition }) => ({ topic, partition })),
+      { onlyOpenTransactions: true },
     );
     const latestMs = this.#kafka.cluster.world.clock.nowMs() - transactionAgeMsMax;
     // Retriable errors come from leaders that have changed meanwhile, or from failures that other checks report.
     const lasting = described.filter(({ error }) => error?.retriable !== true);
     const open = this.#successful(subject, lasting).flatMap(({ topic, partition, producers = [] }) =>
       producers
-        .filter(({ transactionStartOffset, lastTimestamp }) => transactionStartOffset >= 0 && lastTimestamp <= latestMs)
+        .filter(({ lastTimestamp }) => lastTimestamp <= latestMs)
         .map((producer) => ({ topic, partition, ...producer })),
     );
     const onMissing = (error: KafkaError) => void this.#successful(subject, [{ error }]);

@@ -14,7 +14,7 @@ import assert from "node:assert";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { readEndTransactionMarker } from "../batches/control-batch.ts";
-import type { AppendRequest } from "../partition-log-api.ts";
+import type { AppendRequest, ProducerSelection } from "../partition-log-api.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import {
   computeBaseSequence,
@@ -81,6 +81,17 @@ export class ProducerState {
 
   get entries(): IterableIterator<ProducerEntry> {
     return this.#committed.values();
+  }
+
+  *select({ onlyOpenTransactions, producerIds }: ProducerSelection): Iterable<ProducerEntry> {
+    const committed = this.#committed;
+    let candidates: Iterable<number> = committed.keys();
+    if (onlyOpenTransactions) candidates = new Set(Array.from(this.#ongoing.values(), ({ producerId }) => producerId));
+    else if (producerIds !== undefined && producerIds.size < committed.size) candidates = producerIds;
+    for (const producerId of candidates) {
+      const entry = producerIds?.has(producerId) === false ? undefined : committed.get(producerId);
+      if (entry !== undefined) yield entry;
+    }
   }
 
   /** Replaces the state by a snapshot's entries. */

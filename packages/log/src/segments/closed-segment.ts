@@ -97,7 +97,10 @@ export async function openClosedSegment(
 /** Returns the first offsets of the transactions that span `offset` and were aborted, and of those that are still open. */
 function uncommittedAt(state: PartitionLogState, offset: number): ReadonlySet<number> {
   const aborted = abortedTransactionsInRange(state, offset, offset).map(({ firstOffset }) => firstOffset);
-  const open = Array.from(state.producers.entries, ({ transactionFirstOffset }) => transactionFirstOffset);
+  const open = Array.from(
+    state.producers.select({ onlyOpenTransactions: true }),
+    (entry) => entry.transactionFirstOffset,
+  );
   return new Set([...aborted, ...open]);
 }
 

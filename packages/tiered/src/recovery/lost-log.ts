@@ -116,8 +116,7 @@ export function markersForOpenTransactions(
   log: PartitionLog,
   { committedLater, leaderEpoch, nowMs }: TransactionMarkerOptions,
 ): Buffer[] {
-  const open = log.activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
-  return open.map(({ producerId, currentTxnStartOffset }, index) => {
+  return log.openTransactions.map(({ producerId, currentTxnStartOffset }, index) => {
     const type = committedLater.includes(currentTxnStartOffset) ? "COMMIT" : "ABORT";
     return buildControlBatch({
       records: [{ type, message: { coordinatorEpoch: 0 } }],

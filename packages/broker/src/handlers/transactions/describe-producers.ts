@@ -1,14 +1,14 @@
 /**
  * DescribeProducers (key 61): the active idempotent and transactional producers of partitions (KIP-664). Version 0.
  *
- * A duplicate partition is described once: each may have many thousands of producers.
+ * A duplicate partition is described once: each may have many thousands of producers. Samsa's client can select
+ * producers with a tagged field.
  */
+import { selectProducersRequest } from "@samsa/client/connections";
+import type { ProducerSelection } from "@samsa/log";
 import { invalidTopicNameReason } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
-import {
-  type DescribeProducersRequest,
-  describeProducersRequest,
-} from "@samsa/protocol/messages/describe-producers-request";
+import type { DescribeProducersRequest } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
 import { type AuthorizationError, authorizationErrors } from "../../authorization/authorizer.ts";
 import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
@@ -18,18 +18,22 @@ import type { NodeServices } from "../node-services.ts";
 
 export const describeProducersHandler = defineHandler({
   name: "DESCRIBE_PRODUCERS",
-  request: describeProducersRequest,
+  request: selectProducersRequest,
   response: describeProducersResponse,
   versions: { lowest: 0, highest: 0 },
   authorize: "each item",
   handle(exchange, services) {
+    const { onlyOpenTransactions, producerIds } = exchange.request;
+    const selection = { onlyOpenTransactions, producerIds: producerIds && new Set(producerIds) };
     exchange.respond({
       topics: Array.from(oncePerPartition(exchange.request), ([name, partitionIndexes]) => {
         const problem = topicProblem(services, exchange.connection, name);
         return {
           name,
           partitions: Array.from(partitionIndexes, (index) =>
-            problem === undefined ? producersOf(services, name, index) : { partitionIndex: index, ...problem },
+            problem === undefined
+              ? producersOf(services, name, index, selection)
+              : { partitionIndex: index, ...problem },
           ),
         };
       }),
@@ -60,12 +64,12 @@ function topicProblem(
   return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage };
 }
 
-function producersOf(services: NodeServices, topic: string, index: number) {
+function producersOf(services: NodeServices, topic: string, index: number, selection: ProducerSelection) {
   const partition = services.partitions.get(topic, index);
   if (partition === undefined) {
     const error = missingPartitionErrorCode(services, { topic, partition: index, usesTopicIds: false });
     return { partitionIndex: index, errorCode: error, errorMessage: null };
   }
-  const activeProducers = partition.log.activeProducers.map((producer) => ({ ...producer }));
+  const activeProducers = partition.log.selectProducers(selection);
   return { partitionIndex: index, errorCode: errorCode.NONE, errorMessage: null, activeProducers };
 }

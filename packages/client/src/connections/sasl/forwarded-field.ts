@@ -22,7 +22,12 @@ export function readForwardedFor(reader: Reader): string | undefined {
 
 /** Reads the tagged fields of a message. Returns the text with this tag; undefined if it is missing. */
 export function readTaggedString(reader: Reader, ownTag: number): string | undefined {
-  let text: string | undefined;
+  return readTaggedField(reader, ownTag, () => reader.compactString("tagged field"));
+}
+
+/** Like `readTaggedString`, for any value. */
+export function readTaggedField<Value>(reader: Reader, ownTag: number, read: () => Value): Value | undefined {
+  let value: Value | undefined;
   for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
     const found = reader.uvarint("tag");
     const end = reader.taggedFieldEnd();
@@ -30,8 +35,8 @@ export function readTaggedString(reader: Reader, ownTag: number): string | undef
       reader.skip(end - reader.position, "tagged field");
       continue;
     }
-    text = reader.compactString("tagged field");
+    value = read();
     reader.checkTaggedFieldEnd(end, "tagged field");
   }
-  return text;
+  return value;
 }

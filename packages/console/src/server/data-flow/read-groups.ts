@@ -102,7 +102,8 @@ export async function readApplicationOutputs(
     if (id !== undefined) applicationOf.set(producerId, id);
   }
   if (applicationOf.size === 0) return outputs;
-  for (const { topic, producers = [] } of await unlessRefused(admin.transactions.producers(partitions)))
+  const described = admin.transactions.producers(partitions, { producerIds: [...applicationOf.keys()] });
+  for (const { topic, producers = [] } of await unlessRefused(described))
     for (const { producerId } of producers) {
       const id = applicationOf.get(producerId);
       if (id !== undefined) outputs.set(id, (outputs.get(id) ?? new Set<string>()).add(topic));

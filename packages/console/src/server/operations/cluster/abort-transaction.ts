@@ -7,7 +7,7 @@ export const abortTransaction = defineApiOperation({
   input: Type.Object({ topic: Type.String(), partition: Type.Integer(), startOffset: Type.Integer() }),
   needs: () => ({ cluster: ["Alter"] }),
   async handle({ admin }, { topic, partition, startOffset }): Promise<{ readonly message: string }[]> {
-    const [found] = await admin.transactions.producers([{ topic, partition }]);
+    const [found] = await admin.transactions.producers([{ topic, partition }], { onlyOpenTransactions: true });
     if (found?.error !== undefined) throw found.error;
     const open = found?.producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);
     if (open === undefined)

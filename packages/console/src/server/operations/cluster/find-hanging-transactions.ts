@@ -15,14 +15,12 @@ export const findHangingTransactions = defineApiOperation({
       topics.flatMap(({ name: topic, partitions }) =>
         partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
       ),
+      { onlyOpenTransactions: true },
     );
     const nowMs = clock.nowMs();
     const open = requested.flatMap(({ topic, partition, producers = [] }) =>
       producers
-        .filter(
-          ({ transactionStartOffset, lastTimestamp }) =>
-            transactionStartOffset >= 0 && nowMs - lastTimestamp >= openForMsMin,
-        )
+        .filter(({ lastTimestamp }) => nowMs - lastTimestamp >= openForMsMin)
         .map((producer) => ({ topic, partition, ...producer })),
     );
     const missing = new Set(requested.flatMap(({ error }) => (error === undefined ? [] : [errorMessageOf(error)])));
