@@ -5,8 +5,6 @@ import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
 import { decodeProducerSnapshot } from "./producers/producer-snapshot.ts";
-import { IndexCache } from "./segments/index-cache.ts";
-import { TransactionIndex } from "./segments/transaction-index.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "./test-log.ts";
 
 test("appended records are read back with their offsets, from memory and from disk", async () => {
@@ -502,22 +500,6 @@ test("the high watermark stays within the log, and the last stable offset waits 
     if (round === 0) await t.restart();
     else await t.kill();
   }
-});
-
-test("a transaction index that was searched counts toward the index cache's memory limit", async (context) => {
-  const t = await TestLog.open();
-  await t.append(
-    buildTestBatch({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
-  );
-  await t.append(abortMarker(9, 0), { origin: "coordinator" });
-  t.log.updateHighWatermark(2);
-  await t.restart();
-  const used = context.mock.method(IndexCache.prototype, "used").mock;
-  (await t.read({ offset: 0, includeAborted: true })).release();
-  const counted = used.calls
-    .map(({ arguments: [index] }) => index)
-    .filter((index) => index instanceof TransactionIndex);
-  assert.strictEqual(counted.length, 1);
 });
 
 test("with transaction version 2, a marker with the open transaction's epoch gets INVALID_PRODUCER_EPOCH", async () => {

@@ -541,7 +541,7 @@ export class PartitionLog {
       await this.#flusher.alone(() => state.betweenEpochWrites(exchange));
     };
     await this.#changes.alone(change, { keepsAppends: true });
-    for (const segment of left) await this.#closeSegment(segment);
+    for (const segment of left) await segment.close();
   }
 
   /**
@@ -628,13 +628,7 @@ export class PartitionLog {
     await this.#flusher.drain();
     await this.#state.epochsSettled();
     this.#state.tail.clear();
-    for (const segment of this.#state.segments.all) await this.#closeSegment(segment);
-  }
-
-  async #closeSegment(segment: LogSegment): Promise<void> {
-    const { indexCache } = this.#state.context;
-    for (const index of segment.indexes) indexCache.forget(index);
-    await segment.close();
+    for (const segment of this.#state.segments.all) await segment.close();
   }
 }
 

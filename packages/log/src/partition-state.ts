@@ -391,7 +391,7 @@ export function newSegment(
   context: StorageContext,
   options: { readonly directory: string; readonly baseOffset: number; readonly config: LogConfig },
 ): LogSegment {
-  return new LogSegment(context.fileCache, {
+  return new LogSegment(context, {
     directory: options.directory,
     baseOffset: options.baseOffset,
     sizeInBytes: 0,

@@ -44,7 +44,6 @@ export class TransactionScrub {
     this.#firstOffsets.delete(producerId);
     if (!readEndTransactionMarker(b, at)?.isAbort) return true;
     const entry = transactionIndex.entryOfMarker(offset);
-    state.context.indexCache.used(transactionIndex);
     const [firstOpenOffset = Number.POSITIVE_INFINITY] = this.#firstOffsets.values();
     return (
       entry?.producerId === producerId &&

@@ -42,7 +42,7 @@ export class CleanedSegmentWriter {
     this.#state = state;
     this.#old = old;
     this.#buffer = buffer;
-    this.#segment = new LogSegment(state.context.fileCache, {
+    this.#segment = new LogSegment(state.context, {
       directory: state.directory,
       baseOffset: first.baseOffset,
       sizeInBytes: 0,

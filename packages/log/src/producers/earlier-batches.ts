@@ -19,6 +19,7 @@ const recentMs = 300_000;
 const bytesMax = 131_072;
 /** How many offsets before the end the first attempt starts. */
 const offsetsBack = 4096;
+const earlierBatchesMax = 4;
 
 /** `endOffset` must be that of the snapshot that contains the entries. Rejects with `FileSystemError`. */
 export async function restoreProducerBatchHistory(
@@ -45,7 +46,7 @@ export async function restoreProducerBatchHistory(
     const entry = hasProducerId(b, at) ? recent.get(recordBatch.producerId(b, at)) : undefined;
     const change = entry === undefined ? undefined : readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
     if (change?.kind !== "data" || change.epoch !== entry?.epoch) return undefined;
-    earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []), change]);
+    earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []).slice(-earlierBatchesMax), change]);
     return undefined;
   };
   await scanFromOffset(context, segment, from, visit);

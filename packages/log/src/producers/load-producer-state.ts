@@ -7,21 +7,21 @@
  * the offset are removed, and so are older ones that belong to no segment.
  */
 import { recordBatch } from "@samsa/protocol/records";
-import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import { stopScanSignal } from "../batches/batch-scanner.ts";
 import { StoredBatchCheck, scanFromOffset } from "../batches/stored-batch-scans.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { readWithLatencyGuard } from "../files/latency-guarded-files.ts";
-import type { LogConfig } from "../log-config.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { restoreProducerBatchHistory } from "./earlier-batches.ts";
+import { ProducerReplay } from "./producer-replay.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
-import { isProducerExpired, type ProducerState, readProducerStateUpdate } from "./producer-state.ts";
+import { isProducerExpired, type ProducerState } from "./producer-state.ts";
 
 export interface ProducerStateLoadInput {
   readonly context: StorageContext;
-  readonly options: { readonly directory: string; readonly config: LogConfig; readonly isClean: boolean };
+  readonly options: { readonly directory: string; readonly isClean: boolean; readonly highWatermark: number };
   readonly segments: LogSegments;
   readonly snapshots: Set<number>;
   readonly producers: ProducerState;
@@ -81,20 +81,19 @@ async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | un
 }
 
 async function replay(
-  { context, segments, producers }: ProducerStateLoadInput,
+  { context, options, segments, producers }: ProducerStateLoadInput,
   from: number,
   endOffset: number,
 ): Promise<void> {
   if (from >= endOffset) return;
+  const batches = new ProducerReplay(context, producers, options.highWatermark);
   for (let index = Math.max(0, segments.floorIndex(from)); index < segments.all.length; index++) {
     const segment = segments.at(index);
     if (segment === undefined || segment.baseOffset >= endOffset) return;
     const visit = (b: Buffer, at: number): string | undefined => {
       if (batchLastOffset(b, at) < from) return undefined;
-      const baseOffset = recordBatch.baseOffset(b, at);
-      if (baseOffset >= endOffset) return stopScanSignal;
-      const change = hasProducerId(b, at) ? readProducerStateUpdate(b, at, baseOffset) : undefined;
-      if (change !== undefined) producers.commit(change);
+      if (recordBatch.baseOffset(b, at) >= endOffset) return stopScanSignal;
+      batches.apply(b, at);
       return undefined;
     };
     const check = new StoredBatchCheck(segments, segment);

@@ -80,6 +80,11 @@ export class ProducerEntry {
     return this.#kept.length === 0 ? undefined : this.#batchAt(this.#kept.length - numbersPerBatch);
   }
 
+  /** Oldest first. */
+  get batches(): ProducerBatch[] {
+    return Array.from({ length: this.#kept.length / numbersPerBatch }, (_, at) => this.#batchAt(at * numbersPerBatch));
+  }
+
   #batchAt(at: number): ProducerBatch {
     const [lastSequence = -1, lastOffset = -1, offsetDelta = 0, timestamp = -1] = this.#kept.slice(
       at,

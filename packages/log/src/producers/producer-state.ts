@@ -28,6 +28,9 @@ import {
 /** The most new producers whose refused first batches are remembered; beyond it, the oldest is dropped. */
 const refusedMax = 1000;
 
+/** The most completed transactions that wait for the high watermark; beyond it, neighbours are merged. */
+const unreplicatedMax = 1024;
+
 /** From this transaction version on (KIP-890), a marker's epoch is higher than that of the transaction's records. */
 const raisedEpochVersion = 2;
 
@@ -276,7 +279,7 @@ export class ProducerState {
     if (this.#ongoing.size === 0) this.#ongoing = nothing;
     transaction.lastOffset = marker.offset;
     this.#unreplicated ??= [];
-    this.#unreplicated.push(transaction);
+    if (this.#unreplicated.push(transaction) >= unreplicatedMax) this.#unreplicated = mergePairs(this.#unreplicated);
     if (!marker.isAbort) return undefined;
     const [nextOpen] = this.#ongoing.values();
     const lastStableOffset = nextOpen?.firstOffset ?? marker.offset + 1;
@@ -304,11 +307,28 @@ export class ProducerState {
     this.#unreplicated = left.length === 0 ? undefined : left;
   }
 
-  removeExpired(nowMs: number, expirationMs: number): void {
-    for (const [producerId, entry] of this.#committed) {
-      if (isProducerExpired(entry, nowMs, expirationMs)) this.#committed.delete(producerId);
-    }
+  get size(): number {
+    return this.#committed.size;
   }
+
+  /** Keeps the producers that have a batch at or above `keptFromOffset`, and returns how many of them have expired. */
+  removeExpired(nowMs: number, expirationMs: number, keptFromOffset = Number.POSITIVE_INFINITY): number {
+    let kept = 0;
+    for (const [producerId, entry] of this.#committed) {
+      if (!isProducerExpired(entry, nowMs, expirationMs)) continue;
+      if ((entry.lastBatch?.lastOffset ?? -1) >= keptFromOffset) kept++;
+      else this.#committed.delete(producerId);
+    }
+    return kept;
+  }
+}
+
+/** A merged transaction holds back the last stable offset until both markers are replicated, which is safe. */
+function mergePairs(completed: readonly Transaction[]): Transaction[] {
+  return completed.flatMap((later, index) => {
+    const earlier = index % 2 === 1 ? completed[index - 1] : undefined;
+    return earlier === undefined ? [] : [{ ...later, firstOffset: Math.min(earlier.firstOffset, later.firstOffset) }];
+  });
 }
 
 /** A producer with an open transaction never expires. */

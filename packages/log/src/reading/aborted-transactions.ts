@@ -41,7 +41,6 @@ export function abortedTransactionsInRange(
   const aborted: AbortedTransactionEntry[] = [];
   for (const { transactionIndex } of state.segments.all.slice(firstWithAborted(state, from))) {
     const isLast = transactionIndex.collect(from, to, (entry) => aborted.push(entry));
-    state.context.indexCache.used(transactionIndex);
     if (isLast) break;
   }
   return aborted;

@@ -183,22 +183,14 @@ export class SegmentReader {
     request: ReadRequest,
     done: Found,
   ): void {
-    segment.offsetIndex.load((error) => {
-      if (error !== undefined) {
-        done(error, undefined);
-        return;
-      }
-      this.#state.context.indexCache.used(segment.offsetIndex);
-      let position: number;
-      try {
-        position = lookup(segment.offsetIndex);
-      } catch (failure) {
-        if (!(failure instanceof FileSystemError)) throw failure;
-        done(failure, undefined);
-        return;
-      }
-      this.#search(segment, position, test, request, done);
-    });
+    const { offsetIndex } = segment;
+    offsetIndex.search(
+      () => lookup(offsetIndex),
+      (error, position) => {
+        if (error === undefined) this.#search(segment, position, test, request, done);
+        else done(error, undefined);
+      },
+    );
   }
 
   /**

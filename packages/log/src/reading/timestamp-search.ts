@@ -72,8 +72,7 @@ export async function findOffsetByTimestamp(
   const segment = servedSegments(state).find((candidate) => candidate.largestTimestamp >= timestamp);
   if (segment === undefined) return undefined;
   const fromOffset = state.logStartOffset;
-  await Promise.all([loadIndex(state, segment, "timeIndex"), loadIndex(state, segment, "offsetIndex")]);
-  const entry = segment.timeIndex.lookup(timestamp);
+  const entry = await segment.timeIndex.find(() => segment.timeIndex.lookup(timestamp));
   return firstIn(state, segment, entry !== undefined && entry.offset >= fromOffset ? entry : undefined, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) >= timestamp,
     matches: (offset, recordTimestamp) => recordTimestamp >= timestamp && offset >= fromOffset,
@@ -108,26 +107,12 @@ export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promis
   let segment = state.segments.active;
   for (const candidate of servedSegments(state).toReversed())
     if (candidate.maxTimestamp >= segment.maxTimestamp) segment = candidate;
-  await loadIndex(state, segment, "offsetIndex");
   if (segment.sizeInBytes === 0) return undefined;
   const { maxTimestamp } = segment;
   const entry = { timestamp: maxTimestamp, offset: segment.offsetOfMaxTimestamp };
   return firstIn(state, segment, entry, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) === maxTimestamp,
     matches: (_, recordTimestamp) => recordTimestamp === maxTimestamp,
-  });
-}
-
-function loadIndex(state: PartitionLogState, segment: LogSegment, which: "offsetIndex" | "timeIndex"): Promise<void> {
-  return new Promise((resolve, reject) => {
-    segment[which].load((error) => {
-      if (error !== undefined) {
-        reject(error);
-        return;
-      }
-      state.context.indexCache.used(segment[which]);
-      resolve();
-    });
   });
 }
 
@@ -138,6 +123,8 @@ async function startPosition(
   entry: TimeIndexEntry | undefined,
 ): Promise<number> {
   const { context, logStartOffset, truncations } = state;
+  // The scans then find the pages in the cache.
+  await segment.offsetIndex.find(() => segment.offsetIndex.lookup(entry?.offset ?? logStartOffset));
   if (entry === undefined) return positionOfOffset(context, segment, logStartOffset);
   let isValid = false;
   const { position } = await scanFromOffset(context, segment, entry.offset, (b, at) => {

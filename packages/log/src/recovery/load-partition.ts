@@ -20,6 +20,7 @@ import {
   parseEpochEntries,
 } from "../files/checkpoint-file.ts";
 import {
+  cleanedSuffix,
   leaderEpochCheckpointFileName,
   logSuffix,
   offsetFileName,
@@ -37,11 +38,12 @@ import { LeaderEpochCache } from "../leader-epoch-cache.ts";
 import type { LogConfig } from "../log-config.ts";
 import { type LoadedPartition, newSegment, rollJitterMs, writeProducerSnapshotSync } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
+import { ProducerReplay } from "../producers/producer-replay.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { ProducerState } from "../producers/producer-state.ts";
 import { LogSegment, segmentFileNames } from "../segments/segment.ts";
 import { LogSegments } from "../segments/segments.ts";
-import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
+import { TransactionIndex } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { indexBatch, recoverBatchState, recoverSegment } from "./recover-segment.ts";
@@ -79,7 +81,17 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   const snapshots = snapshotsOf(names);
   const producers = new ProducerState();
   const storedEpochs = formatEpochEntries(epochs.entries);
-  const load: PartitionLoadContext = { context, options, segments, snapshots, producers, epochs, isDamaged: false };
+  const replay = new ProducerReplay(context, producers, options.highWatermark);
+  const load: PartitionLoadContext = {
+    context,
+    options,
+    segments,
+    snapshots,
+    producers,
+    replay,
+    epochs,
+    isDamaged: false,
+  };
 
   // After a clean shutdown, a segment above the recovery point follows a gap, or an older copy has replaced other files.
   const hasUncheckedSegment =
@@ -160,6 +172,7 @@ export interface PartitionLoadContext {
   readonly segments: LogSegments;
   readonly snapshots: Set<number>;
   readonly producers: ProducerState;
+  readonly replay: ProducerReplay;
   readonly epochs: LeaderEpochCache;
   isDamaged: boolean;
   gapOffset?: number | undefined;
@@ -225,7 +238,7 @@ async function openSegments(
     if (baseOffset === undefined) continue;
     const status = await statWithLatencyGuard(context, `${options.directory}/${name}`);
     segments.add(
-      new LogSegment(context.fileCache, {
+      new LogSegment(context, {
         directory: options.directory,
         baseOffset,
         sizeInBytes: status?.size ?? 0,
@@ -321,20 +334,27 @@ function reportGap(load: PartitionLoadContext, from: number, to: number): void {
  * stored transaction index and snapshot are kept: they may have transactions that the scan has missed.
  */
 async function rebuildIndexesBefore(load: PartitionLoadContext, segment: LogSegment, endOffset: number): Promise<void> {
-  const { options, producers, snapshots } = load;
+  const { context, options, producers, snapshots } = load;
   // Otherwise, loading an earlier state would remove the file.
   const hasSnapshot = snapshots.delete(endOffset);
   await loadProducerState(load, options.logStartOffset, segment.baseOffset);
   if (hasSnapshot) snapshots.add(endOffset);
-  const aborted: AbortedTransactionEntry[] = [];
+  // There may be millions of them. A start removes a leftover file with this suffix.
+  const name = offsetFileName(segment.baseOffset, transactionIndexSuffix + cleanedSuffix);
+  const aborted = new TransactionIndex(context.fileCache.file(options.directory, name), context.indexCache, 0);
   const isIntact = await rebuildIndexes(load, segment, (b, at) => {
     const entry = recoverBatchState(load, b, at);
-    if (entry !== undefined) aborted.push(entry);
+    if (entry !== undefined) aborted.appendEntry(entry);
   });
   const { transactionIndex } = segment;
   if (isIntact && transactionIndex.count > 0) transactionIndex.truncateNow(0);
-  for (const entry of aborted) if (entry.lastOffset > transactionIndex.lastOffset) transactionIndex.appendEntry(entry);
+  aborted.collect(0, Number.POSITIVE_INFINITY, (entry) => {
+    if (entry.lastOffset > transactionIndex.lastOffset) transactionIndex.appendEntry(entry);
+  });
   transactionIndex.persistNow();
+  aborted.unload();
+  aborted.file.closeNow();
+  if (aborted.isUnsynced) await context.world.files.remove(aborted.file.path);
   producers.endOffset = isIntact ? Math.max(endOffset, options.logStartOffset) : -1;
   if (isIntact) keepSnapshot(load, endOffset);
 }

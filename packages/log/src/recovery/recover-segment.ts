@@ -1,9 +1,8 @@
 /** Checks every batch of a segment after an unclean shutdown, and rebuilds its indexes. */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
-import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp, hasProducerId } from "../batches/batch-header.ts";
+import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { readProducerStateUpdate } from "../producers/producer-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
@@ -65,9 +64,7 @@ export function recoverBatchState(
   at: number,
 ): AbortedTransactionEntry | undefined {
   recoverEpoch(load, b, at);
-  if (!hasProducerId(b, at)) return undefined;
-  const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
-  return change === undefined ? undefined : load.producers.commit(change);
+  return load.replay.apply(b, at);
 }
 
 /** The checkpoint is written in the background, so it may still have the epochs of batches that were truncated. */

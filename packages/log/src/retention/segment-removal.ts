@@ -32,7 +32,7 @@ export class SegmentRemover {
   ): Promise<void> {
     const marked: CachedFileHandle[] = [];
     for (const segment of segments) {
-      for (const index of segment.indexes) this.#state.context.indexCache.forget(index);
+      for (const index of segment.indexes) index.unload();
       for (const file of segment.files) if (await this.#mark(file)) marked.push(file);
       if (segment.baseOffset !== options.keepSnapshotAt) await this.#markSnapshot(segment.baseOffset, marked);
     }

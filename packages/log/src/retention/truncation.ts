@@ -190,8 +190,8 @@ async function truncateSegment(state: PartitionLogState, segment: LogSegment, of
 }
 
 async function reloadProducers(state: PartitionLogState): Promise<void> {
-  const { context, segments, snapshots, producers, directory, config } = state;
+  const { context, segments, snapshots, producers, directory, highWatermark } = state;
   producers.endOffset = -1;
-  const load = { context, options: { directory, config, isClean: false }, segments, snapshots, producers };
+  const load = { context, options: { directory, highWatermark, isClean: false }, segments, snapshots, producers };
   await loadProducerState(load, state.localStartOffset, state.logEndOffset);
 }

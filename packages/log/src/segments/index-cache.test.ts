@@ -1,58 +1,52 @@
-/**
- * The limit for indexes in memory: the least recently used one is dropped, empty ones are not listed, and the total
- * size is not recomputed from all of them.
- */
+/** The limit for index pages in memory, and what a search reads. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { IndexCache } from "./index-cache.ts";
-import type { IndexFile } from "./index-file.ts";
+import { createSimulation } from "@samsa/env/simulated";
+import { OpenFileCache } from "../files/file-cache.ts";
+import { IndexCache, type IndexPage } from "./index-cache.ts";
+import { LogSegment } from "./segment.ts";
 
-class FakeIndex {
-  accesses = 0;
-  unloads = 0;
-  readonly #bytes: number;
-
-  constructor(bytes: number) {
-    this.#bytes = bytes;
-  }
-
-  get bytesInMemory(): number {
-    this.accesses++;
-    return this.#bytes;
-  }
-
-  unload(): void {
-    this.unloads++;
-  }
-}
-
-test("the index cache evicts the least recently used index, and does not count empty or evicted indexes", () => {
-  const cache = new IndexCache({ bytesMax: 100 });
-  const use = (index: FakeIndex) => cache.used(index as unknown as IndexFile);
-  const [first, second, third, empty] = [new FakeIndex(40), new FakeIndex(40), new FakeIndex(40), new FakeIndex(0)];
-  for (const index of [first, second, empty, first]) use(index);
-  use(third);
-  assert.deepStrictEqual(
-    [first, second, third, empty].map(({ unloads }) => unloads),
-    [0, 1, 0, 0],
-  );
-  cache.forget(first as unknown as IndexFile);
-  cache.forget(first as unknown as IndexFile);
-  use(second);
-  assert.deepStrictEqual([third.unloads, second.unloads], [0, 1]);
-  const large = new FakeIndex(500);
-  use(large);
-  assert.deepStrictEqual([third.unloads, second.unloads, large.unloads], [1, 2, 0]);
+test("the index cache evicts the oldest page that was not used again", () => {
+  const cache = new IndexCache({ bytesMax: 14_000 });
+  const pages = new Map<number, IndexPage>();
+  const add = (number: number): void => cache.add({ pages, number, bytes: Buffer.alloc(4096), isUsed: number === 0 });
+  for (const number of [0, 1, 2, 2, 3]) add(number);
+  assert.deepStrictEqual([...pages.keys()], [0, 2, 3]);
+  for (const page of pages.values()) cache.remove(page);
+  assert.strictEqual(cache.sizeInBytes, 0);
 });
 
-test("adding an index to the index cache does not scan the other cached indexes", () => {
-  const cache = new IndexCache({ bytesMax: 1e9 });
-  const many = Array.from({ length: 100 }, () => new FakeIndex(8));
-  for (const index of many) cache.used(index as unknown as IndexFile);
-  const before = many.reduce((sum, { accesses: looks }) => sum + looks, 0);
-  cache.used(new FakeIndex(8) as unknown as IndexFile);
-  assert.strictEqual(
-    many.reduce((sum, { accesses: looks }) => sum + looks, 0),
-    before,
+test("the pages of offset, time and transaction indexes share the cache's limit", () => {
+  const { files } = createSimulation({ seed: 1 }).world("disk");
+  const indexCache = new IndexCache({ bytesMax: 20_000 });
+  const segment = new LogSegment(
+    { fileCache: new OpenFileCache(files, { openFilesMax: 4 }), indexCache },
+    {
+      directory: "",
+      baseOffset: 0,
+      sizeInBytes: 0,
+      indexEntries: 0,
+      hasTransactionIndex: false,
+      createdMs: 0,
+      modifiedMs: 0,
+      rollJitterMs: 0,
+    },
   );
+  const { offsetIndex, timeIndex, transactionIndex } = segment;
+  for (let offset = 1; offset <= 3000; offset++) {
+    offsetIndex.appendEntry(offset, offset);
+    timeIndex.maybeAppend(offset, offset);
+    transactionIndex.appendEntry({ producerId: 1, firstOffset: offset, lastOffset: offset, lastStableOffset: offset });
+  }
+  const searches = [
+    (offset: number) => offsetIndex.lookup(offset),
+    (offset: number) => timeIndex.lookup(offset)?.offset,
+    (offset: number) => transactionIndex.entryOfMarker(offset)?.lastOffset,
+  ];
+  for (const search of searches) {
+    for (let offset = 1; offset <= 3000; offset += 100) assert.strictEqual(search(offset), offset);
+    assert(indexCache.sizeInBytes > 10_000 && indexCache.sizeInBytes <= 20_000, String(indexCache.sizeInBytes));
+    for (const index of segment.indexes) index.unload();
+    assert.strictEqual(indexCache.sizeInBytes, 0);
+  }
 });

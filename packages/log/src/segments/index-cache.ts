@@ -1,37 +1,62 @@
 /**
- * Limits the memory of indexes that were read from disk: the least recently used one is unloaded first, and read again
- * when needed.
+ * Limits the memory of the index pages that were read from disk. The oldest page is evicted first, but one that was
+ * used meanwhile gets a second chance.
  *
- * Invariant: only data that can be read again is dropped; unwritten index entries are kept.
+ * Invariant: only data that can be read again is evicted; unwritten index entries are not in the cache.
  */
-import type { IndexFile } from "./index-file.ts";
+
+/** The objects of a page, so that the limit also holds for many tiny indexes. */
+const pageOverheadBytes = 400;
+
+export interface IndexPage {
+  /** The cached pages of its index, by number. Only the cache changes this map. */
+  readonly pages: Map<number, IndexPage>;
+  readonly number: number;
+  readonly bytes: Buffer;
+  /** Set by each search that reads the page. */
+  isUsed: boolean;
+}
 
 export class IndexCache {
   readonly #bytesMax: number;
-  /** The loaded indexes with their size at the last use, least recently used first. Empty ones are not listed. */
-  readonly #loaded = new Map<IndexFile, number>();
-  #bytes = 0;
+  /** Oldest first. */
+  readonly #pages = new Set<IndexPage>();
+  #sizeInBytes = 0;
 
   constructor(options: { readonly bytesMax: number }) {
     this.#bytesMax = options.bytesMax;
   }
 
-  /** Must be called whenever an index is used after loading. */
-  used(index: IndexFile): void {
-    this.forget(index);
-    const bytes = index.bytesInMemory;
-    if (bytes === 0) return;
-    this.#loaded.set(index, bytes);
-    this.#bytes += bytes;
-    for (const oldest of this.#loaded.keys()) {
-      if (this.#bytes <= this.#bytesMax || oldest === index) break;
-      oldest.unload();
-      this.forget(oldest);
+  get sizeInBytes(): number {
+    return this.#sizeInBytes;
+  }
+
+  /** Replaces an older page with the same number. The new one is never evicted at once. */
+  add(page: IndexPage): void {
+    const replaced = page.pages.get(page.number);
+    if (replaced !== undefined) this.remove(replaced);
+    this.#sizeInBytes += page.bytes.length + pageOverheadBytes;
+    if (this.#sizeInBytes > this.#bytesMax) this.#evict();
+    this.#pages.add(page);
+    page.pages.set(page.number, page);
+  }
+
+  #evict(): void {
+    for (const oldest of this.#pages) {
+      if (this.#sizeInBytes <= this.#bytesMax) return;
+      if (!oldest.isUsed) {
+        this.remove(oldest);
+        continue;
+      }
+      oldest.isUsed = false;
+      this.#pages.delete(oldest);
+      this.#pages.add(oldest);
     }
   }
 
-  forget(index: IndexFile): void {
-    this.#bytes -= this.#loaded.get(index) ?? 0;
-    this.#loaded.delete(index);
+  remove(page: IndexPage): void {
+    this.#pages.delete(page);
+    page.pages.delete(page.number);
+    this.#sizeInBytes -= page.bytes.length + pageOverheadBytes;
   }
 }

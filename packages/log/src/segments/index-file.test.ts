@@ -4,12 +4,16 @@ import { test } from "node:test";
 import type { File, FileSystem } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { OpenFileCache } from "../files/file-cache.ts";
+import { IndexCache } from "./index-cache.ts";
 import { IndexFile } from "./index-file.ts";
+
+const newIndex = (cache: OpenFileCache, count?: number): IndexFile =>
+  new IndexFile(cache.file("", "index"), new IndexCache({ bytesMax: 10_000 }), 4, count);
 
 function open() {
   const simulation = createSimulation({ seed: 1 });
   const cache = new OpenFileCache(simulation.world("disk").files, { openFilesMax: 4 });
-  return { simulation, cache, index: new IndexFile(cache.file("", "index"), 4, 0) };
+  return { simulation, cache, index: newIndex(cache, 0) };
 }
 
 function add(index: IndexFile, value: number): void {
@@ -36,7 +40,7 @@ test("index entries are buffered on a full disk and written when there is space"
   for (const value of numbers(1000, 1100)) add(index, value);
   assert.deepStrictEqual(entries(index), numbers(0, 1100));
   index.persistNow();
-  assert.deepStrictEqual(entries(new IndexFile(cache.file("", "index"), 4, undefined)), numbers(0, 1100));
+  assert.deepStrictEqual(entries(newIndex(cache)), numbers(0, 1100));
 });
 
 test("an index write error other than a full disk is reported", () => {
@@ -73,10 +77,13 @@ test("an index read is discarded if the index was truncated and rewritten to the
       },
     },
   });
-  const index = new IndexFile(new OpenFileCache(lateFiles, { openFilesMax: 4 }).file("", "index"), 4, 0);
+  const index = newIndex(new OpenFileCache(lateFiles, { openFilesMax: 4 }), 0);
   for (const value of numbers(0, 10)) add(index, value);
   index.persistNow();
-  index.load(() => {});
+  index.search(
+    () => entries(index),
+    () => {},
+  );
   index.truncateNow(5);
   for (const value of numbers(100, 105)) add(index, value);
   index.persistNow();
@@ -94,6 +101,31 @@ test("a reset index and its file contain only the entries added afterwards", () 
     for (const value of numbers(50, 50 + count)) add(index, value);
     index.persistNow();
     assert.deepStrictEqual(entries(index), numbers(50, 50 + count));
-    assert.deepStrictEqual(entries(new IndexFile(cache.file("", "index"), 4, undefined)), numbers(50, 50 + count));
+    assert.deepStrictEqual(entries(newIndex(cache)), numbers(50, 50 + count));
+  }
+});
+
+const below = (index: IndexFile, value: number): number =>
+  index.partitionPoint((buffer, at) => buffer.readInt32BE(at) < value);
+
+test("a search finds each entry while the index grows and its pages are evicted", async () => {
+  const { simulation, index } = open();
+  for (const value of numbers(0, 9000)) {
+    add(index, value);
+    if (value % 97 !== 0) continue;
+    for (const sought of [0, value >> 1, value, value + 1]) {
+      assert.strictEqual(await simulation.settle(index.find(() => below(index, sought)), { eventsMax: 1000 }), sought);
+      assert.strictEqual(below(index, sought >> 1), sought >> 1);
+    }
+  }
+});
+
+test("a search uses the remaining entries of an index that another program has truncated", () => {
+  for (const left of [0, 700, 1024, 4990]) {
+    const { index } = open();
+    for (const value of numbers(0, 5000)) add(index, value);
+    index.persistNow();
+    index.file.now().truncateNow(left * 4 + 1);
+    assert.deepStrictEqual([below(index, 4999), below(index, 300)], [left, Math.min(left, 300)]);
   }
 });

@@ -2,9 +2,8 @@
  * An index file of a segment, with entries of fixed size in ascending order. Base class of the offset, time and
  * transaction indexes.
  *
- * The entries on disk are loaded when they are first searched, and can be dropped again (`unload`). New entries are
- * collected in a short tail, which is written when it is full and by `persistNow`. If the process is killed, lost
- * entries are rebuilt, because recovery rebuilds the indexes of all segments above the recovery point.
+ * The entries on disk are read in pages, which `IndexCache` limits. New entries are collected in a short tail, which is
+ * written when it is full and by `persistNow`. If the process is killed, recovery rebuilds the lost entries.
  *
  * Invariant: the `count` entries are the ones on disk followed by the tail.
  */
@@ -12,9 +11,26 @@ import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
+import type { IndexCache, IndexPage } from "./index-cache.ts";
 
 /** The number of new entries that are collected before they are written. On a full disk there may be more. */
 const tailEntriesMax = 128;
+const pageBytesMax = 4096;
+/** A search in the thread pool reads further pages synchronously, so that it ends even if its pages are evicted. */
+const pooledReadsMax = 32;
+/** Entries of this byte follow all real ones. They fill a page that is missing in a file which somebody has truncated. */
+const fillerByte = 0x7f;
+
+/** Thrown instead of a synchronous read during `search`. It is no `Error`, because a stack trace costs time. */
+class PageMiss {
+  readonly number: number;
+
+  constructor(number: number) {
+    this.number = number;
+  }
+}
+
+type SearchDone<T> = (...result: [error: FileSystemError, found: undefined] | [error: undefined, found: T]) => void;
 
 interface TailWrite {
   readonly bytes: Buffer;
@@ -29,21 +45,21 @@ export class IndexFile {
   isMismatchReported = false;
   /** Undefined until the file's size was read. */
   #diskCount: number | undefined;
-  /** The entries on disk, possibly followed by unused space. */
-  #loaded: Buffer | undefined;
-  #searchedLately = false;
+  readonly #cache: IndexCache;
+  /** Undefined until the index is searched. The last page may lack the newest entries. */
+  #pages: Map<number, IndexPage> | undefined;
+  #throwsOnMiss = false;
   #tail: Buffer | undefined;
   #tailCount = 0;
-  /**
-   * Incremented whenever the entries on disk change, so that a concurrent read can detect that its result is outdated.
-   */
+  /** Incremented whenever the pages are dropped, so that a concurrent read can detect that its result is outdated. */
   #generation = 0;
   /** The file may contain bytes after the last entry, from a failed write or from before `restart`. */
   #hasLeftovers = false;
   #isUnsynced = false;
 
   /** `count`: the number of entries on disk (0 for a new file). If undefined, the file's size is read when needed. */
-  constructor(file: CachedFileHandle, entryBytes: number, count: number | undefined) {
+  constructor(file: CachedFileHandle, cache: IndexCache, entryBytes: number, count: number | undefined) {
+    this.#cache = cache;
     this.file = file;
     this.entryBytes = entryBytes;
     this.#diskCount = count;
@@ -59,16 +75,12 @@ export class IndexFile {
     return this.#isUnsynced;
   }
 
-  get isLoaded(): boolean {
-    return this.#loaded !== undefined || this.#diskCount === 0;
-  }
-
   get isTailFull(): boolean {
     return this.#tailCount >= tailEntriesMax;
   }
 
-  get bytesInMemory(): number {
-    return (this.#loaded?.length ?? 0) + (this.#tail?.length ?? 0);
+  get #entriesPerPage(): number {
+    return Math.floor(pageBytesMax / this.entryBytes);
   }
 
   #countOnDisk(): number {
@@ -76,46 +88,90 @@ export class IndexFile {
     return this.#diskCount;
   }
 
-  /** Reads the entries on the thread pool. Calls back synchronously if there is nothing to read. */
-  load(done: (error: FileSystemError | undefined) => void): void {
-    let target: Buffer;
+  /**
+   * Calls `lookup`, and reads the pages that it needs in the thread pool. It is called again after each page, so it must
+   * be repeatable. Calls back synchronously if there is nothing to read.
+   */
+  search<T>(lookup: () => T, done: SearchDone<T>, readsLeft = pooledReadsMax): void {
+    let found: T | PageMiss;
     try {
-      if (this.isLoaded || this.#countOnDisk() === 0) {
-        done(undefined);
+      found = this.#unlessMissing(lookup, readsLeft > 0);
+      if (found instanceof PageMiss) {
+        this.#readPage(found.number, (error) => {
+          if (error === undefined) this.search(lookup, done, readsLeft - 1);
+          else done(error, undefined);
+        });
         return;
       }
-      target = Buffer.allocUnsafe(this.#countOnDisk() * this.entryBytes);
-      const generation = this.#generation;
-      this.file.pin().read(target, 0, (error, bytesRead) => {
-        this.file.unpin();
-        // If entries were written or removed meanwhile, the search reads them again.
-        if (error === undefined && generation === this.#generation) this.#finishLoading(target, bytesRead);
-        done(error);
-      });
     } catch (error) {
-      done(asFileSystemError(error));
+      done(asFileSystemError(error), undefined);
+      return;
+    }
+    done(undefined, found);
+  }
+
+  /** Like `search`. Rejects with `FileSystemError`. */
+  find<T>(lookup: () => T): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.search(lookup, (error, found) => (error === undefined ? resolve(found) : reject(error)));
+    });
+  }
+
+  #unlessMissing<T>(lookup: () => T, throwsOnMiss: boolean): T | PageMiss {
+    this.#throwsOnMiss = throwsOnMiss;
+    try {
+      return lookup();
+    } catch (error) {
+      if (error instanceof PageMiss) return error;
+      throw error;
+    } finally {
+      this.#throwsOnMiss = false;
     }
   }
 
-  #finishLoading(target: Buffer, bytesRead: number): void {
-    this.#diskCount = Math.floor(bytesRead / this.entryBytes);
-    this.#loaded = target;
+  #readPage(number: number, done: (error: FileSystemError | undefined) => void): void {
+    const bytes = this.#allocatePage(number);
+    const generation = this.#generation;
+    this.file.pin().read(bytes, number * this.#entriesPerPage * this.entryBytes, (error, bytesRead) => {
+      this.file.unpin();
+      if (error === undefined && generation === this.#generation) this.#addPage(number, bytes, bytesRead);
+      done(error);
+    });
   }
 
-  /** Throws `FileSystemError`. */
-  loadNow(): void {
-    if (this.isLoaded) return;
-    const target = Buffer.allocUnsafe(this.#countOnDisk() * this.entryBytes);
-    if (target.length === 0) return;
-    this.#finishLoading(target, this.file.now().readNow(target, 0));
+  #readPageNow(number: number): Buffer {
+    if (this.#throwsOnMiss) throw new PageMiss(number);
+    const bytes = this.#allocatePage(number);
+    const bytesRead = this.file.now().readNow(bytes, number * this.#entriesPerPage * this.entryBytes);
+    this.#addPage(number, bytes, bytesRead);
+    return bytes;
   }
 
-  /** Drops the loaded entries, which can be read from disk again. */
+  /** A slice of Node's shared buffer would keep all of that in memory. */
+  #allocatePage(number: number): Buffer {
+    const entries = Math.min(this.#entriesPerPage, this.#countOnDisk() - number * this.#entriesPerPage);
+    return Buffer.allocUnsafeSlow(entries * this.entryBytes);
+  }
+
+  #addPage(number: number, bytes: Buffer, bytesRead: number): void {
+    if (bytesRead === bytes.length) {
+      this.#pages ??= new Map();
+      this.#cache.add({ pages: this.#pages, number, bytes, isUsed: false });
+      return;
+    }
+    const entries = Math.floor(bytesRead / this.entryBytes);
+    bytes.fill(fillerByte, entries * this.entryBytes);
+    this.#diskCount = Math.min(this.#countOnDisk(), number * this.#entriesPerPage + entries);
+  }
+
+  /** Drops the cached pages, which can be read from disk again. */
   unload(): void {
-    this.#loaded = undefined;
+    this.#generation++;
+    for (const page of this.#pages?.values() ?? []) this.#cache.remove(page);
+    this.#pages = undefined;
   }
 
-  /** Calls `read` with the buffer that contains the entry, and its position there. */
+  /** Calls `read` with the buffer that contains the entry, and its position there. Throws `FileSystemError`. */
   entryAt<T>(index: number, read: (buffer: Buffer, at: number) => T): T {
     const onDisk = this.#countOnDisk();
     assert(index >= 0 && index < onDisk + this.#tailCount, "index entry out of range");
@@ -123,18 +179,18 @@ export class IndexFile {
       assert(this.#tail !== undefined, "the index has no cached tail");
       return read(this.#tail, (index - onDisk) * this.entryBytes);
     }
-    this.#searchedLately = true;
-    this.loadNow();
-    assert(this.#loaded !== undefined, "index is not loaded");
-    return read(this.#loaded, index * this.entryBytes);
+    const number = Math.floor(index / this.#entriesPerPage);
+    const at = (index - number * this.#entriesPerPage) * this.entryBytes;
+    const page = this.#pages?.get(number);
+    if (page === undefined || at >= page.bytes.length) return read(this.#readPageNow(number), at);
+    page.isUsed = true;
+    return read(page.bytes, at);
   }
 
-  /** Like `entryAt` for the last entry, but does not load the others. Returns undefined if there is none. */
+  /** Like `entryAt` for the last entry, but does not cache its page. Returns undefined if there is none. */
   lastEntry<T>(read: (buffer: Buffer, at: number) => T): T | undefined {
     const onDisk = this.#countOnDisk();
-    if (this.#tailCount > 0 || this.#loaded !== undefined) {
-      return this.count === 0 ? undefined : this.entryAt(this.count - 1, read);
-    }
+    if (this.#tailCount > 0) return this.entryAt(this.count - 1, read);
     if (onDisk === 0) return undefined;
     const entry = Buffer.allocUnsafe(this.entryBytes);
     const bytesRead = this.file.now().readNow(entry, (onDisk - 1) * this.entryBytes);
@@ -143,19 +199,22 @@ export class IndexFile {
   }
 
   /**
-   * Binary search: returns the number of entries for which `isBefore` is true, which must be the first ones. Loads the
-   * entries if necessary.
+   * Binary search: returns the number of entries for which `isBefore` is true, which must be the first ones. Throws
+   * `FileSystemError`.
    */
   partitionPoint(isBefore: (buffer: Buffer, at: number) => boolean): number {
-    this.loadNow();
     let low = 0;
     let high = this.count;
+    // Most searches are for recent records, and then need only the last two pages.
+    let middle = high > this.#entriesPerPage ? high - this.#entriesPerPage : high >>> 1;
     while (low < high) {
-      const middle = (low + high) >>> 1;
       if (this.entryAt(middle, isBefore)) low = middle + 1;
       else high = middle;
+      // The page may have shown that the file is shorter.
+      high = Math.min(high, this.count);
+      middle = (low + high) >>> 1;
     }
-    return low;
+    return high;
   }
 
   /**
@@ -184,9 +243,8 @@ export class IndexFile {
 
   /** Removes all entries. The file is changed only when new ones are written, and not at all if they are the same. */
   restart(): void {
-    this.#generation++;
+    this.unload();
     this.#diskCount = 0;
-    this.#loaded = undefined;
     this.#tail = undefined;
     this.#tailCount = 0;
     this.#hasLeftovers = true;
@@ -223,25 +281,10 @@ export class IndexFile {
 
   #endTailWrite({ bytes, onDisk, hadLeftovers }: TailWrite): void {
     assert(bytes.length === this.#tailCount * this.entryBytes, "an index must not change while it is written");
-    this.#generation++;
     this.#hasLeftovers = hadLeftovers;
-    // Keep the entries in memory only if they are searched, not just because new ones are added.
-    if (this.#searchedLately) this.#appendLoaded(bytes, onDisk * this.entryBytes);
-    else this.#loaded = undefined;
-    this.#searchedLately = false;
     this.#diskCount = onDisk + this.#tailCount;
     this.#tailCount = 0;
     this.#tail = undefined;
-  }
-
-  #appendLoaded(bytes: Buffer, at: number): void {
-    if (this.#loaded === undefined) return;
-    if (this.#loaded.length < at + bytes.length) {
-      const grown = Buffer.allocUnsafe((at + bytes.length) * 2);
-      this.#loaded.copy(grown, 0, 0, at);
-      this.#loaded = grown;
-    }
-    bytes.copy(this.#loaded, at);
   }
 
   /**
@@ -251,10 +294,9 @@ export class IndexFile {
   truncateNow(count: number): void {
     const onDisk = this.#countOnDisk();
     assert(count <= onDisk + this.#tailCount, "cannot truncate an index to more entries than it has");
-    this.#generation++;
+    this.unload();
     this.#diskCount = Math.min(onDisk, count);
     this.#tailCount = Math.max(0, count - onDisk);
-    if (this.#diskCount === 0) this.#loaded = undefined;
     const file = this.file.now();
     const sizeInBytes = this.#diskCount * this.entryBytes;
     // After a crash most index files are empty and need no change.

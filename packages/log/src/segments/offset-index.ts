@@ -7,6 +7,7 @@
  */
 import assert from "node:assert";
 import type { CachedFileHandle } from "../files/file-cache.ts";
+import type { IndexCache } from "./index-cache.ts";
 import { IndexFile } from "./index-file.ts";
 
 export const offsetIndexEntryBytes = 8;
@@ -14,8 +15,8 @@ export const offsetIndexEntryBytes = 8;
 export class OffsetIndex extends IndexFile {
   readonly baseOffset: number;
 
-  constructor(file: CachedFileHandle, baseOffset: number, count: number | undefined) {
-    super(file, offsetIndexEntryBytes, count);
+  constructor(file: CachedFileHandle, cache: IndexCache, baseOffset: number, count: number | undefined) {
+    super(file, cache, offsetIndexEntryBytes, count);
     this.baseOffset = baseOffset;
   }
 

@@ -20,6 +20,7 @@ import {
 } from "../files/file-names.ts";
 import { overwriteFile } from "../files/overwrite-file.ts";
 import type { LogConfig } from "../log-config.ts";
+import type { IndexCache } from "./index-cache.ts";
 import type { IndexFile } from "./index-file.ts";
 import { OffsetIndex, offsetIndexEntryBytes } from "./offset-index.ts";
 import { TimeIndex, timeIndexEntryBytes } from "./time-index.ts";
@@ -48,6 +49,11 @@ export interface LogSegmentOptions {
   readonly rollJitterMs: number;
   /** Appended to each file's name while the segment is not yet part of the log. */
   readonly nameSuffix?: string;
+}
+
+interface SegmentCaches {
+  readonly fileCache: OpenFileCache;
+  readonly indexCache: IndexCache;
 }
 
 export class LogSegment {
@@ -87,10 +93,10 @@ export class LogSegment {
   /** The largest timestamp of the first batch, at which rolling by time starts. */
   #firstTimestamp: Int64 | undefined;
 
-  constructor(cache: OpenFileCache, options: LogSegmentOptions) {
+  constructor({ fileCache, indexCache }: SegmentCaches, options: LogSegmentOptions) {
     const { directory, baseOffset, indexEntries, nameSuffix = "" } = options;
     const file = (suffix: string): CachedFileHandle =>
-      cache.file(directory, offsetFileName(baseOffset, suffix + nameSuffix));
+      fileCache.file(directory, offsetFileName(baseOffset, suffix + nameSuffix));
     this.baseOffset = baseOffset;
     this.sizeInBytes = options.sizeInBytes;
     this.createdMs = options.createdMs;
@@ -98,10 +104,10 @@ export class LogSegment {
     this.isMaxTimestampChecked = indexEntries !== undefined;
     this.#rollJitterMs = options.rollJitterMs;
     this.log = file(logSuffix);
-    this.offsetIndex = new OffsetIndex(file(offsetIndexSuffix), baseOffset, indexEntries);
-    this.timeIndex = new TimeIndex(file(timeIndexSuffix), baseOffset, indexEntries);
+    this.offsetIndex = new OffsetIndex(file(offsetIndexSuffix), indexCache, baseOffset, indexEntries);
+    this.timeIndex = new TimeIndex(file(timeIndexSuffix), indexCache, baseOffset, indexEntries);
     const transactionEntries = options.hasTransactionIndex ? undefined : 0;
-    this.transactionIndex = new TransactionIndex(file(transactionIndexSuffix), transactionEntries);
+    this.transactionIndex = new TransactionIndex(file(transactionIndexSuffix), indexCache, transactionEntries);
   }
 
   get files(): CachedFileHandle[] {
@@ -311,6 +317,7 @@ export class LogSegment {
 
   async close(): Promise<void> {
     for (const file of this.files) await file.close();
+    for (const index of this.indexes) index.unload();
   }
 
   /** Closes the files of an idle segment; the next use reopens them. */

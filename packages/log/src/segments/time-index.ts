@@ -8,6 +8,7 @@
 import assert from "node:assert";
 import { type Int64, readInt64, writeInt64 } from "@samsa/protocol";
 import type { CachedFileHandle } from "../files/file-cache.ts";
+import type { IndexCache } from "./index-cache.ts";
 import { IndexFile } from "./index-file.ts";
 
 export const timeIndexEntryBytes = 12;
@@ -23,8 +24,8 @@ export class TimeIndex extends IndexFile {
   #lastTimestamp: Int64 | undefined;
   #lastOffset = -1;
 
-  constructor(file: CachedFileHandle, baseOffset: number, count: number | undefined) {
-    super(file, timeIndexEntryBytes, count);
+  constructor(file: CachedFileHandle, cache: IndexCache, baseOffset: number, count: number | undefined) {
+    super(file, cache, timeIndexEntryBytes, count);
     this.baseOffset = baseOffset;
   }
 

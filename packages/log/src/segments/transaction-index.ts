@@ -7,6 +7,7 @@
  */
 import { readInt64, writeInt64 } from "@samsa/protocol";
 import type { CachedFileHandle } from "../files/file-cache.ts";
+import type { IndexCache } from "./index-cache.ts";
 import { IndexFile } from "./index-file.ts";
 
 export const transactionIndexEntryBytes = 34;
@@ -20,8 +21,8 @@ export interface AbortedTransactionEntry {
 }
 
 export class TransactionIndex extends IndexFile {
-  constructor(file: CachedFileHandle, count: number | undefined) {
-    super(file, transactionIndexEntryBytes, count);
+  constructor(file: CachedFileHandle, cache: IndexCache, count: number | undefined) {
+    super(file, cache, transactionIndexEntryBytes, count);
   }
 
   /** The offset of the last entry's marker; -1 if there is none. */
