@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 import { lookUpSchema, registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
 import { restoreSchemas } from "../operations/restore-schemas.ts";
-import { deleteConfig, setConfig, setMode } from "../operations/settings.ts";
+import { type CompatibilityLevel, deleteConfig, setConfig, setMode } from "../operations/settings.ts";
 import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import { FakeSchemasTopic } from "../testing/fake-schemas-topic.ts";
 import { openTestRegistry, singleNodeElection } from "../testing/open-test-registry.ts";
@@ -96,6 +96,32 @@ test("an incompatibility error says which schema is the reader, and suggests a f
     message: /the field id has no default.* \(.*; reader: version 1, writer: new schema\)$/,
   });
 });
+
+for (const level of ["BACKWARD", "FORWARD", "FULL"] as const) {
+  test(`${level} compares a schema with the latest version that is not deleted, and its transitive form with all`, async () => {
+    await using registry = await openTestRegistry(new FakeSchemasTopic());
+    const setLevel = (level: CompatibilityLevel) =>
+      registry.change(({ state }) => setConfig(state, "orders", { level }));
+    // Two schemas are compatible unless they have different types for the same field.
+    const add = (types: Record<string, string>) => {
+      const fields = Object.entries(types).map(([name, type]) => ({ name, type: ["null", type], default: null }));
+      const schema = JSON.stringify({ type: "record", name: "Order", fields });
+      return register(registry, "orders", { schemaType: "AVRO", schema, references: [] });
+    };
+    await setLevel(level);
+    await add({ first: "string" });
+    await add({ second: "string" });
+    await assert.rejects(add({ second: "boolean" }), /incompatible.*version 2/);
+    await setLevel(`${level}_TRANSITIVE`);
+    await assert.rejects(add({ first: "boolean" }), /incompatible.*version 1/);
+    await setLevel(level);
+    await add({ first: "boolean" });
+    await registry.change(({ state }) =>
+      deleteVersion(state, state.version("orders", 3) ?? assert.fail(), { isPermanent: false }),
+    );
+    await assert.rejects(add({ second: "boolean" }), /incompatible.*version 2/);
+  });
+}
 
 test("a schema id is not reused, even after the schema is deleted and the registry restarts", async () => {
   const topic = new FakeSchemasTopic();
