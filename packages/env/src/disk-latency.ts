@@ -1,7 +1,7 @@
 /** How fast the disk of a log directory is: measured by the log, and reported to other brokers and to health. */
 export interface DiskLatency {
   readonly path: string;
-  /** The mean of the recent appends, including their wait for a thread. */
+  /** The mean of the recent appends. */
   readonly writeMs: number;
   /** Of a small file. */
   readonly syncMs: number;

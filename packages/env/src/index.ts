@@ -2,7 +2,7 @@
  * The interfaces to the outside world, and their real implementations. The simulated ones are `@samsa/env/simulated`.
  */
 
-export { unsyncedFileSystem } from "./real/file-system.ts";
+export { createRealFileSystem } from "./real/file-system.ts";
 export { realNowMs, wallClockUnderFakeTimers } from "./real/timers.ts";
 export { serveWorkerProgram } from "./real/workers/worker-thread.ts";
 export { createRealWorld } from "./real/world.ts";

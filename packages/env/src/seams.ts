@@ -7,6 +7,7 @@ export type { Clock, Timer } from "./clock.ts";
 export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
 export { BoundedMap } from "./common/bounded-map.ts";
 export { splitCommaList } from "./common/comma-list.ts";
+export { ConcurrencyLimit } from "./common/concurrency-limit.ts";
 export { messageOf, toError } from "./common/errors.ts";
 export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";

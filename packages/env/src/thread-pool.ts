@@ -5,6 +5,7 @@
  * The input of a task must not change until it has called back.
  */
 import type { Logger } from "./logger.ts";
+import type { ThreadShares } from "./thread-shares.ts";
 import type { WorkerProgram, WorkerThreads } from "./worker-threads.ts";
 
 /** Either `error` or `result` is set. */
@@ -22,6 +23,12 @@ export interface ThreadPoolTask<T> {
 }
 
 export interface ThreadPool {
+  /** The file system's asynchronous calls use the same threads. */
+  readonly shares: ThreadShares;
+  /** The program that embeds the node can occupy all threads, for any time. */
+  readonly isBorrowed?: boolean;
+  /** Calls back when a thread was free. It bypasses all shares, and so shows how long a call waits in the pool. */
+  ping(done: () => void): void;
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void;
   /** Starts no thread yet. */
   openWorkers<Request, Response>(

@@ -32,7 +32,7 @@ export interface PartitionLogOptions {
   readonly cleanedUpTo?: number | undefined;
   readonly tailCacheBytesMax?: number;
   /** That of the log directory which contains this log, if there is one. */
-  readonly pace?: StorageContext["pace"] | undefined;
+  readonly disk?: StorageContext["disk"] | undefined;
   /** Called when an operation fails permanently. */
   readonly failed?: (error: FileSystemError) => void;
 }
@@ -44,14 +44,15 @@ const tailCacheBytesMaxDefault = 8 * 1024 * 1024;
 /** Rejects with `FileSystemError`, or with `LogDirectoryError` if existing files are invalid. */
 export async function openPartitionLog(world: World, options: PartitionLogOptions): Promise<PartitionLog> {
   const { directory, topic, partition, topicId, config, pool } = options;
+  world.threads.shares.addFolder(directory);
   const context: StorageContext = {
     world,
     pool,
     fileCache: new OpenFileCache(world.files, { openFilesMax }),
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
-    ...createDirectoryPacing(world),
-    ...(options.pace !== undefined && { pace: options.pace }),
+    ...createDirectoryPacing(world, directory),
+    ...(options.disk !== undefined && { disk: options.disk }),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
     batchThreads: new BatchThreads(world),

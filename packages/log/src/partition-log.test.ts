@@ -65,9 +65,13 @@ test("rolling a segment truncates no file to zero, which would make closing the 
   const cuts = context.mock.method(Object.getPrototypeOf(probe), "truncateNow").mock;
   for (let index = 0; index < 10; index++) await t.append(buildTestBatch({ values: ["x".repeat(1000)] }));
   assert((await t.files()).includes("00000000000000000009.snapshot"));
-  assert.deepStrictEqual(cuts.calls, []);
   probe.truncateNow(0);
-  assert.strictEqual(cuts.callCount(), 1);
+  // A checkpoint's temporary file is synced before it is closed.
+  const paths: string[] = cuts.calls.map((call: { this: unknown }) => (call.this as typeof probe).path);
+  assert.deepStrictEqual(
+    paths.filter((path) => !path.endsWith(".tmp")),
+    [probe.path],
+  );
 });
 
 test("a producer snapshot completely replaces a longer file with the same name", async () => {

@@ -509,8 +509,8 @@ export class PartitionLog {
     const state = this.#state;
     return this.#changes.alone(async () => {
       assert(offset > state.logEndOffset, "the new log end offset must be above the current one");
-      state.segments.active.finishNow();
-      state.segments.add(state.createSegment(offset));
+      await state.segments.active.finish(state.context.disk);
+      state.segments.add(await state.createSegment(offset));
       state.logEndOffset = offset;
     });
   }
@@ -597,7 +597,7 @@ export class PartitionLog {
     const state = this.#state;
     const { active } = state.segments;
     this.#queue.truncateLeftoversNow();
-    active.finishNow();
+    await active.finish(state.context.disk);
     state.takeSnapshotNow(state.logEndOffset);
     for (const index of active.indexes) if (index.isUnsynced) await syncCachedFile(index.file);
     await this.#durable();

@@ -18,8 +18,7 @@ import {
   parentDirectoryOf,
   snapshotSuffix,
 } from "./files/file-names.ts";
-import { replaceWithLatencyGuard } from "./files/latency-guarded-files.ts";
-import { overwriteFile } from "./files/overwrite-file.ts";
+import { overwriteWithLatencyGuard, replaceWithLatencyGuard } from "./files/latency-guarded-files.ts";
 import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
@@ -222,36 +221,22 @@ export class PartitionLogState {
   /**
    * Finishes the active segment and starts a new one for `batch`. The new one starts at the end of the log, even if
    * offsets are missing before the batch: after a restart, a gap between two segments could not be distinguished from
-   * data loss. Throws `FileSystemError`.
+   * data loss. Nothing may be appended or truncated meanwhile. Rejects with `FileSystemError`.
    */
-  roll(batch: { readonly baseOffset: number; readonly lastOffset: number }): LogSegment {
+  async roll(batch?: { readonly baseOffset: number; readonly lastOffset: number }): Promise<void> {
+    const { context, logEndOffset } = this;
     const old = this.segments.active;
-    const baseOffset = this.canRollAtEnd(batch) ? this.logEndOffset : batch.baseOffset;
+    const fitsAtEnd =
+      batch === undefined || (batch.lastOffset - logEndOffset <= relativeOffsetMax && logEndOffset !== old.baseOffset);
+    const baseOffset = fitsAtEnd ? logEndOffset : batch.baseOffset;
     assert(baseOffset > old.baseOffset, "a new segment must start above the last segment's base offset");
-    old.finishNow();
-    const segment = this.createSegment(baseOffset);
-    this.segments.add(segment);
-    this.takeSnapshotNow(baseOffset);
-    return segment;
-  }
-
-  canRollAtEnd({ lastOffset }: { readonly lastOffset: number }): boolean {
-    return lastOffset - this.logEndOffset <= relativeOffsetMax && this.logEndOffset !== this.segments.active.baseOffset;
-  }
-
-  /** Like `roll` at the end of the log, in the thread pool. Nothing may be appended or truncated meanwhile. */
-  async rollInPool(): Promise<void> {
-    const { context, directory, config, logEndOffset: baseOffset } = this;
-    const old = this.segments.active;
-    assert(baseOffset > old.baseOffset, "a new segment must start above the last segment's base offset");
-    await old.finish();
-    const segment = newSegment(context, { directory, baseOffset, config });
-    await segment.create(context.world.files);
+    await old.finish(context.disk);
+    const segment = await this.createSegment(baseOffset);
     try {
       if (this.snapshots.has(baseOffset)) return;
       this.producers.endOffset = baseOffset;
-      const path = `${directory}/${offsetFileName(baseOffset, snapshotSuffix)}`;
-      await overwriteFile(context.world.files, path, encodeProducerSnapshot(this.producers.entries));
+      const path = `${this.directory}/${offsetFileName(baseOffset, snapshotSuffix)}`;
+      await overwriteWithLatencyGuard(context, path, encodeProducerSnapshot(this.producers.entries));
       this.snapshots.add(baseOffset);
       this.unsyncedSnapshots.add(baseOffset);
     } finally {
@@ -288,10 +273,10 @@ export class PartitionLogState {
     this.epochsChanged();
   }
 
-  /** Throws `FileSystemError`. */
-  createSegment(baseOffset: number): LogSegment {
+  /** Rejects with `FileSystemError`. */
+  async createSegment(baseOffset: number): Promise<LogSegment> {
     const segment = newSegment(this.context, { directory: this.directory, baseOffset, config: this.config });
-    segment.createNow();
+    await segment.create(this.context);
     this.directoryChanged = true;
     return segment;
   }

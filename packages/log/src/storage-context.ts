@@ -10,9 +10,8 @@ import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
-import type { SlowDiskDetector } from "./pacing/disk-latency-guard.ts";
+import type { Disk } from "./pacing/disk.ts";
 import type { PacedFileRemover } from "./pacing/paced-removal.ts";
-import type { PooledWrites } from "./pacing/pooled-writes.ts";
 import type { SteadyWriteback } from "./pacing/writeback.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
@@ -24,9 +23,8 @@ export interface StorageContext {
   readonly fileCache: OpenFileCache;
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
-  readonly pace: SlowDiskDetector;
+  readonly disk: Disk;
   readonly reserve: DiskSpaceReserve;
-  readonly pooledWrites: PooledWrites;
   readonly writeback: SteadyWriteback;
   readonly remover: PacedFileRemover;
   /** Syncs the log directory, which makes the names of its partitions durable. */

@@ -44,6 +44,10 @@ export class InMemoryTestWorld {
         stream: () => assert.fail("InMemoryTestWorld has no network"),
       },
       threads: {
+        get shares(): never {
+          return assert.fail("InMemoryTestWorld has no threads");
+        },
+        ping: () => assert.fail("InMemoryTestWorld has no threads"),
         run: () => assert.fail("InMemoryTestWorld has no threads"),
         openWorkers: () => assert.fail("InMemoryTestWorld has no threads"),
       },

@@ -4,14 +4,12 @@
  * and the size of the thread pool, which is fixed at its first use. Everything else is loaded after that. V8's flags
  * are set later (engine-flags.ts).
  */
-import { availableParallelism } from "node:os";
 import { exitOnSignalsAsPid1 } from "@samsa/servers/process-one";
+import { threadPoolSize } from "./start/thread-pool-size.ts";
 
 exitOnSignalsAsPid1();
 process.title = "samsa";
-// Half of the threads read, a quarter decompress, and the rest is reserved for writes and syncs
-// (packages/env/src/real/thread-pool.ts). Eight is the smallest number that gives each group more than one.
-process.env.UV_THREADPOOL_SIZE ??= String(Math.min(Math.max(8, 2 * availableParallelism()), 16));
+process.env.UV_THREADPOOL_SIZE ??= String(threadPoolSize(process.argv.slice(2), process.env));
 
 const { runCommandLine } = await import("./command-line.ts");
 await runCommandLine(process.argv.slice(2));

@@ -43,7 +43,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     topicId: metadataTopicId,
     config: metadataLogConfig(config.metadataLog),
     pool,
-    pace: options.logDirectory?.context.pace,
+    disk: options.logDirectory?.context.disk,
     failed: onFault,
   });
   options.logOpened(log);

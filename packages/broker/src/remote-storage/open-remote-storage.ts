@@ -44,6 +44,8 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
     security,
   });
   const { topic } = remoteStorage;
+  const store = remoteStorage.open(world);
+  world.threads.shares.addFolder(store.location);
   return new RemoteStorage({
     world,
     nodeId,
@@ -54,7 +56,7 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
     brokerEpoch,
     logger: world.logger.child("RemoteStorage"),
     leaders: new InternalTopicLeaderClient(world.clock, brokers),
-    store: remoteStorage.open(world),
+    store,
     quotas: {
       copies: () => number("remote.log.manager.copy.max.bytes.per.second"),
       reads: () => number("remote.log.manager.fetch.max.bytes.per.second"),

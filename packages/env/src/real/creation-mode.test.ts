@@ -4,8 +4,11 @@ import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { silentLogger } from "../logger.ts";
 import { isWindows } from "../platform/processes.ts";
-import { realFileSystem as files } from "./file-system.ts";
+import { createRealWorld } from "./world.ts";
+
+const { files } = createRealWorld({ logger: silentLogger });
 
 for (const [folderMode, umask, own, output] of [
   ["755", "022", "600", "644"],

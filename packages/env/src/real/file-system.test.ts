@@ -8,7 +8,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import fc from "fast-check";
 import type { File, FileSystemError } from "../file-system.ts";
-import { realFileSystem as files } from "./file-system.ts";
+import { silentLogger } from "../logger.ts";
+import { createRealWorld } from "./world.ts";
+
+const { files } = createRealWorld({ logger: silentLogger });
 
 const root = fs.mkdtempSync(join(os.tmpdir(), "samsa-env-"));
 after(() => fs.rmSync(root, { recursive: true }));
@@ -232,7 +235,8 @@ test("the file system reports file status and free space", async () => {
 test("a file lock blocks a second lock in this or another process, leaves the file empty and can be acquired again", async () => {
   const path = join(root, ".lock");
   const inOtherProcess = (): string => {
-    const script = `import { realFileSystem as files } from ${JSON.stringify(import.meta.resolve("./file-system.ts"))};
+    const script = `import { createRealWorld } from ${JSON.stringify(import.meta.resolve("./world.ts"))};
+      const { files } = createRealWorld({});
       console.log((await files.lock(process.argv[1])) === undefined ? "held" : "free");`;
     return spawnSync(process.execPath, ["--input-type=module", "-e", script, path], { encoding: "utf8" }).stdout.trim();
   };

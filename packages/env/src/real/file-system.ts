@@ -5,6 +5,7 @@ import type { CreationOptions, File, FileLock, FileStatus, FileSystem, ReplaceFi
 import { isWindows } from "../platform/processes.ts";
 import { retryWhileInUse, retryWhileInUseNow } from "../platform/sharing-violations.ts";
 import { readSystemErrorCode } from "../platform/system-error.ts";
+import { callKindOf, type ThreadShares } from "../thread-shares.ts";
 import { directoryModeAt, fileModeAt, fileModeAtNow } from "./creation-mode.ts";
 import { RealFile } from "./file.ts";
 import { fileSystemError } from "./file-system-error.ts";
@@ -20,50 +21,50 @@ const flags: Record<Mode, number> = {
   append: O_RDWR | O_CREAT | O_APPEND,
 };
 
-const createFileSystem = (syncs: boolean): FileSystem => ({
+/** Without `syncs` it is for data that does not outlive the process. A sync flushes the whole drive on macOS. */
+export const createRealFileSystem = (shares: ThreadShares, syncs = true): FileSystem => ({
   renamesOnlyClosedDirectories: isWindows,
 
-  async open(path: string, mode: Mode, options?: CreationOptions): Promise<File> {
-    const permissions = mode === "read" ? undefined : await fileModeAt(path, options);
-    return new Promise((resolve, reject) =>
-      fs.open(path, flags[mode], permissions, (error, descriptor) =>
-        error === null
-          ? resolve(new RealFile(path, descriptor, mode === "append", syncs))
-          : reject(fileSystemError("open", path, error)),
-      ),
-    );
-  },
+  open: (path, mode, options) =>
+    attempt(shares, "open", path, async () => {
+      const permissions = mode === "read" ? undefined : await fileModeAt(path, options);
+      const descriptor = await new Promise<number>((resolve, reject) =>
+        fs.open(path, flags[mode], permissions, (error, opened) => (error === null ? resolve(opened) : reject(error))),
+      );
+      return new RealFile(path, descriptor, mode === "append", syncs, shares.of(path));
+    }),
 
   openNow(path: string, mode: Mode, options?: CreationOptions): File {
     try {
       const permissions = mode === "read" ? undefined : fileModeAtNow(path, options);
-      return new RealFile(path, fs.openSync(path, flags[mode], permissions), mode === "append", syncs);
+      return new RealFile(path, fs.openSync(path, flags[mode], permissions), mode === "append", syncs, shares.of(path));
     } catch (cause) {
       throw fileSystemError("open", path, cause);
     }
   },
 
-  async status(path: string): Promise<FileStatus | undefined> {
-    try {
-      return statusOf(await fs.promises.stat(path, { bigint: true }));
-    } catch (cause) {
-      if (readSystemErrorCode(cause) === "ENOENT") return undefined;
-      throw fileSystemError("status", path, cause);
-    }
-  },
+  status: (path) =>
+    attempt(shares, "status", path, async () => {
+      try {
+        return statusOf(await fs.promises.stat(path, { bigint: true }));
+      } catch (cause) {
+        if (readSystemErrorCode(cause) === "ENOENT") return undefined;
+        throw cause;
+      }
+    }),
 
   statusNow(path: string): FileStatus | undefined {
     const status = attemptNow("status", path, () => fs.statSync(path, { bigint: true, throwIfNoEntry: false }));
     return status === undefined ? undefined : statusOf(status);
   },
 
-  list: (path) => attempt("list", path, async () => (await fs.promises.readdir(path)).sort()),
+  list: (path) => attempt(shares, "list", path, async () => (await fs.promises.readdir(path)).sort()),
 
   listNow: (path) => attemptNow("list", path, () => fs.readdirSync(path).sort()),
 
-  listDirectories: (path) => attempt("list", path, () => directoriesIn(path)),
+  listDirectories: (path) => attempt(shares, "list", path, () => directoriesIn(path)),
 
-  realPath: (path) => attempt("status", path, () => fs.promises.realpath(path)),
+  realPath: (path) => attempt(shares, "status", path, () => fs.promises.realpath(path)),
 
   watchDirectory(path, listener) {
     try {
@@ -79,40 +80,43 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
     }
   },
 
-  makeDirectory: (path, options) => attempt("makeDirectory", path, () => makeDirectories(path, options)),
+  makeDirectory: (path, options) => attempt(shares, "makeDirectory", path, () => makeDirectories(path, options)),
 
-  rename: (from, to) => attempt("rename", from, () => retryWhileInUse(() => fs.promises.rename(from, to))),
+  rename: (from, to) => attempt(shares, "rename", from, () => retryWhileInUse(() => fs.promises.rename(from, to))),
 
   renameNow: (from, to) => attemptNow("rename", from, () => retryWhileInUseNow(() => fs.renameSync(from, to))),
 
   renameToNew: (from, to) =>
-    attempt("rename", from, async () => {
+    attempt(shares, "rename", from, async () => {
       await fs.promises.link(from, to);
       await retryWhileInUse(() => fs.promises.unlink(from));
     }),
 
-  remove: (path) => attempt("remove", path, () => retryWhileInUse(() => fs.promises.unlink(path))),
+  remove: (path) => attempt(shares, "remove", path, () => retryWhileInUse(() => fs.promises.unlink(path))),
 
   removeNow: (path) => attemptNow("remove", path, () => retryWhileInUseNow(() => fs.unlinkSync(path))),
 
   removeTree: (path) =>
-    attempt("removeTree", path, () => retryWhileInUse(() => fs.promises.rm(path, { recursive: true, force: true }))),
+    attempt(shares, "removeTree", path, async () => {
+      // Node would remove all entries at the same time. What fails here is reported below.
+      if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory())
+        await removeFilesInTurn(path).catch(() => {});
+      await retryWhileInUse(() => fs.promises.rm(path, { recursive: true, force: true }));
+    }),
 
-  readWhole: (path) => attempt("read", path, () => fs.promises.readFile(path)),
+  readWhole: (path) => attempt(shares, "read", path, () => fs.promises.readFile(path)),
 
   readWholeNow: (path) => attemptNow("read", path, () => fs.readFileSync(path)),
 
   async replace(path: string, content: Buffer | string, options: ReplaceFileOptions = {}): Promise<void> {
     const temporary = `${path}.tmp`;
-    if (options.quickly === true && syncs) {
-      await attempt("replace", path, () => writeQuickly(temporary, content));
-    } else {
-      const mode = await fileModeAt(path);
-      await attempt("replace", path, () => fs.promises.writeFile(temporary, content, { mode, flush: syncs }));
-    }
-    // Never synchronous: replacing the old file frees its blocks, which took up to 41 ms on a volume mounted with
-    // `discard`.
-    await attempt("replace", path, () => retryWhileInUse(() => fs.promises.rename(temporary, path)));
+    await attempt(shares, "replace", path, async () => {
+      if (options.quickly === true && syncs) await writeQuickly(temporary, content);
+      else await fs.promises.writeFile(temporary, content, { mode: await fileModeAt(path), flush: syncs });
+      // Never synchronous: replacing the old file frees its blocks, which took up to 41 ms on a volume mounted with
+      // `discard`.
+      await retryWhileInUse(() => fs.promises.rename(temporary, path));
+    });
     if (options.nameLater !== true) await this.syncDirectory(dirname(path));
   },
 
@@ -120,7 +124,7 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
     // Windows cannot open directories, and makes file names durable by itself.
     if (isWindows || !syncs) return;
     // The directory has just been changed, so it is cached, and opening it does not wait for the disk.
-    await attempt("syncDirectory", path, async () => {
+    await attempt(shares, "syncDirectory", path, async () => {
       const descriptor = fs.openSync(path, O_RDONLY);
       try {
         await synced(fs.fsync, descriptor);
@@ -133,25 +137,28 @@ const createFileSystem = (syncs: boolean): FileSystem => ({
   async cacheIdentity(path) {
     const bootId = await fs.promises.readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => undefined);
     if (bootId === undefined) return undefined;
-    const status = await attempt("status", path, () => fs.promises.stat(path, { bigint: true }));
+    const status = await attempt(shares, "status", path, () => fs.promises.stat(path, { bigint: true }));
     // The inode number of a removed file is soon reused, so it is only unique with the creation time.
     if (status.birthtimeNs === 0n) return undefined;
     return `${bootId.trim()}:${status.dev}:${status.ino}:${status.birthtimeNs}`;
   },
 
   space: (path) =>
-    attempt("space", path, async () => {
+    attempt(shares, "space", path, async () => {
       const volume = await fs.promises.statfs(path);
       return { totalBytes: volume.blocks * volume.bsize, usableBytes: volume.bavail * volume.bsize };
     }),
 
-  lock: (path): Promise<FileLock | undefined> => attempt("lock", path, () => lockFile(path)),
+  lock: (path): Promise<FileLock | undefined> => attempt(shares, "lock", path, () => lockFile(path)),
 });
 
-export const realFileSystem: FileSystem = createFileSystem(true);
-
-/** For data that does not outlive the process. A sync flushes the whole drive on macOS. */
-export const unsyncedFileSystem: FileSystem = createFileSystem(false);
+async function removeFilesInTurn(path: string): Promise<void> {
+  for (const entry of await fs.promises.readdir(path, { withFileTypes: true })) {
+    const inner = `${path}/${entry.name}`;
+    if (entry.isDirectory()) await removeFilesInTurn(inner).then(() => fs.promises.rmdir(inner));
+    else await fs.promises.unlink(inner);
+  }
+}
 
 function statusOf(status: fs.BigIntStats): FileStatus {
   return {
@@ -216,9 +223,10 @@ async function makeOneDirectory(path: string, options: CreationOptions | undefin
   }
 }
 
-async function attempt<T>(operation: string, path: string, call: () => Promise<T>): Promise<T> {
+/** `call` must use one thread at a time. */
+async function attempt<T>(shares: ThreadShares, operation: string, path: string, call: () => Promise<T>): Promise<T> {
   try {
-    return await call();
+    return await shares.of(path)[callKindOf(operation)].run(call);
   } catch (cause) {
     throw fileSystemError(operation, path, cause);
   }

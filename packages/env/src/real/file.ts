@@ -7,19 +7,17 @@
  */
 import assert from "node:assert";
 import fs from "node:fs";
-import type { File, FileRange, FileSystemError } from "../file-system.ts";
+import { completed, type File, type FileRange, type FileSystemError } from "../file-system.ts";
+import type { CallKind, ThreadShare } from "../thread-shares.ts";
 import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
 import { SentBytesFileAttribute } from "./sent-bytes-attribute.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
-import { fileReadLimiter } from "./thread-pool.ts";
 import { setImmediate } from "./timers.ts";
-
-type Kind = "read" | "write" | "sync";
 
 /** An operation in progress. What `start` begins must call `finished`. */
 interface Call {
-  readonly kind: Kind;
+  readonly kind: CallKind;
   readonly from: number;
   readonly to: number;
   readonly start: (finished: () => void) => void;
@@ -38,6 +36,7 @@ export class RealFile implements File {
   /** Only Linux ignores the position of a write with O_APPEND. */
   readonly #isAppending: boolean;
   readonly #syncs: boolean;
+  readonly #share: ThreadShare;
   /** In order. The length is limited by the number of operations that the callers have in flight. */
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
@@ -46,8 +45,9 @@ export class RealFile implements File {
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
-  constructor(path: string, descriptor: number, isAppending: boolean, syncs: boolean) {
+  constructor(path: string, descriptor: number, isAppending: boolean, syncs: boolean, share: ThreadShare) {
     this.#syncs = syncs;
+    this.#share = share;
     this.path = path;
     this.#isAppending = isAppending;
     this.#descriptor = descriptor;
@@ -133,13 +133,10 @@ export class RealFile implements File {
 
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void {
     this.#enqueue("read", position, position + target.length, (finished) =>
-      fileReadLimiter.enter((leave) =>
-        this.#readAll(target, position, 0, (error, bytesRead) => {
-          leave();
-          finished();
-          done(error, bytesRead);
-        }),
-      ),
+      this.#readAll(target, position, 0, (error, bytesRead) => {
+        finished();
+        done(error, bytesRead);
+      }),
     );
   }
 
@@ -225,9 +222,9 @@ export class RealFile implements File {
   async #close(): Promise<void> {
     for (const range of this.#ranges ?? []) range.detach();
     if (this.#calls.length > 0) await new Promise<void>((resolve) => (this.#idle = resolve));
-    await new Promise<void>((resolve, reject) =>
-      fs.close(this.#descriptor, (error) => (error ? reject(fileSystemError("close", this.path, error)) : resolve())),
-    );
+    await this.#share.write
+      .run(() => completed((done) => fs.close(this.#descriptor, (error) => done(error ?? undefined))))
+      .catch((error: unknown) => Promise.reject(fileSystemError("close", this.path, error)));
   }
 
   closeNow(): void {
@@ -247,7 +244,7 @@ export class RealFile implements File {
     }
   }
 
-  #enqueue(kind: Kind, from: number, to: number, start: (finished: () => void) => void): void {
+  #enqueue(kind: CallKind, from: number, to: number, start: (finished: () => void) => void): void {
     this.#assertOpen();
     this.#calls.push({ kind, from, to, start, started: false });
     this.#startWhatMay(this.#calls.length - 1);
@@ -258,7 +255,12 @@ export class RealFile implements File {
       const call = this.#calls[index];
       if (call === undefined || call.started || this.#isBlocked(call, index)) continue;
       call.started = true;
-      call.start(() => this.#finish(call));
+      this.#share[call.kind].enter((leave) =>
+        call.start(() => {
+          leave();
+          this.#finish(call);
+        }),
+      );
     }
   }
 

@@ -13,9 +13,11 @@ import fc from "fast-check";
 import type { FileRange } from "../file-system.ts";
 import { silentLogger } from "../logger.ts";
 import type { BufferOrFileRange, Connection } from "../network.ts";
-import { realFileSystem } from "./file-system.ts";
 import { RealNetwork } from "./network.ts";
 import { loadZeroCopySystemCalls } from "./system-calls.ts";
+import { createRealWorld } from "./world.ts";
+
+const { files } = createRealWorld({ logger: silentLogger });
 
 const megabyte = 1024 * 1024;
 /** More than the buffers of two sockets hold. */
@@ -25,7 +27,7 @@ function fileOf(context: TestContext, directory = tmpdir()) {
   const folder = fs.mkdtempSync(join(directory, "samsa-range-"));
   const path = join(folder, "segment");
   fs.writeFileSync(path, content);
-  const file = realFileSystem.openNow(path, "write");
+  const file = files.openNow(path, "write");
   context.after(async () => {
     await file.close();
     fs.rmSync(folder, { recursive: true });
@@ -133,7 +135,7 @@ test("closing hundreds of files with pending sendfile ranges leaves few descript
   const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
   const before = descriptors();
   const ranges = Array.from({ length: 300 }, (_, index) => {
-    const file = realFileSystem.openNow(path, "write");
+    const file = files.openNow(path, "write");
     const range = file.range(index * 1000, 1000, assert.fail);
     file.closeNow();
     return range ?? assert.fail("no range");
@@ -171,7 +173,7 @@ test("the highest position that was sent with sendfile is still known after the 
 });
 
 function sentUpToOf(path: string): number {
-  const again = realFileSystem.openNow(path, "write");
+  const again = files.openNow(path, "write");
   const position = again.sentUpTo();
   again.closeNow();
   return position;
@@ -180,14 +182,14 @@ function sentUpToOf(path: string): number {
 test("a file counts as fully sent with sendfile if the attribute that records the sent position is unreadable", (context) => {
   const [sent, unsent] = [fileOf(context), fileOf(context)];
   sent.range(100, 5000).release();
-  const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});
-    console.log(process.argv.slice(1).map((path) => realFileSystem.openNow(path, "write").sentUpTo()).join())`;
+  const program = `const { files } = (await import(${JSON.stringify(import.meta.resolve("./world.ts"))})).createRealWorld({});
+    console.log(process.argv.slice(1).map((path) => files.openNow(path, "write").sentUpTo()).join())`;
   const withoutFfi = ["--no-experimental-ffi", "--input-type=module", "--eval", program, sent.path, unsent.path];
   assert.equal(String(execFileSync(process.execPath, withoutFfi)), `${content.length},0\n`);
 
   const failing = context.mock.method(loadZeroCopySystemCalls() ?? assert.fail(), "sentAttribute", () => undefined);
   assert.deepEqual([sentUpToOf(sent.path), sentUpToOf(unsent.path)], [content.length, 0]);
-  const again = realFileSystem.openNow(sent.path, "write");
+  const again = files.openNow(sent.path, "write");
   again.range(0, 9000, assert.ifError)?.release();
   again.closeNow();
   failing.mock.restore();

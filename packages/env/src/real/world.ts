@@ -5,20 +5,21 @@ import type { Logger } from "../logger.ts";
 import type { SocketFactory } from "../network.ts";
 import type { World } from "../world.ts";
 import { realClock } from "./clock.ts";
-import { realFileSystem } from "./file-system.ts";
+import { createRealFileSystem } from "./file-system.ts";
 import { sendWithNodeHttp } from "./http.ts";
 import { RealNetwork } from "./network.ts";
 import { realRandom } from "./random.ts";
-import { realThreadPool } from "./thread-pool.ts";
+import { createRealThreadPool } from "./thread-pool.ts";
 
 export function createRealWorld(options: { logger: Logger; createSocket?: SocketFactory | undefined }): World {
+  const threads = createRealThreadPool();
   return {
     clock: realClock,
     random: realRandom,
-    files: realFileSystem,
+    files: createRealFileSystem(threads.shares),
     network: new RealNetwork(options),
     http: createHttp(realClock, sendWithNodeHttp),
-    threads: realThreadPool,
+    threads,
     logger: options.logger,
     compatibility: readCompatibility(options.logger),
   };

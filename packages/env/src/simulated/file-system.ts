@@ -8,6 +8,7 @@ import {
   FileSystemError,
   type ReplaceFileOptions,
 } from "../file-system.ts";
+import { callKindOf } from "../thread-shares.ts";
 import type { SimulatedClock } from "./clock.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { SimulatedDiskHead } from "./disk-head.ts";
@@ -245,7 +246,11 @@ export class SimulatedFileSystem implements FileSystem {
           reject(error);
         }
       };
-      this.threads.submit({ kind: operation, drawDurationUs: () => this.drawLatencyUs(operation, path), finish });
+      this.threads.submitCall(path, callKindOf(operation), {
+        kind: operation,
+        drawDurationUs: () => this.drawLatencyUs(operation, path),
+        finish,
+      });
     });
   }
 

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert";
 import { type File, type FileRange, FileSystemError } from "../file-system.ts";
+import { callKindOf } from "../thread-shares.ts";
 import type { FileInode } from "./disk-node.ts";
 import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedFileSystem } from "./file-system.ts";
@@ -196,7 +197,7 @@ export class SimulatedFile implements File {
 
   #enqueue(kind: Kind, from: number, to: number, effect: () => void): void {
     this.#assertOpen();
-    const { threads } = this.#system;
+    const submit = (ready: Call): void => this.#system.threads.submitCall(this.path, callKindOf(ready.kind), ready.job);
     const call: Call = {
       kind,
       from,
@@ -205,10 +206,11 @@ export class SimulatedFile implements File {
       followers: [],
       job: {
         kind: `${kind} of a file`,
-        drawDurationUs: () => this.#system.drawLatencyUs(kind === "close" ? "open" : kind, this.path) + this.#seekUs(from, to),
+        drawDurationUs: () =>
+          this.#system.drawLatencyUs(kind === "close" ? "open" : kind, this.path) + this.#seekUs(from, to),
         finish: () => {
           this.#calls.delete(call);
-          for (const follower of call.followers) if (--follower.blockerCount === 0) threads.submit(follower.job);
+          for (const follower of call.followers) if (--follower.blockerCount === 0) submit(follower);
           effect();
         },
       },
@@ -221,7 +223,7 @@ export class SimulatedFile implements File {
     }
     if (!this.#system.process.alive) return;
     this.#calls.add(call);
-    if (call.blockerCount === 0) threads.submit(call.job);
+    if (call.blockerCount === 0) submit(call);
   }
 
   /** Operations on the whole file do not move the head. */

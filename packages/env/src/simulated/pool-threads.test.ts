@@ -20,8 +20,8 @@ async function secondsUntil(simulation: Simulation, promise: Promise<unknown>): 
 test("a slow directory delays no other call while a thread is free", async () => {
   const simulation = withSlowDirectory();
   const { files } = simulation.world("node");
-  const slow = files.status("/slow");
-  assert.equal(await secondsUntil(simulation, files.status("/fast")), 0);
+  const slow = files.makeDirectory("/slow");
+  assert.equal(await secondsUntil(simulation, files.makeDirectory("/fast")), 0);
   assert.equal(await secondsUntil(simulation, slow), 1);
   assert.equal(simulation.threads("node").longestWaitMs, 0);
 });
@@ -29,10 +29,10 @@ test("a slow directory delays no other call while a thread is free", async () =>
 test("slow calls that hold all threads delay file calls and pool work of their host only", async () => {
   const simulation = withSlowDirectory();
   const { files, threads } = simulation.world("node");
-  for (let call = 0; call < 4; call++) void files.status("/slow");
-  const fast = files.status("/fast");
+  for (let call = 0; call < 4; call++) void files.makeDirectory("/slow");
+  const fast = files.makeDirectory("/fast");
   const computed = new Promise((resolve) => threads.run({ start: assert.fail as () => void, now: () => 1 }, resolve));
-  assert.equal(await secondsUntil(simulation, simulation.world("other").files.status("/slow")), 0);
+  assert.equal(await secondsUntil(simulation, simulation.world("other").files.makeDirectory("/slow")), 0);
   assert.equal(await secondsUntil(simulation, Promise.race([fast, computed])), 2);
   assert(simulation.threads("node").longestWaitMs >= 2000);
 });
@@ -42,13 +42,13 @@ test("a call that waits for an overlapping write holds no thread", async () => {
   const { files } = simulation.world("node");
   const file = files.openNow("/slow", "write");
   const writes = [1, 2, 3].map(() => completed((done) => file.write([Buffer.alloc(1)], 0, done)));
-  assert.equal(await secondsUntil(simulation, files.status("/fast")), 0);
+  assert.equal(await secondsUntil(simulation, files.makeDirectory("/fast")), 0);
   assert.equal(await secondsUntil(simulation, Promise.all(writes)), 3);
 });
 
 test("a restarted process has all its threads", async () => {
   const simulation = withSlowDirectory();
-  for (let call = 0; call < 4; call++) void simulation.world("node").files.status("/slow");
+  for (let call = 0; call < 4; call++) void simulation.world("node").files.makeDirectory("/slow");
   simulation.kill("node");
-  assert.equal(await secondsUntil(simulation, simulation.restart("node").files.status("/fast")), 0);
+  assert.equal(await secondsUntil(simulation, simulation.restart("node").files.makeDirectory("/fast")), 0);
 });

@@ -3,6 +3,7 @@
  *
  * Invariants: a job holds one thread for its whole duration; jobs start in the order of their submission.
  */
+import { type CallKind, ThreadShares, threadsNeeded } from "../thread-shares.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
 
 /** The settings and statistics of a host's pool. They survive its processes. */
@@ -21,8 +22,8 @@ export interface PoolJob {
   finish(): void;
 }
 
-/** `samsa start` has at least as many threads. */
-export const defaultThreadCount = 8;
+/** As `samsa start` with one log directory. */
+export const defaultThreadCount = threadsNeeded(1);
 
 export class PoolThreads {
   readonly #timeline: SimulationTimeline;
@@ -30,11 +31,29 @@ export class PoolThreads {
   readonly #control: PoolThreadsControl;
   readonly #queue: { readonly job: PoolJob; readonly submittedUs: number }[] = [];
   #busyCount = 0;
+  #shares: ThreadShares | undefined;
 
   constructor(timeline: SimulationTimeline, process: HostProcess, control: PoolThreadsControl) {
     this.#timeline = timeline;
     this.#process = process;
     this.#control = control;
+  }
+
+  /** They divide the threads that the pool has at their first use. */
+  get shares(): ThreadShares {
+    this.#shares ??= new ThreadShares(this.#control.threadCount);
+    return this.#shares;
+  }
+
+  /** Submits a file call when its share has room. */
+  submitCall(path: string, kind: CallKind, job: PoolJob): void {
+    this.shares.of(path)[kind].enter((leave) => {
+      const finish = (): void => {
+        leave();
+        job.finish();
+      };
+      this.submit({ ...job, finish });
+    });
   }
 
   /** A process that has ended is not called back. */

@@ -3,6 +3,7 @@
  * meanwhile is not called back.
  */
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
+import type { ThreadShares } from "../thread-shares.ts";
 import type { WorkerProgram, WorkerThreads } from "../worker-threads.ts";
 import type { PoolThreads } from "./pool-threads.ts";
 import type { HostProcess, SimulationTimeline } from "./timeline.ts";
@@ -19,6 +20,14 @@ export class SimulatedThreadPool implements ThreadPool {
     this.#threads = threads;
     this.#timeline = timeline;
     this.#process = process;
+  }
+
+  get shares(): ThreadShares {
+    return this.#threads.shares;
+  }
+
+  ping(done: () => void): void {
+    this.#threads.submit({ kind: "ping", drawDurationUs: () => 0, finish: done });
   }
 
   openWorkers<Request, Response>(program: WorkerProgram<Request, Response>): WorkerThreads<Request, Response> {

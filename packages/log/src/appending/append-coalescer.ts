@@ -13,6 +13,9 @@
 import assert from "node:assert";
 import type { Clock } from "@samsa/env";
 
+/** A turn has up to four rounds of deferred work. The page cache takes four times this much in about a millisecond. */
+const largeBytesMax = 256 * 1024;
+
 export interface CoalescedAppendWriter<Append> {
   writeTurn(appends: Append[]): void;
 }
@@ -26,9 +29,11 @@ export class AppendCoalescer<Append> {
   readonly #turns: [Turn<Append>, Turn<Append>] = [new Turn(), new Turn()];
   /** The turn that new writers are added to. */
   #next: 0 | 1 = 0;
+  #largeBytes = 0;
   readonly #write = (): void => {
     const turn = this.#turns[this.#next];
     this.#next = this.#next === 0 ? 1 : 0;
+    this.#largeBytes = 0;
     for (let index = 0; index < turn.writers.length; index++) this.#writeOne(turn, index);
     turn.writers = [];
     turn.appends = [];
@@ -44,6 +49,13 @@ export class AppendCoalescer<Append> {
     if (turn.writers.length === 0) this.#clock.defer(this.#write);
     turn.appends.push(appends);
     return (turn.writers.push(writer) - 1) * 2 + this.#next;
+  }
+
+  /** Returns whether there is time for a large write. If not, the writer enters again, and other clients come first. */
+  takeTimeFor(bytes: number): boolean {
+    if (this.#largeBytes >= largeBytesMax) return false;
+    this.#largeBytes += bytes;
+    return true;
   }
 
   add(slot: number, append: Append): void {

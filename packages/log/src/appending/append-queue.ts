@@ -1,6 +1,6 @@
 /**
  * Writes a partition's appends to its active segment: validated batches wait until the end of the event loop's turn
- * (append-coalescer.ts) and are written together.
+ * (append-coalescer.ts) and are written together. Its states: docs/internals/files.md#an-append-queue.
  *
  * Invariants: results are returned in the order of the appends, never synchronously; a batch's effects (log end offset,
  * producers, epochs, indexes, tail cache) are applied after its write and before its result is returned; if a write
@@ -13,6 +13,7 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
+import { largeAppendBytes } from "../pacing/disk.ts";
 import { type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { ProducerStateUpdate } from "../producers/producer-entry.ts";
@@ -43,10 +44,14 @@ export interface QueuedAppend {
   readonly completion: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
 }
 
+/** In the last four, appends collect in the queue, and `hold` waits. */
+type Phase = "idle" | "scheduled" | "waiting for a thread" | "writing" | "rolling" | "flushing";
+
 export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   readonly #state: PartitionLogState;
   readonly #turns: AppendCoalescer<QueuedAppend>;
-  /** The queue's slot in `AppendCoalescer`; -1 if it has none. */
+  #phase: Phase = "idle";
+  /** The queue's slot in `AppendCoalescer` while it is scheduled. */
   #slot = -1;
   /**
    * Appends that wait longer than a turn, because a write is in progress or the queue is held. They come before all
@@ -54,7 +59,6 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
    */
   #queue: QueuedAppend[] | undefined;
   #queuedBytes = 0;
-  #writing = false;
   #holds = 0;
   /** Undefined if nobody waits for the queue. */
   #idle: (() => void)[] | undefined;
@@ -89,30 +93,45 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
       if (batch.change !== undefined) this.#state.producers.queue(batch.change);
     }
     const append = { batch, completion };
-    if (this.#slot >= 0) this.#turns.add(this.#slot, append);
-    else if (this.#mayWrite()) this.#slot = this.#turns.enter(this, [append]);
+    if (this.#phase === "scheduled") this.#turns.add(this.#slot, append);
+    else if (this.#mayWrite()) this.#schedule([append]);
     else if (this.#queue === undefined) this.#queue = [append];
     else this.#queue.push(append);
   }
 
+  get #isWorking(): boolean {
+    return this.#phase !== "idle" && this.#phase !== "scheduled";
+  }
+
   #mayWrite(): boolean {
-    return !this.#writing && this.#holds === 0;
+    return this.#phase === "idle" && this.#holds === 0;
+  }
+
+  /** Each phase begins and ends in `idle`. */
+  #begin(phase: Phase): void {
+    assert(this.#phase === "idle", "an append queue does one thing at a time");
+    this.#phase = phase;
+  }
+
+  #schedule(appends: QueuedAppend[]): void {
+    this.#begin("scheduled");
+    this.#slot = this.#turns.enter(this, appends);
   }
 
   /** Registers for the next turn if appends are left in `#queue` and may be written now. */
   #writeNext(): void {
-    if (this.#queue !== undefined && this.#slot < 0 && this.#mayWrite()) this.#slot = this.#turns.enter(this, []);
+    if (this.#queue !== undefined && this.#mayWrite()) this.#schedule([]);
   }
 
   /** Resolves when no write is in progress. No further one starts until `release`. */
   async hold(): Promise<void> {
     this.#holds++;
-    while (this.#writing) await this.#nextIdle();
+    while (this.#isWorking) await this.#nextIdle();
   }
 
   /** Resolves when nothing is queued and no write is in progress. */
   async drain(): Promise<void> {
-    while (this.#slot >= 0 || this.#queue !== undefined || this.#writing) await this.#nextIdle();
+    while (this.#phase !== "idle" || this.#queue !== undefined) await this.#nextIdle();
   }
 
   #nextIdle(): Promise<void> {
@@ -133,58 +152,85 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
    * `FileSystemError`.
    */
   async roll(): Promise<void> {
-    assert(this.#holds > 0 && !this.#writing, "the segment can only be rolled while appends are paused");
+    assert(this.#holds > 0 && !this.#isWorking, "the segment can only be rolled while appends are paused");
     this.#truncateLeftovers(this.#state.segments.active);
-    await this.#state.rollInPool();
+    await this.#state.roll();
   }
 
   /** Fails all queued appends; the next one starts at the end of the log. */
   restart(): void {
     const longer = this.#queue ?? [];
-    const behind = this.#slot < 0 ? longer : longer.concat(this.#turns.takeBack(this.#slot));
+    const behind = this.#phase === "scheduled" ? longer.concat(this.#turns.takeBack(this.#slot)) : longer;
     this.#queue = undefined;
     const { producers } = this.#state;
     producers.dropQueued();
     for (const { batch } of behind) if (batch?.change !== undefined) producers.refuseQueued(batch.change);
     this.endOffset = this.#state.logEndOffset;
     this.#failAll(behind);
-    if (!this.#writing) this.#wakeIdle();
+    if (!this.#isWorking) this.#wakeIdle();
   }
 
   /** Writes the queued appends. Those that their results trigger wait for the next turn. */
   writeTurn(appends: QueuedAppend[]): void {
-    this.#slot = -1;
-    let left: QueuedAppend[] | undefined = this.#queue === undefined ? appends : this.#queue.concat(appends);
+    this.#phase = "idle";
+    this.#writeQueued(this.#queue === undefined ? appends : this.#queue.concat(appends), undefined);
+  }
+
+  /** `leave` is given if the queue has a thread. That is for its first group, and is called when it is free again. */
+  #writeQueued(appends: QueuedAppend[] | undefined, leave: (() => void) | undefined): void {
+    let left = appends;
+    let thread = leave;
     while (left !== undefined && left.length > 0 && this.#mayWrite() && this.#state.failure === undefined) {
       const { config } = this.#state;
       let count: number;
       try {
+        this.#truncateLeftovers(this.#state.segments.active);
         count = this.#groupLength(left, config);
       } catch (error) {
         this.#queue = left;
         this.#writeFailed([], asFileSystemError(error));
-        return;
-      }
-      if (count === 0) {
-        this.#inPool(
-          0,
-          () => this.#state.rollInPool(),
-          (error) => {
-            if (error !== undefined) this.#writeFailed([], error);
-          },
-        );
+        left = this.#queue;
         break;
       }
       const isAll: boolean = count === left.length;
+      const group = isAll ? left : left.slice(0, count);
+      const bytes = sizeOf(group);
+      if (thread === undefined && (count === 0 || !this.#isQuick(bytes))) {
+        this.#waitForThread(left, bytes);
+        return;
+      }
+      if (thread === undefined && bytes >= largeAppendBytes && !this.#turns.takeTimeFor(bytes)) break;
       this.#waitLonger(isAll ? undefined : left.slice(count));
-      this.#write(isAll ? left : left.slice(0, count), config);
+      if (count === 0) this.#roll(left[0]?.batch, thread);
+      else this.#write(group, config, bytes, thread);
+      thread = undefined;
       left = this.#queue;
     }
     this.#waitLonger(left);
-    // The partition failed before or during its turn.
-    if (this.#queue !== undefined && this.#mayWrite()) this.restart();
+    if (this.#queue !== undefined && this.#mayWrite() && this.#state.failure !== undefined) this.restart();
     this.#writeNext();
-    if (!this.#writing) this.#wakeIdle();
+    if (!this.#isWorking) this.#wakeIdle();
+    thread?.();
+  }
+
+  #isQuick(bytes: number): boolean {
+    return bytes === 0 || this.#state.context.disk.isAppendQuick(bytes, this.#flusher.isRunning);
+  }
+
+  /** It has a thread also on an idle disk, so that thousands of logs do not open their new files at the same time. */
+  #roll(batch: QueuedBatch | undefined, leave: (() => void) | undefined): void {
+    const rolled = this.#state.context.disk.writes.measure(() => this.#state.roll(batch));
+    this.#work("rolling", [], rolled.finally(leave));
+  }
+
+  /** The group is formed again when the thread is free, so that it includes the appends that have arrived meanwhile. */
+  #waitForThread(appends: QueuedAppend[], bytes: number): void {
+    this.#queue = appends;
+    this.#begin("waiting for a thread");
+    this.#state.context.disk.waitForThread(bytes, (leave) => {
+      this.#phase = "idle";
+      this.#writeQueued(this.#queue, leave);
+    });
   }
 
   /** Writes the field only if it changes, which is rare. */
@@ -201,22 +247,15 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /**
-   * Returns how many of the appends, from the first, go into the active segment. Rolls the segment first if the first
-   * append needs a new one, or returns 0 if the thread pool must do that. Throws `FileSystemError`.
+   * Returns how many of the appends, from the first, go into the active segment: 0 if the first needs a new one. Throws
+   * `FileSystemError`.
    */
   #groupLength(appends: readonly QueuedAppend[], config: LogConfig): number {
     const ahead = { batches: 0, bytes: 0 };
     let count = 0;
     for (const { batch } of appends) {
       if (batch !== undefined) {
-        const segment = this.#state.segments.active;
-        const mustRoll = segment.shouldRoll(config, batch, batch.appendedMs, ahead);
-        if (mustRoll && count > 0) break;
-        if (mustRoll) {
-          this.#truncateLeftovers(segment);
-          if (!this.#state.context.pace.isQuick(0) && this.#state.canRollAtEnd(batch)) return 0;
-          this.#state.roll(batch);
-        }
+        if (this.#state.segments.active.shouldRoll(config, batch, batch.appendedMs, ahead)) break;
         ahead.batches++;
         ahead.bytes += batch.sizeInBytes;
       }
@@ -229,68 +268,57 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** `config` must be the one that the group's size was computed with. */
-  #write(group: readonly QueuedAppend[], config: LogConfig): void {
+  #write(group: readonly QueuedAppend[], config: LogConfig, bytes: number, leave: (() => void) | undefined): void {
     const parts: Buffer[] = [];
-    let bytes = 0;
-    for (const { batch } of group) {
-      if (batch === undefined) continue;
-      parts.push(batch.bytes);
-      bytes += batch.sizeInBytes;
-    }
-    if (parts.length === 0) {
-      this.#complete(group);
-      return;
-    }
+    for (const { batch } of group) if (batch !== undefined) parts.push(batch.bytes);
     const segment = this.#state.segments.active;
-    const { pace, reserve } = this.#state.context;
-    try {
-      this.#truncateLeftovers(segment);
+    const { disk, reserve } = this.#state.context;
+    const take = (): void => {
       const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
       reserve.take(bytes, this.#state, areMarkers);
-      if (!pace.isQuick(bytes)) {
-        this.#writeAsync(group, { segment, config }, parts, bytes);
+    };
+    if (bytes === 0) {
+      this.#complete(group);
+      leave?.();
+    } else if (leave !== undefined) {
+      const written = disk.writes.measure(async () => {
+        take();
+        if (segment.hasFullIndexTail) await segment.persistIndexes();
+        await segment.log.write(parts, segment.sizeInBytes);
+      });
+      this.#work("writing", group, written.finally(leave), () => this.#commit(group, segment, config, true));
+    } else {
+      try {
+        take();
+        disk.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), disk.writes);
+      } catch (error) {
+        this.#writeFailed(group, asFileSystemError(error));
         return;
       }
-      pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), pace.writes);
-    } catch (error) {
-      this.#writeFailed(group, asFileSystemError(error));
-      return;
+      this.#commit(group, segment, config, false);
     }
-    this.#commit(group, segment, config, false);
   }
 
-  #writeAsync(
+  /** If the work fails, `group` and all appends behind it do. */
+  #work(
+    phase: "writing" | "rolling",
     group: readonly QueuedAppend[],
-    { segment, config }: { readonly segment: LogSegment; readonly config: LogConfig },
-    parts: Buffer[],
-    bytes: number,
+    work: Promise<void>,
+    succeeded?: () => void,
   ): void {
-    const write = async (): Promise<void> => {
-      if (segment.hasFullIndexTail) await segment.persistIndexes();
-      await segment.log.write(parts, segment.sizeInBytes);
-    };
-    this.#inPool(bytes, write, (error) => {
-      if (error === undefined) this.#commit(group, segment, config, true);
-      else this.#writeFailed(group, error);
-    });
+    this.#begin(phase);
+    work.then(
+      () => this.#workEnded(succeeded),
+      (error: unknown) => this.#workEnded(() => this.#writeFailed(group, asFileSystemError(error))),
+    );
   }
 
-  /** Appends and holds wait until `done` has returned. */
-  #inPool(bytes: number, write: () => Promise<void>, done: (error: FileSystemError | undefined) => void): void {
-    const ended = (error?: FileSystemError): void => {
-      this.#writing = false;
-      done(error);
-      this.#writeNext();
-      this.#wakeIdle();
-    };
-    this.#writing = true;
-    const { pace, pooledWrites } = this.#state.context;
-    pooledWrites
-      .run(bytes, () => pace.writes.measure(write))
-      .then(
-        () => ended(),
-        (error: unknown) => ended(asFileSystemError(error)),
-      );
+  /** Appends and holds wait until `conclude` has returned. */
+  #workEnded(conclude: (() => void) | undefined): void {
+    this.#phase = "idle";
+    conclude?.();
+    this.#writeNext();
+    this.#wakeIdle();
   }
 
   /** `isPooled`: new index entries wait for a later write. */
@@ -313,15 +341,14 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
 
   /** As in Kafka, an append that reaches `flush.messages` completes only after the flush. */
   #completeDurable(group: readonly QueuedAppend[]): void {
-    this.#writing = true;
-    this.#flusher.flush((failure) => {
-      this.#writing = false;
-      // If only a checkpoint failed on a full disk, the batch itself is durable.
-      if (failure === undefined || isDiskFull(failure)) this.#complete(group);
-      else this.#completeWithFailure(group);
-      this.#writeNext();
-      this.#wakeIdle();
-    });
+    this.#begin("flushing");
+    this.#flusher.flush((failure) =>
+      this.#workEnded(() => {
+        // If only a checkpoint failed on a full disk, the batch itself is durable.
+        if (failure === undefined || isDiskFull(failure)) this.#complete(group);
+        else this.#completeWithFailure(group);
+      }),
+    );
   }
 
   #commitBatch(batch: QueuedBatch, segment: LogSegment, config: LogConfig, isPooled: boolean): void {
@@ -406,7 +433,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
    * `FileSystemError`.
    */
   truncateLeftoversNow(): void {
-    assert(this.#holds > 0 && !this.#writing, "the log can only be truncated while appends are paused");
+    assert(this.#holds > 0 && !this.#isWorking, "the log can only be truncated while appends are paused");
     this.#truncateLeftovers(this.#state.segments.active);
   }
 
@@ -415,4 +442,10 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     segment.log.now().truncateNow(segment.sizeInBytes);
     this.#cutNeeded = false;
   }
+}
+
+function sizeOf(appends: readonly QueuedAppend[]): number {
+  let bytes = 0;
+  for (const { batch } of appends) if (batch !== undefined) bytes += batch.sizeInBytes;
+  return bytes;
 }

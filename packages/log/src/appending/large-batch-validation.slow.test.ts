@@ -1,10 +1,12 @@
 /**
  * Validation in steps has the same result as validation at once; invalid sizes are rejected; memory is released.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { createBufferPool, silentLogger, type ThreadPool } from "@samsa/env";
+import { ThreadShares } from "@samsa/env/thread-shares";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
@@ -44,6 +46,8 @@ interface End {
 const refused: InvalidBatch = { valid: false, error: -1, errorMessage: null, recordErrors: [] };
 
 const threads: ThreadPool = {
+  shares: new ThreadShares(4),
+  ping() {},
   run(work, done) {
     try {
       done(undefined, work.now());

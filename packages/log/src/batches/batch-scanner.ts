@@ -9,7 +9,7 @@ import type { BufferPool, File, SharedBuffer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatchHeaderBytes, recordBatchOverheadBytes } from "@samsa/protocol/records";
 import type { CachedFileHandle } from "../files/file-cache.ts";
-import type { SlowDiskDetector } from "../pacing/disk-latency-guard.ts";
+import type { Disk } from "../pacing/disk.ts";
 import { legacyMessageBytesMin } from "./batch-header.ts";
 
 const pieceBytes = 1024 * 1024;
@@ -36,7 +36,7 @@ export type BatchVisitor = (b: Buffer, at: number, position: number) => string |
 export const stopScanSignal = "stop";
 
 /**
- * Scans [from, to). A short range is read synchronously if `pace` is given and allows it. Rejects with
+ * Scans [from, to). A short range is read synchronously if `disk` is given and allows it. Rejects with
  * `FileSystemError`.
  */
 export async function scanBatches(
@@ -44,23 +44,23 @@ export async function scanBatches(
   cached: CachedFileHandle,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: SlowDiskDetector,
+  disk?: Disk,
 ): Promise<BatchScanResult> {
   const file = cached.pin();
   try {
-    return await scanBatchesInFile(pool, file, range, visit, range.to - range.from <= quickBytesMax ? pace : undefined);
+    return await scanBatchesInFile(pool, file, range, visit, range.to - range.from <= quickBytesMax ? disk : undefined);
   } finally {
     cached.unpin();
   }
 }
 
-/** Like `scanBatches`, for a file that the caller keeps open. `pace` applies to any length. */
+/** Like `scanBatches`, for a file that the caller keeps open. `disk` applies to any length. */
 export async function scanBatchesInFile(
   pool: BufferPool,
   file: File,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: SlowDiskDetector,
+  disk?: Disk,
 ): Promise<BatchScanResult> {
   let position = range.from;
   let readBytes = pieceBytes;
@@ -69,8 +69,8 @@ export async function scanBatchesInFile(
     const piece = pool.take(length);
     try {
       const from = position;
-      const read = pace?.isQuick(length)
-        ? pace.timed(length, () => file.readNow(piece.bytes, from))
+      const read = disk?.isQuick(length)
+        ? disk.timed(length, () => file.readNow(piece.bytes, from))
         : await readFileChunk(file, piece, position);
       const visited = visitPiece(piece.bytes.subarray(0, read), position, visit);
       position += visited.consumed;

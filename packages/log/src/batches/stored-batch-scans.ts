@@ -34,7 +34,7 @@ export async function scanFromOffset(
   offset: number,
   visit: BatchVisitor,
 ): Promise<BatchScanResult> {
-  const { pool, pace } = context;
+  const { pool, disk } = context;
   const from = segment.offsetIndex.lookup(offset);
   let isValid = false;
   const checkFirst: BatchVisitor = (b, at, position) => {
@@ -42,12 +42,12 @@ export async function scanFromOffset(
     return isValid ? visit(b, at, position) : "wrong index entry";
   };
   if (from > 0) {
-    const scanned = await scanBatches(pool, segment.log, { from, to: segment.sizeInBytes }, checkFirst, pace);
+    const scanned = await scanBatches(pool, segment.log, { from, to: segment.sizeInBytes }, checkFirst, disk);
     if (isValid) return scanned;
   }
   // A truncation may have removed the entry meanwhile.
   if (from !== 0 && from === segment.offsetIndex.lookup(offset)) reportIndexMismatch(context, segment.offsetIndex);
-  return scanBatches(pool, segment.log, { from: 0, to: segment.sizeInBytes }, visit, pace);
+  return scanBatches(pool, segment.log, { from: 0, to: segment.sizeInBytes }, visit, disk);
 }
 
 /** Returns the position at which `scanFromOffset` starts. */

@@ -57,7 +57,7 @@ export class CleanedSegmentWriter {
 
   /** Must be called first. Rejects with `FileSystemError`. */
   create(): Promise<void> {
-    return this.#segment.create(this.#state.context.world.files);
+    return this.#segment.create(this.#state.context);
   }
 
   /** If true, `write` must be called before the next `append`. */
@@ -102,17 +102,17 @@ export class CleanedSegmentWriter {
     this.#overflow = undefined;
     if (this.#segment.hasFullIndexTail) await this.#segment.persistIndexes();
     this.#unsyncedBytes += sizeInBytes;
-    const { pace, writeback } = this.#state.context;
+    const { disk, writeback } = this.#state.context;
     if (this.#unsyncedBytes < writeback.logBytesMax) return;
     this.#unsyncedBytes = 0;
-    await pace.busyWith(syncCachedFile(this.#segment.log));
+    await disk.busyWith(syncCachedFile(this.#segment.log));
   }
 
   /** Writes and syncs all files. Rejects with `FileSystemError`. */
   async finish(throttle: ByteRateThrottle): Promise<void> {
     await this.write(throttle);
-    await this.#segment.finish();
-    for (const file of this.#files) await this.#state.context.pace.busyWith(syncCachedFile(file));
+    await this.#segment.finish(this.#state.context.disk);
+    for (const file of this.#files) await this.#state.context.disk.busyWith(syncCachedFile(file));
   }
 
   get #files(): CachedFileHandle[] {

@@ -9,7 +9,7 @@ import { replaceWithLatencyGuard } from "./latency-guarded-files.ts";
 
 /** Makes the file durable, and all other names in the directory with it. */
 export function writePartitionMetadataFile(
-  context: Pick<StorageContext, "world" | "pace">,
+  context: Pick<StorageContext, "world" | "disk">,
   directory: string,
   topicId: string,
 ): Promise<void> {

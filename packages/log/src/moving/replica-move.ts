@@ -8,12 +8,13 @@
  * meanwhile; the directories are switched only after the controller has accepted; a move that ends in any other way
  * leaves the partition where it was, and reports whether the controller must be corrected.
  */
+
+import type { ConcurrencyLimit } from "@samsa/env";
 import { FileSystemError, type World } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { DirectorySwapError } from "../directory-swap.ts";
 import { formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
-import type { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { InterruptibleWait } from "../long-work/interruptible-wait.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, ReadResult } from "../partition-log-api.ts";

@@ -6,10 +6,9 @@
  * at most as many pieces at a time as there are directories (Kafka's default for `num.replica.alter.log.dirs.threads`).
  */
 import assert from "node:assert";
-import { FileSystemError, type World } from "@samsa/env";
+import { ConcurrencyLimit, FileSystemError, type World } from "@samsa/env";
 import { futureDirectoryName } from "../files/file-names.ts";
 import { formatErrorWithStack } from "../files/storage-error.ts";
-import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";

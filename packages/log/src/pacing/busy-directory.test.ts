@@ -7,7 +7,6 @@ import { defaultLogConfig } from "../log-config.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import { TestStore } from "../store/test-store.ts";
 import { buildTestBatch, createFrozenClock, smallTestLogConfig } from "../test-log.ts";
-import { SlowDiskDetector } from "./disk-latency-guard.ts";
 import { SteadyWriteback } from "./writeback.ts";
 
 const mebibyte = 1024 * 1024;
@@ -38,15 +37,19 @@ function recordLoopCalls({ world: { files } }: TestStore): string[] {
   return calls;
 }
 
-for (const isBusy of [false, true]) {
-  test(`creations, appends, indexes and rolls use ${isBusy ? "only the pool in a busy" : "the loop in an idle"} directory`, async () => {
+for (const [state, loopCalls] of [
+  ["idle", ["create", "truncateNow", "writeNow"]],
+  ["busy", ["writeNow"]],
+  ["delayed", []],
+] as const) {
+  test(`creations, appends, indexes and rolls on a disk that is ${state} make the loop call: ${loopCalls.join() || "nothing"}`, async () => {
     const { t, context } = await openLog();
     const calls = recordLoopCalls(t);
-    if (isBusy) context.pace.busyFor(60_000);
+    if (state !== "idle") context.disk[`${state}For`](60_000);
     const log = await t.create("b", 0);
     log.updateConfig({ ...smallTestLogConfig, segmentBytes: 12_000, indexIntervalBytes: 1 });
     for (let timestamp = 0; timestamp < 400; timestamp++) await t.append(log, "x", { timestamp });
-    assert.deepStrictEqual([...new Set(calls)], isBusy ? [] : ["create", "truncateNow", "writeNow"]);
+    assert.deepStrictEqual([...new Set(calls)], loopCalls);
     const sizeOf = (name: string) => t.world.files.statusNow(`/data/b-0/00000000000000000${name}`)?.size;
     assert.deepStrictEqual(["000.index", "173.timeindex", "346.snapshot"].map(sizeOf), [172 * 8, 172 * 12, 10]);
   });
@@ -57,28 +60,30 @@ test("a log over its share is flushed after the acknowledgement, and its directo
   t.simulation.files("disk").conditions.latencyUs = { min: 50_000, max: 50_000 };
   for (const value of [large, large]) await t.append(log, value);
   await pass(1);
-  assert.deepStrictEqual([log.recoveryPoint, context.pace.isQuick(0)], [0, false]);
+  assert.deepStrictEqual([log.recoveryPoint, context.disk.isQuick(0)], [0, false]);
   await pass(2000);
-  assert.deepStrictEqual([log.recoveryPoint, context.pace.isQuick(0)], [2, true]);
+  assert.deepStrictEqual([log.recoveryPoint, context.disk.isQuick(0)], [2, true]);
 });
 
-test("a small append in a busy directory passes the large appends of other partitions", async () => {
-  const { t, log, context } = await openLog();
-  const bulkLogs: PartitionLog[] = [];
-  for (let partition = 0; partition < 20; partition++) bulkLogs.push(await t.create("bulk", partition));
-  for (const each of bulkLogs) each.updateConfig(defaultLogConfig);
-  context.pace.busyFor(60_000);
-  t.simulation.files("disk").conditions.latencyUs = { min: 1000, max: 1000 };
-  const completed: PartitionLog[] = [];
-  const appends = [...bulkLogs, log].map(async (each) => {
-    const records = buildTestBatch({ values: [each === log ? "x" : large] });
-    await new Promise((done) => each.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, done));
-    completed.push(each);
+for (const state of ["idle", "delayed"]) {
+  test(`a small append passes the large appends of other partitions on a disk that is ${state}`, async () => {
+    const { t, log, context } = await openLog();
+    const bulkLogs: PartitionLog[] = [];
+    for (let partition = 0; partition < 20; partition++) bulkLogs.push(await t.create("bulk", partition));
+    for (const each of bulkLogs) each.updateConfig(defaultLogConfig);
+    if (state === "delayed") context.disk.delayedFor(60_000);
+    t.simulation.files("disk").conditions.latencyUs = { min: 1000, max: 1000 };
+    const completed: PartitionLog[] = [];
+    const appends = [...bulkLogs, log].map(async (each) => {
+      const records = buildTestBatch({ values: [each === log ? "x" : large] });
+      await new Promise((done) => each.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, done));
+      completed.push(each);
+    });
+    await t.settle(Promise.all(appends));
+    assert(completed.indexOf(log) < 10, `${completed.indexOf(log)} appends were earlier`);
+    assert(completed.every((each) => each.logEndOffset === 1));
   });
-  await t.settle(Promise.all(appends));
-  assert(completed.indexOf(log) < 10, `${completed.indexOf(log)} appends were earlier`);
-  assert(completed.every((each) => each.logEndOffset === 1));
-});
+}
 
 for (const [bytesMax, isCached] of [
   [mebibyte, true],
@@ -86,7 +91,7 @@ for (const [bytesMax, isCached] of [
 ] as const) {
   test(`after a file read ${isCached ? "up to the end, new batches are" : "that stops early, new batches are not"} cached`, async () => {
     const { t, log, context } = await openLog();
-    context.pace.busyFor(60_000);
+    context.disk.busyFor(60_000);
     const request = { bytesMax, minOneBatch: true, upTo: Number.POSITIVE_INFINITY };
     for (const value of ["a", "b"]) await t.append(log, value);
     await t.settle(new Promise((done) => log.read({ ...request, offset: 0 }, done)));
@@ -117,7 +122,7 @@ test("a kill or a power failure at any step of a roll in the pool loses no recor
   for (let step = 0; step < 48; step++) {
     const { t, log, context, pass } = await openLog(undefined, step);
     log.updateConfig(smallTestLogConfig);
-    context.pace.busyFor(60_000);
+    context.disk.delayedFor(60_000);
     const value = "x".repeat(3000);
     const producer = { producerId: 7, producerEpoch: 0 };
     await t.append(log, value, { ...producer, baseSequence: 0 });
@@ -141,8 +146,7 @@ test("a kill or a power failure at any step of a roll in the pool loses no recor
 function writeEvenly(logCount: number, mebibytesPerSecond: number) {
   let nowMs = 0;
   const clock = { ...createFrozenClock().clock, monotonicMs: () => nowMs };
-  const pace = new SlowDiskDetector(clock);
-  const writeback = new SteadyWriteback(clock, pace, 256 * mebibyte);
+  const writeback = new SteadyWriteback(clock, 256 * mebibyte);
   const running: (() => void)[] = [];
   const logs = Array.from({ length: logCount }, () => ({
     flush(done: () => void): void {
@@ -156,20 +160,16 @@ function writeEvenly(logCount: number, mebibytesPerSecond: number) {
     for (; running.length > 0; result.syncs++) running.pop()?.();
     result.peakMebibytes = Math.max(result.peakMebibytes, writeback.unsyncedBytes / mebibyte);
   }
-  const wasQuick = pace.isQuick(0);
-  nowMs += 30_000;
-  return { ...result, wasQuick, isQuickLater: pace.isQuick(0) };
+  return result;
 }
 
-test("a bulk load on 100 logs stays within the budget with syncs of over 4 MiB, and its backlog avoids the loop", () => {
-  const { syncs, peakMebibytes, wasQuick, isQuickLater } = writeEvenly(100, 150);
+test("a bulk load on 100 logs stays within the budget with syncs of over 4 MiB", () => {
+  const { syncs, peakMebibytes } = writeEvenly(100, 150);
   assert(peakMebibytes <= 256 && syncs < 15_000 / 4, `${peakMebibytes} MiB, ${syncs} syncs`);
-  assert.deepStrictEqual([wasQuick, isQuickLater], [false, true]);
 });
 
 test("a light load and thousands of slow logs are left to the kernel", () => {
-  for (const { syncs, wasQuick } of [writeEvenly(48, 3), writeEvenly(5000, 10)])
-    assert.deepStrictEqual([syncs, wasQuick], [0, true]);
+  assert.deepStrictEqual([writeEvenly(48, 3).syncs, writeEvenly(5000, 10).syncs], [0, 0]);
 });
 
 test("large files are removed with pauses, unless the disk is nearly full or somebody waits", async () => {
@@ -181,7 +181,7 @@ test("large files are removed with pauses, unless the disk is nearly full or som
     for (const path of paths) files.openNow(path, "create").closeNow();
     const startMs = clock.monotonicMs();
     await t.settle(Promise.all(paths.map((path) => context.remover.remove(path, () => isUrgent))));
-    assert.deepStrictEqual([files.listNow("/"), context.pace.isQuick(0)], [["data"], false]);
+    assert.deepStrictEqual([files.listNow("/"), context.disk.isQuick(0)], [["data"], false]);
     return ((clock.monotonicMs() - startMs) / 1000).toFixed(1);
   };
   assert.deepStrictEqual([await secondsForThree(false), await secondsForThree(true)], ["1.0", "0.0"]);

@@ -5,6 +5,7 @@ export class CallDurations {
   readonly #clock: Clock;
   #count = 0;
   #sumMs = 0;
+  #quickestMs = Number.POSITIVE_INFINITY;
   #running = 0;
   #progressMs = 0;
 
@@ -20,6 +21,7 @@ export class CallDurations {
   add(durationMs: number): void {
     this.#count++;
     this.#sumMs += durationMs;
+    if (durationMs < this.#quickestMs) this.#quickestMs = durationMs;
   }
 
   async measure(call: () => Promise<void>): Promise<void> {
@@ -34,11 +36,12 @@ export class CallDurations {
     }
   }
 
-  /** The mean of the calls that have ended since it was last taken; undefined if there are none. */
-  takeMeanMs(): number | undefined {
-    const meanMs = this.#count === 0 ? undefined : this.#sumMs / this.#count;
+  /** Describes the calls that have ended since it was last called; undefined if there are none. */
+  take(): { readonly meanMs: number; readonly quickestMs: number } | undefined {
+    const ended = this.#count === 0 ? undefined : { meanMs: this.#sumMs / this.#count, quickestMs: this.#quickestMs };
     this.#count = 0;
     this.#sumMs = 0;
-    return meanMs;
+    this.#quickestMs = Number.POSITIVE_INFINITY;
+    return ended;
   }
 }

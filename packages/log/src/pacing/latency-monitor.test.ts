@@ -10,14 +10,19 @@ import { DiskLatencyMonitor } from "./latency-monitor.ts";
 function monitoredDisk(kind: "writes" | "checkpoints" = "writes") {
   let nowMs = 0;
   const clock = { ...createFrozenClock().clock, monotonicMs: () => nowMs };
-  const world = { ...createSimulation({ seed: 1 }).world("disk"), clock };
-  const pacing = createDirectoryPacing(world);
+  const simulated = createSimulation({ seed: 1 }).world("disk");
+  const pings: (() => void)[] = [];
+  const threads = Object.assign(simulated.threads, { ping: (done: () => void) => pings.push(done) });
+  const world = { ...simulated, clock, threads };
+  const pacing = createDirectoryPacing(world, "/data");
   const monitor = new DiskLatencyMonitor(world, "/data", pacing);
-  return (seconds: number, callMs: number, { lateMs = 0, bytes = 0 } = {}): number | null => {
+  return (seconds: number, callMs: number, { lateMs = 0, bytes = 0, poolWaitMs = 0 } = {}): number | null => {
     for (let second = 0; second < seconds; second++) {
-      nowMs += 1000 + lateMs;
+      nowMs += poolWaitMs;
+      pings.pop()?.();
+      nowMs += 1000 + lateMs - poolWaitMs;
       pacing.reserve.writtenBytes += bytes;
-      pacing.pace[kind].add(callMs);
+      pacing.disk[kind].add(callMs);
       monitor.check();
     }
     return monitor.current.slowMs;
@@ -34,7 +39,8 @@ test("a disk without appends is slow if its checkpoints are", () => {
   assert.strictEqual(monitoredDisk("checkpoints")(20, 1000), 500);
 });
 
-test("a late event loop or a bulk load does not make a disk slow", () => {
+test("a late event loop, a full thread pool or a bulk load does not make a disk slow", () => {
+  assert.strictEqual(monitoredDisk()(100, 500, { poolWaitMs: 450 }), null);
   assert.strictEqual(monitoredDisk()(100, 500, { lateMs: 100 }), null);
   assert.strictEqual(monitoredDisk()(100, 500, { bytes: 150e6 }), null);
 });

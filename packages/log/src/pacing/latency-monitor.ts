@@ -2,7 +2,8 @@
  * Decides whether the disk of a log directory is slow. It uses calls that the node makes anyway: appends, and the
  * checkpoint of the high watermarks, which an idle node writes too.
  *
- * Invariant: a second does not count as slow if the node's own load or a late event loop explains its latency.
+ * Invariant: a second does not count as slow if the node's own load, a late event loop or the wait for a thread
+ * explains its latency.
  */
 import { type DiskLatency, slowDiskCallMs, type World } from "@samsa/env";
 import type { DirectoryPacing } from "./directory-pacing.ts";
@@ -13,8 +14,10 @@ const fastChecksMin = 60;
 /** A disk that takes this much is loaded, not slow. The rate is averaged over `rateChecks`. */
 const loadedBytesPerSecond = 20_000_000;
 const rateChecks = 10;
-/** A call needs several turns of the event loop, and a timer is late by only a part of one. */
-const loopDelayFactor = 10;
+/** A call needs several threads and turns of the event loop, and a timer is late by only a part of one. */
+const waitFactor = 10;
+/** If every append takes this long, the next one must not be tried on the event loop. */
+const delayedAppendMs = 25;
 /** Of the file and of its directory. */
 const syncsPerCheckpoint = 2;
 /** A mean counts until the next call ends, but not longer than this. */
@@ -28,6 +31,9 @@ export class DiskLatencyMonitor {
   readonly #pacing: DirectoryPacing;
   readonly #means = { writes: { ms: 0, atMs: 0 }, checkpoints: { ms: 0, atMs: 0 } };
   #checkedMs: number;
+  /** While a ping is in the pool. */
+  #pingedMs: number | undefined;
+  #pingMs = 0;
   #writtenBytes = 0;
   #bytesPerSecond = 0;
   #slowChecks = 0;
@@ -42,33 +48,60 @@ export class DiskLatencyMonitor {
 
   /** Must be called by a timer, `latencyCheckIntervalMs` after the previous call. */
   check(): void {
-    const { pace, reserve, writeback } = this.#pacing;
+    const { disk, reserve, writeback } = this.#pacing;
     const nowMs = this.#world.clock.monotonicMs();
-    const loopDelayMs = loopDelayFactor * Math.max(0, nowMs - this.#checkedMs - latencyCheckIntervalMs);
+    const lateMs = Math.max(0, nowMs - this.#checkedMs - latencyCheckIntervalMs);
     this.#checkedMs = nowMs;
+    const waitMs = waitFactor * Math.max(lateMs, this.#poolWaitMs());
     this.#bytesPerSecond += (reserve.writtenBytes - this.#writtenBytes - this.#bytesPerSecond) / rateChecks;
     this.#writtenBytes = reserve.writtenBytes;
-    const writeMs = this.#latencyMs("writes");
-    const syncMs = this.#latencyMs("checkpoints") / syncsPerCheckpoint;
+    const writes = disk.writes.take();
+    const writeMs = this.#latencyMs("writes", writes?.meanMs);
+    const syncMs = this.#latencyMs("checkpoints", disk.checkpoints.take()?.meanMs) / syncsPerCheckpoint;
     const latencyMs = Math.max(writeMs, syncMs);
     const isDelayed = latencyMs >= slowDiskCallMs;
-    if (isDelayed) pace.busyFor(2 * latencyCheckIntervalMs);
-    const isExplained = latencyMs - loopDelayMs < slowDiskCallMs || this.#bytesPerSecond >= loadedBytesPerSecond;
-    this.#slowChecks = isDelayed ? Math.max(0, this.#slowChecks + (isExplained ? -1 : 1)) : 0;
-    if (!isDelayed) this.#fastChecks++;
-    else if (!isExplained) this.#fastChecks = 0;
-    const { path } = this.current;
+    const isExplained = latencyMs - waitMs < slowDiskCallMs || this.#bytesPerSecond >= loadedBytesPerSecond;
+    this.#count(!isDelayed ? "fast" : isExplained ? "explained" : "slow");
+    if (isDelayed) disk.busyFor(2 * latencyCheckIntervalMs);
+    const areAppendsLate = (writes?.quickestMs ?? disk.writes.stalledMs) - waitMs >= delayedAppendMs;
+    // In the first slow second, no ping can have shown yet that the pool is full.
+    if (areAppendsLate || this.#slowChecks > 1) disk.delayedFor(2 * latencyCheckIntervalMs);
+    const slowMs = this.#slowMs(latencyMs);
+    const isHanging = disk.writes.stalledMs - (this.current.isHanging ? 0 : waitFactor * lateMs) >= hangingMs;
+    disk.verdict = isHanging ? "hanging" : slowMs === null ? undefined : "slow";
     const { unsyncedBytes } = writeback;
-    const isHanging = pace.writes.stalledMs - (this.current.isHanging ? 0 : loopDelayMs) >= hangingMs;
-    this.current = { path, writeMs, syncMs, unsyncedBytes, slowMs: this.#slowMs(latencyMs), isDelayed, isHanging };
+    this.current = { path: this.current.path, writeMs, syncMs, unsyncedBytes, slowMs, isDelayed, isHanging };
   }
 
-  #latencyMs(kind: "writes" | "checkpoints"): number {
-    const calls = this.#pacing.pace[kind];
-    const takenMs = calls.takeMeanMs();
-    if (takenMs !== undefined) this.#means[kind] = { ms: takenMs, atMs: this.#checkedMs };
+  #count(second: "fast" | "explained" | "slow"): void {
+    if (second === "fast") {
+      this.#fastChecks++;
+      this.#slowChecks = 0;
+    } else if (second === "slow") {
+      this.#slowChecks++;
+      this.#fastChecks = 0;
+    } else {
+      this.#slowChecks = Math.max(0, this.#slowChecks - 1);
+    }
+  }
+
+  /** Returns how long the latest ping has waited for a thread, and sends the next one. */
+  #poolWaitMs(): number {
+    const { clock, threads } = this.#world;
+    if (this.#pingedMs !== undefined) return this.#checkedMs - this.#pingedMs;
+    const pingedMs = this.#checkedMs;
+    this.#pingedMs = pingedMs;
+    threads.ping(() => {
+      this.#pingMs = clock.monotonicMs() - pingedMs;
+      this.#pingedMs = undefined;
+    });
+    return this.#pingMs;
+  }
+
+  #latencyMs(kind: "writes" | "checkpoints", meanMs: number | undefined): number {
+    if (meanMs !== undefined) this.#means[kind] = { ms: meanMs, atMs: this.#checkedMs };
     const { ms, atMs } = this.#means[kind];
-    return Math.max(calls.stalledMs, this.#checkedMs - atMs > meanAgeMsMax ? 0 : ms);
+    return Math.max(this.#pacing.disk[kind].stalledMs, this.#checkedMs - atMs > meanAgeMsMax ? 0 : ms);
   }
 
   #slowMs(latencyMs: number): number | null {

@@ -4,7 +4,7 @@
  */
 import { sleep, type World } from "@samsa/env";
 import type { DiskSpaceReserve } from "../files/disk-reserve.ts";
-import type { SlowDiskDetector } from "./disk-latency-guard.ts";
+import type { Disk } from "./disk.ts";
 
 const pacedBytesMin = 16 * 1024 * 1024;
 /** More than a broker writes, so that removals do not pile up. */
@@ -13,14 +13,14 @@ const checkIntervalMs = 100;
 
 export class PacedFileRemover {
   readonly #world: World;
-  readonly #pace: SlowDiskDetector;
+  readonly #disk: Disk;
   readonly #reserve: DiskSpaceReserve;
   /** Infinite during a removal. */
   #nextMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, pace: SlowDiskDetector, reserve: DiskSpaceReserve) {
+  constructor(world: World, disk: Disk, reserve: DiskSpaceReserve) {
     this.#world = world;
-    this.#pace = pace;
+    this.#disk = disk;
     this.#reserve = reserve;
   }
 
@@ -34,12 +34,12 @@ export class PacedFileRemover {
       await sleep(clock, Math.min(checkIntervalMs, Math.max(1, this.#nextMs - clock.monotonicMs())));
     this.#nextMs = Number.POSITIVE_INFINITY;
     try {
-      await this.#pace.busyWith(files.remove(path));
+      await this.#disk.busyWith(files.remove(path));
     } finally {
       const pauseMs = (1000 * size) / removedBytesPerSecond;
       this.#nextMs = clock.monotonicMs() + pauseMs;
       // The discards follow the removal.
-      this.#pace.busyFor(pauseMs);
+      this.#disk.busyFor(pauseMs);
     }
   }
 }

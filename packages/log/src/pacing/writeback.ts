@@ -6,15 +6,12 @@
  * so an idle directory is never synced.
  */
 import type { Clock } from "@samsa/env";
-import type { SlowDiskDetector } from "./disk-latency-guard.ts";
 
 export const defaultUnsyncedBytesMax = 256 * 1024 * 1024;
 /** Logs with less are left to the kernel and not counted: a sync for each would use up a cloud volume's IOPS. */
 const syncBytesMin = 512 * 1024;
 /** One log may use this share of the budget. That keeps each sync short. */
 const logShare = 1 / 16;
-/** From this share of the budget on, the kernel's own writeback could stall a call. */
-const backlogShare = 1 / 2;
 /** The kernel writes a file by itself this long after its first change (`vm.dirty_expire_centisecs`). */
 const kernelWritebackMs = 30_000;
 
@@ -42,12 +39,10 @@ export class SteadyWriteback {
   #isFlushing = false;
 
   /** Without `bytesMax` nothing is flushed. */
-  constructor(clock: Clock, pace: SlowDiskDetector, bytesMax = Number.POSITIVE_INFINITY) {
+  constructor(clock: Clock, bytesMax = Number.POSITIVE_INFINITY) {
     this.#clock = clock;
     this.#bytesMax = bytesMax;
     this.logBytesMax = Math.max(syncBytesMin, bytesMax * logShare);
-    const backlogBytes = Math.min(bytesMax, defaultUnsyncedBytesMax) * backlogShare;
-    pace.hasBacklog = () => this.#countedBytes > backlogBytes && this.unsyncedBytes > backlogBytes;
   }
 
   /** Without the bytes of running flushes. */

@@ -267,7 +267,7 @@ export class SegmentReader {
   /** Returns undefined if the file gives no range. The read that follows then reports any error. */
   #rangeResult(segment: LogSegment, from: number, end: BatchRangeEndFinder, upTo: number): ReadResult | undefined {
     // A range is recorded in an attribute of the file, on the event loop.
-    if (this.#state.context.pace.isBusy) return undefined;
+    if (this.#state.context.disk.isBusy) return undefined;
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
     let range: FileRange | undefined;
@@ -330,14 +330,13 @@ export class SegmentReader {
     { rangeBytesMin }: ReadRequest,
     done: (error: FileSystemError | undefined, bytesRead: number) => void,
   ): void {
-    const { pace } = this.#state.context;
+    const { disk } = this.#state.context;
     let bytesRead: number | undefined;
     try {
       // Where ranges can be sent, the page cache can also be queried.
       const read = (): number | undefined =>
         rangeBytesMin === undefined ? file.now().readNow(target, position) : file.now().readCached(target, position);
-      const isQuick = rangeBytesMin === undefined ? pace.isQuick(target.length) : pace.isQuickIfCached(target.length);
-      if (!this.#isBackground && isQuick) bytesRead = pace.timed(target.length, read);
+      if (!this.#isBackground && disk.isQuick(target.length)) bytesRead = disk.timed(target.length, read);
       if (bytesRead === undefined) {
         file.pin().read(target, position, (error, length) => {
           file.unpin();

@@ -72,7 +72,11 @@ async function pausesOfSearch(batch: Buffer): Promise<number> {
     pauses++;
     threads.run(work, done);
   };
-  t.world = { ...t.world, clock: countingClock, threads: { run, openWorkers: threads.openWorkers.bind(threads) } };
+  t.world = {
+    ...t.world,
+    clock: countingClock,
+    threads: { run, openWorkers: threads.openWorkers.bind(threads), ping() {}, shares: threads.shares },
+  };
   await t.reopen();
   pauses = 0;
   await t.offsetFor("maxTimestamp");

@@ -122,8 +122,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   if (segments.all.length === 0) {
     logEndOffset = options.logStartOffset;
     const segment = newSegment(context, { directory, baseOffset: logEndOffset, config: options.config });
-    if (context.pace.isQuick(0)) segment.createNow();
-    else await segment.create(files);
+    await segment.create(context);
     segments.add(segment);
     if (storedTopicId !== undefined) await files.syncDirectory(directory);
   }
@@ -438,7 +437,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
     const visit = (b: Buffer, at: number): undefined => {
       logEndOffset = batchLastOffset(b, at) + 1;
     };
-    return scanBatches(context.pool, active.log, range, check.visitor(visit), context.pace);
+    return scanBatches(context.pool, active.log, range, check.visitor(visit), context.disk);
   }
 }
 
@@ -477,7 +476,7 @@ async function rebuildIndexes(
   });
   const scanned = await scanBatches(load.context.pool, segment.log, { from: 0, to: sizeInBytes }, index);
   segment.sizeInBytes = sizeInBytes;
-  segment.finishNow();
+  await segment.finish(load.context.disk);
   const isCorrupt = check.report(load.context, scanned);
   if (isCorrupt) load.isDamaged = true;
   return !isCorrupt;

@@ -30,7 +30,7 @@ export async function recoverSegment(
     nextOffset = batchLastOffset(b, at) + 1;
     return undefined;
   };
-  const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, visit, context.pace);
+  const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, visit, context.disk);
   const bytesLost = sizeInBytes - scanned.position;
   if (bytesLost > 0) {
     context.world.logger.warn("segment truncated at its first invalid batch", {
@@ -43,7 +43,7 @@ export async function recoverSegment(
     await truncateLogFile(context, segment, scanned.position);
   }
   // The last segment remains active; its index entries are written later.
-  if (segment !== load.segments.active) segment.finishNow();
+  if (segment !== load.segments.active) await segment.finish(context.disk);
   load.producers.endOffset = Math.max(nextOffset, options.logStartOffset);
   return { bytesLost, isCutOff: scanned.isCutOff, nextOffset };
 }

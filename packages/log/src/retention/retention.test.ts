@@ -116,9 +116,9 @@ test("a segment expires by its newest record, and a config change applies at the
   const t = await filled(10, { retentionMs: 10_000_000 });
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 0);
-  t.log.updateConfig({ ...smallTestLogConfig, retentionMs: 995_000 });
+  t.log.updateConfig({ ...smallTestLogConfig, retentionMs: 995_500 });
   await enforce(t);
-  // The segment with 3, 4 and 5 contains a record that is not older than 995 s.
+  // The segment with 3, 4 and 5 contains a record that is not older than 995.5 s.
   assert.strictEqual(t.log.logStartOffset, 3);
 });
 

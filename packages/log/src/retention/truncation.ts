@@ -109,7 +109,7 @@ async function removeAll(
   }
   // Only the epochs show which remote segments belong to the log, so they come before the segment that continues it.
   if (leaderEpochs.length > 0) await state.epochsDurable();
-  state.segments.add(state.createSegment(offset));
+  state.segments.add(await state.createSegment(offset));
   forgetReads(state);
   // If this segment's name were lost and a later one's were not, the log would seem to start there.
   await state.context.world.files.syncDirectory(state.directory);

@@ -28,6 +28,10 @@ export class LogFlusher {
     this.lastFlushMs = state.context.world.clock.nowMs();
   }
 
+  get isRunning(): boolean {
+    return this.#running;
+  }
+
   get unflushedOffsets(): number {
     return this.#state.logEndOffset - this.#state.recoveryPoint;
   }
@@ -50,10 +54,10 @@ export class LogFlusher {
       const waiting = this.#waiting;
       this.#waiting = [];
       let failure = this.#state.failure;
-      const { pace, writeback } = this.#state.context;
+      const { disk, writeback } = this.#state.context;
       const isLarge = writeback.forget(this);
       try {
-        if (failure === undefined) await (isLarge ? pace.busyWith(this.#flushOnce()) : this.#flushOnce());
+        if (failure === undefined) await (isLarge ? disk.busyWith(this.#flushOnce()) : this.#flushOnce());
       } catch (error) {
         failure = asFileSystemError(error);
         if (!isDiskFull(failure)) this.#state.fail(failure);

@@ -5,7 +5,6 @@
  * before the size includes them; index entries are added in the order of the batches; offsets are at most 2^31-1 above
  * the base offset.
  */
-import type { FileSystem } from "@samsa/env";
 import type { Int64 } from "@samsa/protocol";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
 import { batchMaxTimestamp } from "../batches/batch-header.ts";
@@ -18,8 +17,10 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import { overwriteFile } from "../files/overwrite-file.ts";
+import { overwriteWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import type { LogConfig } from "../log-config.ts";
+import type { Disk } from "../pacing/disk.ts";
+import type { StorageContext } from "../storage-context.ts";
 import type { IndexCache } from "./index-cache.ts";
 import type { IndexFile } from "./index-file.ts";
 import { OffsetIndex, offsetIndexEntryBytes } from "./offset-index.ts";
@@ -121,18 +122,11 @@ export class LogSegment {
   /**
    * Creates the empty files of a new segment, truncating existing ones. The log file comes last: if a full disk
    * prevents some of them, indexes without a log are ignored, whereas a log file would hide later batches of the
-   * previous segment. Throws `FileSystemError`.
+   * previous segment. Rejects with `FileSystemError`.
    */
-  createNow(): void {
-    for (const file of [this.offsetIndex.file, this.timeIndex.file, this.log]) {
-      if (file.now().sizeNow() > 0) file.now().truncateNow(0);
-      if (file !== this.log) file.closeIfIdle();
-    }
-  }
-
-  /** Like `createNow`, in the thread pool. */
-  async create(files: FileSystem): Promise<void> {
-    for (const { path } of [this.offsetIndex.file, this.timeIndex.file, this.log]) await overwriteFile(files, path);
+  async create(context: StorageContext): Promise<void> {
+    for (const { path } of [this.offsetIndex.file, this.timeIndex.file, this.log])
+      await overwriteWithLatencyGuard(context, path);
   }
 
   canHold(offset: number): boolean {
@@ -241,23 +235,14 @@ export class LogSegment {
 
   /**
    * Called when no more batches will be added: adds the largest timestamp to the time index and writes all index
-   * entries. Throws `FileSystemError`.
+   * entries. Rejects with `FileSystemError`.
    */
-  finishNow(): void {
-    this.#indexMaxTimestamp();
-    this.persistIndexesNow();
-  }
-
-  /** Like `finishNow`, in the thread pool. */
-  async finish(): Promise<void> {
-    this.#indexMaxTimestamp();
-    await this.persistIndexes();
-  }
-
-  #indexMaxTimestamp(): void {
+  async finish(disk: Disk): Promise<void> {
     this.#indexRoomFor = undefined;
     // If it is not known, nothing was appended since the segment was loaded, and it was finished before.
     if (this.#isMaxTimestampKnown) this.timeIndex.maybeAppend(this.maxTimestamp, this.offsetOfMaxTimestamp, true);
+    if (disk.isQuick(0)) for (const index of this.indexes) index.persistNow();
+    else await this.persistIndexes();
   }
 
   get hasFullIndexTail(): boolean {
@@ -266,10 +251,6 @@ export class LogSegment {
 
   async persistIndexes(): Promise<void> {
     for (const index of this.indexes) await index.persist();
-  }
-
-  persistIndexesNow(): void {
-    for (const index of this.indexes) index.persistNow();
   }
 
   /**

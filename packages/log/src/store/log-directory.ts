@@ -36,7 +36,7 @@ import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { createDirectoryPacing, type DirectoryPacing } from "../pacing/directory-pacing.ts";
-import { SlowDiskDetector, startupDiskLatencyLimits } from "../pacing/disk-latency-guard.ts";
+import { Disk, startupDiskLatencyLimits } from "../pacing/disk.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
@@ -157,7 +157,7 @@ export class LogDirectory {
     this.#failed = options.failed;
     this.context = {
       ...shared,
-      ...createDirectoryPacing(shared.world, options.unsyncedBytesMax),
+      ...createDirectoryPacing(shared.world, options.path, options.unsyncedBytesMax),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
@@ -258,11 +258,11 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
       };
       const { clock } = this.context.world;
-      const pace = new SlowDiskDetector(clock, startupDiskLatencyLimits);
+      const disk = new Disk(this.context.world, this.path, startupDiskLatencyLimits);
       const slice = new EventLoopTimeSlice(clock);
       await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;
-        await this.#loadOne(name, pace, { configFor, checkpoints, isTiered });
+        await this.#loadOne(name, disk, { configFor, checkpoints, isTiered });
         if (slice.isOver) await slice.pause();
       });
     } catch (error) {
@@ -290,7 +290,7 @@ export class LogDirectory {
 
   async #loadOne(
     name: string,
-    pace: SlowDiskDetector,
+    disk: Disk,
     {
       configFor,
       checkpoints,
@@ -302,7 +302,7 @@ export class LogDirectory {
     const partition = partitionDirectoryName(parsed.topic, parsed.partition);
     const context = parsed.kind === "future" ? this.futureContext : this.context;
     const loaded = await loadPartition(
-      { ...context, pace },
+      { ...context, disk },
       {
         directory: `${this.path}/${name}`,
         topic: parsed.topic,
@@ -408,9 +408,9 @@ export class LogDirectory {
       if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset });
     }
     try {
-      const { pace, world } = this.context;
+      const { disk, world } = this.context;
       const content = formatPartitionOffsets(entries);
-      await pace.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
+      await disk.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       if (isDiskFull(error)) {

@@ -245,6 +245,7 @@ export class LogStore {
       writeTurns: new AppendCoalescer(world.clock),
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
+    world.threads.shares.addLogDirectories(options.directories);
     const directories: LogDirectory[] = [];
     const { unsyncedBytesMax } = limits;
     const failed = options.directoryFailed ?? (() => {});

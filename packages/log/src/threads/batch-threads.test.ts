@@ -39,7 +39,7 @@ async function appendAll(batches: readonly Buffer[], config: LogConfig, seed: nu
     };
     return Object.assign(threads.openWorkers({ ...program, handle }, logger), { shouldOffload });
   };
-  t.world = { ...t.world, threads: { run: threads.run.bind(threads), openWorkers } };
+  t.world = { ...t.world, threads: { run: threads.run.bind(threads), openWorkers, ping() {}, shares: threads.shares } };
   await t.restart();
   const appends = [];
   for (const [index, batch] of batches.entries()) {

@@ -12,10 +12,10 @@ import { adaptLogger, checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import {
+  createRealFileSystem,
   createRealWorld,
   type Logger,
   realNowMs,
-  unsyncedFileSystem,
   type World,
   wallClockUnderFakeTimers,
 } from "@samsa/env";
@@ -211,7 +211,8 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     const real = worldFor(requested, logger);
     const world = {
       ...real,
-      ...(temporary !== undefined && { files: unsyncedFileSystem }),
+      threads: { ...real.threads, isBorrowed: true },
+      ...(temporary !== undefined && { files: createRealFileSystem(real.threads.shares, false) }),
       ...(options.properties?.listeners === undefined && { network: withIpv6Loopback(real.network) }),
     };
     const faults = new FaultInjector();

@@ -6,16 +6,17 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type DiskLatencyLimits, SlowDiskDetector, startupDiskLatencyLimits } from "./disk-latency-guard.ts";
+import { Disk, type DiskLatencyLimits, startupDiskLatencyLimits } from "./disk.ts";
 
 function paced(limits?: DiskLatencyLimits) {
   let nowMs = 0;
-  const clock: Clock = { ...createSimulation({ seed: 1 }).world("disk").clock, monotonicMs: () => nowMs };
-  const pace = new SlowDiskDetector(clock, limits);
+  const world = createSimulation({ seed: 1 }).world("disk");
+  const clock: Clock = { ...world.clock, monotonicMs: () => nowMs };
+  const disk = new Disk({ ...world, clock }, "/data", limits);
   return {
-    pace,
+    disk,
     call: (tookMs: number) =>
-      pace.timed(0, () => {
+      disk.timed(0, () => {
         nowMs += tookMs;
       }),
     pass: (ms: number) => {
@@ -25,28 +26,28 @@ function paced(limits?: DiskLatencyLimits) {
 }
 
 test("one file call that is delayed by a few milliseconds does not mark the log directory as slow", () => {
-  const { pace, call, pass } = paced();
+  const { disk, call, pass } = paced();
   for (let count = 0; count < 100; count++) {
     call(7);
     pass(1000);
   }
-  assert(pace.isQuick(1000));
+  assert(disk.isQuick(1000));
 });
 
 test("a file call that hangs marks the log directory as slow for a second", () => {
-  const { pace, call, pass } = paced();
+  const { disk, call, pass } = paced();
   call(30);
-  assert(!pace.isQuick(1));
+  assert(!disk.isQuick(1));
   pass(999);
-  assert(!pace.isQuick(1));
+  assert(!disk.isQuick(1));
   pass(1);
-  assert(pace.isQuick(1));
+  assert(disk.isQuick(1));
 });
 
 test("consecutive slow file calls mark the log directory as slow", () => {
-  const { pace, call } = paced();
+  const { disk, call } = paced();
   let calls = 0;
-  while (pace.isQuick(1)) {
+  while (disk.isQuick(1)) {
     call(6);
     calls++;
   }
@@ -54,17 +55,17 @@ test("consecutive slow file calls mark the log directory as slow", () => {
 });
 
 test("the log does file I/O of up to 1 MiB synchronously, and larger I/O asynchronously", () => {
-  const { pace } = paced();
-  assert(pace.isQuick(1024 * 1024));
-  assert(!pace.isQuick(1024 * 1024 + 1));
+  const { disk } = paced();
+  assert(disk.isQuick(1024 * 1024));
+  assert(!disk.isQuick(1024 * 1024 + 1));
 });
 
 test("during startup, a file call of 6 ms marks the disk as slow, but only for 100 ms", () => {
   const loading = paced(startupDiskLatencyLimits);
   for (let count = 0; count < 100; count++) loading.call(0.1);
-  assert.ok(loading.pace.isQuick(0));
+  assert.ok(loading.disk.isQuick(0));
   loading.call(6);
-  assert.ok(!loading.pace.isQuick(0));
+  assert.ok(!loading.disk.isQuick(0));
   loading.pass(100);
-  assert.ok(loading.pace.isQuick(0));
+  assert.ok(loading.disk.isQuick(0));
 });
