@@ -7,7 +7,7 @@ import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
-import { compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "./report.ts";
+import { type Baseline, compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "./report.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -41,11 +41,12 @@ export function printComparison(
   name: string,
   rounds: Rounds,
   rows: Parameters<typeof compareWithLimits>[2],
+  rival?: Baseline,
 ): { markdown: string; caption: string } {
-  const results = compareWithLimits(rounds, {}, rows);
+  const results = compareWithLimits(rounds, {}, rows, rival);
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
   const caption = `${name} run, ${rounds.length} rounds, ${machine}`;
-  console.log(`\n${formatMarkdownReport(results)}\n\n${caption}`);
+  console.log(`\n${formatMarkdownReport(results, rival)}\n\n${caption}`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
-  return { markdown: `${formatFigures(results)}\n\n${caption}\n`, caption };
+  return { markdown: `${formatFigures(results, rival)}\n\n${caption}\n`, caption };
 }

@@ -25,6 +25,14 @@ interface LoopDelay {
   readonly waitedMs: number;
 }
 
+interface BrokerOptions {
+  readonly loopDelayFile?: string;
+  /** The Node binary for Samsa, if not that of this process. */
+  readonly node?: string;
+  /** Samsa's command, if not that of this checkout. */
+  readonly entry?: string | undefined;
+}
+
 export class Broker {
   readonly kind: BrokerKind;
   readonly setup: NodeSetup;
@@ -32,12 +40,7 @@ export class Broker {
   readonly #daemon: Daemon;
   readonly #loopDelayFile: string | undefined;
 
-  /** `node`: the Node binary for Samsa, if not that of this process. */
-  constructor(
-    kind: BrokerKind,
-    setup: NodeSetup,
-    options: { readonly loopDelayFile?: string; readonly node?: string } = {},
-  ) {
+  constructor(kind: BrokerKind, setup: NodeSetup, options: BrokerOptions = {}) {
     const [command, args, env] = commandOf(kind, setup, options);
     this.kind = kind;
     this.setup = setup;
@@ -116,12 +119,12 @@ type Command = [command: string, args: string[], env: Record<string, string>];
 function commandOf(
   kind: BrokerKind,
   setup: NodeSetup,
-  { loopDelayFile, node = process.execPath }: { readonly loopDelayFile?: string; readonly node?: string },
+  { loopDelayFile, node = process.execPath, entry = join(root, "dist/samsa.js") }: BrokerOptions,
 ): Command {
   if (kind === "samsa") {
     const preload = loopDelayFile === undefined ? [] : ["--import", join(import.meta.dirname, "loop-delay.mjs")];
     const env: Record<string, string> = loopDelayFile === undefined ? {} : { SAMSA_BENCH_LOOP_DELAY: loopDelayFile };
-    return [node, [...preload, join(root, "dist/samsa.js"), "start", setup.configFile], env];
+    return [node, [...preload, entry, "start", setup.configFile], env];
   }
   const options = [
     "-Xmx1G",

@@ -6,6 +6,7 @@
  *   npm run bench -- side-by-side load rounds=1   one group of work, one round
  *   npm run bench -- production       compressed JSON to 100 partitions, beside Apache Kafka; [quick]
  *   npm run bench -- steady           latency at a fixed rate while the disk is busy, beside Apache Kafka; see README.md
+ *   npm run bench -- against COMMIT   the hot path beside that of another commit; [kafka]
  *   npm run bench -- compaction       the same keyed records cleaned by both; [quick]
  *   npm run bench -- groups           offset commits, heartbeats and transactions beside Apache Kafka's; [quick]
  *   npm run bench -- share            records that a share group takes and accepts; [quick]
@@ -44,6 +45,12 @@ switch (name) {
     const { runSteadyBench } = await import("./steady/steady.ts");
     useTemporaryDirectory();
     await runSteadyBench(words);
+    break;
+  }
+  case "against": {
+    const { runAgainstBench } = await import("./against/against.ts");
+    useTemporaryDirectory();
+    await runAgainstBench(words);
     break;
   }
   case "codec": {

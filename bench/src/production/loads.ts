@@ -23,13 +23,12 @@ export type Load = (
 
 const connectionsPerNode = 4;
 const requestsInFlight = 3;
-const batchesPerRequestMax = 25;
 /** The default `max.request.size` of Java's producer. */
 const requestBytesMax = 1024 * 1024;
 /** About what the clients send and read on two cores. */
 const clientRecordsPerMs = 70;
 
-export function preparedLoad(codec: CodecName, batchRecords: number): Load {
+export function preparedLoad(codec: CodecName, batchRecords: number, batchesPerRequestMax = 25): Load {
   const orders = new Orders();
   // With fewer different records, the processor would learn their branches.
   const batches = Array.from({ length: Math.ceil(5000 / batchRecords) }, () =>

@@ -38,7 +38,11 @@ export class LoadedBroker implements AsyncDisposable {
     this.metricsUrl = metricsUrl;
   }
 
-  static async start(kind: BrokerKind, settings: Readonly<Record<string, string>>): Promise<LoadedBroker> {
+  static async start(
+    kind: BrokerKind,
+    settings: Readonly<Record<string, string>>,
+    entry?: string,
+  ): Promise<LoadedBroker> {
     const certificate = await writeCertificate();
     const [consolePort, ...ports] = await freePorts(4);
     const addresses = ports.map((port) => `127.0.0.1:${port}`);
@@ -54,7 +58,7 @@ export class LoadedBroker implements AsyncDisposable {
       ...settings,
     };
     const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
-    const broker = new Broker(kind, setup);
+    const broker = new Broker(kind, setup, { entry });
     await broker.ready();
     const tlsFlags = { bootstrap: String(addresses[1]), authority: certificate.authority };
     return new LoadedBroker(broker, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);

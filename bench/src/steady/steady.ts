@@ -75,7 +75,7 @@ async function measureBroker(
   return measurements;
 }
 
-async function runPhase(phase: Phase, context: PhaseContext): Promise<PhaseResult> {
+export async function runPhase(phase: Phase, context: PhaseContext): Promise<PhaseResult> {
   const result = await (phase.load === "none" ? measureThroughput : measureLatency)(phase, context);
   await context.node.removeTopics();
   return result;
