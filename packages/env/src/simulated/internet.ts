@@ -55,7 +55,7 @@ export class SimulatedInternet {
   readonly blockedPipes = new Set<SimulatedPipe>();
   observer: NetworkObserver | undefined;
   readonly #hosts: NetworkHost[] = [];
-  readonly #cutWays = new Set<string>();
+  readonly #cutWays = new Map<string, number | "all ports">();
   #segments = 0;
   /** For each direction between two hosts: the highest sequence number of a segment that has arrived. */
   readonly #latestArrived = new Map<string, number>();
@@ -76,9 +76,9 @@ export class SimulatedInternet {
     return this.#hosts.find((host) => host.isReachableAs(name));
   }
 
-  /** Blocks everything from `from` to `to` until `restore`. */
-  cut(from: string, to: string): void {
-    this.#cutWays.add(way(from, to));
+  /** Blocks everything from `from` to `to`, or to one of its ports, until `restore`. */
+  cut(from: string, to: string, port?: number): void {
+    this.#cutWays.set(way(from, to), port ?? "all ports");
   }
 
   restore(from: string, to: string): void {
@@ -91,13 +91,14 @@ export class SimulatedInternet {
     this.releaseBlocked();
   }
 
-  isBlocked(from: NetworkHost, to: NetworkHost): boolean {
-    return !to.isOn || this.#cutWays.has(way(from.name, to.name));
+  isBlocked({ from, to, remotePort }: SimulatedPipe): boolean {
+    const cut = this.#cutWays.get(way(from.name, to.name));
+    return !to.isOn || cut === "all ports" || cut === remotePort;
   }
 
   /** Sends held segments after a partition has ended. */
   releaseBlocked(): void {
-    for (const pipe of [...this.blockedPipes]) if (!this.isBlocked(pipe.from, pipe.to)) pipe.unblocked();
+    for (const pipe of [...this.blockedPipes]) if (!this.isBlocked(pipe)) pipe.unblocked();
   }
 
   drawLatencyUs(pipe: SimulatedPipe): number {

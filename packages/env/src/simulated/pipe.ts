@@ -71,6 +71,10 @@ export class SimulatedPipe {
     } else this.#sendWhole(item);
   }
 
+  get remotePort(): number {
+    return this.#ports.remotePort;
+  }
+
   get #way(): ConnectionDirection {
     const { localPort, remotePort } = this.#ports;
     return { from: this.from.name, fromPort: localPort, to: this.to.name, toPort: remotePort };
@@ -145,7 +149,7 @@ export class SimulatedPipe {
       this.#discard(item);
       return;
     }
-    if (this.#held.length === 0 && !this.#internet.isBlocked(this.from, this.to)) {
+    if (this.#held.length === 0 && !this.#internet.isBlocked(this)) {
       observer?.over(item);
       this.#ends.arrived(item);
       return;
@@ -166,7 +170,7 @@ export class SimulatedPipe {
 
   /** The connection is no longer blocked: held items are sent again. */
   unblocked(): void {
-    assert(!this.#internet.isBlocked(this.from, this.to));
+    assert(!this.#internet.isBlocked(this));
     this.#givingUp?.cancel();
     this.#internet.blockedPipes.delete(this);
     const held = this.#held;

@@ -91,6 +91,8 @@ export interface SimulatedNetworkControl {
   readonly conditions: NetworkConditions;
   /** Blocks the connection from `from` to `to`, and the opposite direction unless `oneWay` is set. */
   partition(from: string, to: string, options?: { oneWay?: boolean }): void;
+  /** Blocks what `from` sends to one port of `to`, as a firewall rule does. It replaces a partition of that direction. */
+  blockPort(from: string, to: string, port: number): void;
   /** Blocks the connections between the host and all others. */
   isolate(host: string): void;
   heal(from: string, to: string): void;
@@ -334,6 +336,7 @@ export class Simulation {
     return {
       conditions: internet.conditions,
       partition: (from, to, options) => cut(from, to, options?.oneWay ?? false),
+      blockPort: (from, to, port) => internet.cut(from, to, port),
       isolate: (host) => {
         for (const other of this.#hosts.keys()) if (other !== host) cut(host, other, false);
       },
