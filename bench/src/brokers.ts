@@ -26,6 +26,8 @@ interface LoopDelay {
 }
 
 interface BrokerOptions {
+  /** Runs the broker on another machine. */
+  readonly commandPrefix?: readonly string[];
   readonly loopDelayFile?: string;
   /** The Node binary for Samsa, if not that of this process. */
   readonly node?: string;
@@ -41,7 +43,8 @@ export class Broker {
   readonly #loopDelayFile: string | undefined;
 
   constructor(kind: BrokerKind, setup: NodeSetup, options: BrokerOptions = {}) {
-    const [command, args, env] = commandOf(kind, setup, options);
+    const [program, programArgs, env] = commandOf(kind, setup, options);
+    const [command = program, ...args] = [...(options.commandPrefix ?? []), program, ...programArgs];
     this.kind = kind;
     this.setup = setup;
     this.#loopDelayFile = options.loopDelayFile;

@@ -22,8 +22,19 @@ const waitMsMax = 300_000;
 /** By the address of their leader. */
 export type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
 
+/** The machine of a node, and its further settings. */
+export interface NodePlacement {
+  readonly host: string;
+  /** Runs a command on that machine. */
+  readonly commandPrefix: readonly string[];
+  readonly properties: Readonly<Record<string, string>>;
+}
+
+const thisMachine: NodePlacement = { host: "127.0.0.1", commandPrefix: [], properties: {} };
+
 interface Node {
   readonly setup: NodeSetup;
+  readonly placement: NodePlacement;
   broker: Broker;
 }
 
@@ -40,10 +51,15 @@ export class NodeCluster implements AsyncDisposable {
     this.#kafka = new Kafka({ brokers: this.bootstrap });
   }
 
-  static async start(kind: BrokerKind, count: number = nodeIds.length): Promise<NodeCluster> {
+  static async start(
+    kind: BrokerKind,
+    count: number = nodeIds.length,
+    placements: readonly NodePlacement[] = [],
+  ): Promise<NodeCluster> {
     const ids = nodeIds.slice(0, count);
     const ports = await freePorts(2 * nodeIds.length);
-    const addressOf = (at: number) => `127.0.0.1:${ports[at]}`;
+    const placementOf = (at: number): NodePlacement => placements[at % nodeIds.length] ?? thisMachine;
+    const addressOf = (at: number) => `${placementOf(at).host}:${ports[at]}`;
     const voters = ids.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
     const setups = await Promise.all(
       ids.map(async (id, at) => {
@@ -54,11 +70,14 @@ export class NodeCluster implements AsyncDisposable {
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
           "advertised.listeners": `PLAINTEXT://${addressOf(at)}`,
+          ...placementOf(at).properties,
         };
         return { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: addressOf(at) };
       }),
     );
-    const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup) }));
+    const started = setups.map(
+      (setup, at): Node => ({ setup, placement: placementOf(at), broker: new Broker(kind, setup, placementOf(at)) }),
+    );
     return new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
   }
 
@@ -155,7 +174,7 @@ export class NodeCluster implements AsyncDisposable {
   async startAgain(id: number, topic: string): Promise<void> {
     const node = this.#nodes.get(id);
     assert(node !== undefined);
-    node.broker = new Broker(node.broker.kind, node.setup);
+    node.broker = new Broker(node.broker.kind, node.setup, node.placement);
     await this.#untilInSync(topic);
   }
 

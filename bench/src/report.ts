@@ -50,6 +50,7 @@ export function compareWithLimits(
   rival: Baseline = apacheKafka,
 ): BenchmarkResult[] {
   const results: BenchmarkResult[] = [];
+  const hasRival = rounds.some((round) => round.has(rival.key));
   for (const [name, row] of Object.entries(compared)) {
     const of = (kind: string) => rounds.map((round) => round.get(kind)?.get(name) ?? Number.NaN);
     const own = of("samsa");
@@ -62,15 +63,20 @@ export function compareWithLimits(
     const result = { samsa: over(own), kafka: over(theirs), ratio: median(ratios) };
     const work = row.work.replace(/\{(\w+)\}/, (_, word) => words[word] ?? "");
     const spread = { ratioMin: Math.min(...ratios), ratioMax: Math.max(...ratios) };
-    results.push({ name, row, work, ...result, ...spread, verdict: verdictOf(row, result) });
+    results.push({ name, row, work, ...result, ...spread, verdict: verdictOf(row, result, hasRival) });
   }
   return results;
 }
 
-function verdictOf(row: BenchmarkRow, { samsa, ratio }: { samsa: number; ratio: number }): BenchmarkResult["verdict"] {
+function verdictOf(
+  row: BenchmarkRow,
+  { samsa, ratio }: { samsa: number; ratio: number },
+  hasRival: boolean,
+): BenchmarkResult["verdict"] {
   const bound = row.own ?? row.ratio;
   if (bound === undefined) return "";
   const value = row.own === undefined ? ratio : samsa;
+  if (row.own === undefined && !hasRival) return "";
   const reaches = (limit: number) => (row.higherIsBetter ? value >= limit : value <= limit);
   return reaches(bound.aim) ? "aim" : reaches(bound.needed) ? "needed" : "missed";
 }

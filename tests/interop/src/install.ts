@@ -397,6 +397,7 @@ export type Prerequisite =
   | "kafka-connect"
   | "debezium"
   | "ip"
+  | "go"
   | "kcat"
   | "psql"
   | "mariadb"
@@ -435,6 +436,7 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need === "mariadb") debian("mariadbd", ["mariadb-server"]);
     if (need.startsWith("mysql-")) installConda(join(cacheDirectory, need), [need.replace("-", "-server=")]);
     if (need === "ip") debian("ip", ["iproute2"]);
+    if (need === "go") debian("go", ["golang-go"]);
     if (need === "psql") debian("psql", ["postgresql-client"]);
     if (need in runtimes) installRuntime(need as Runtime);
     if (need === "buildah") for (const name of ["buildah", "busybox"]) debian(name, [name]);

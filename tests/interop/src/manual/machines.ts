@@ -8,6 +8,8 @@ const asUser = process.getuid?.() === 0 ? [] : ["--map-current-user", "--keep-ca
 export const namespaces = [...asUser, "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
 export interface Machine {
+  /** A command that begins with these words runs on the machine. */
+  readonly commandPrefix: readonly string[];
   start(command: readonly string[]): Daemon;
 }
 
@@ -35,5 +37,5 @@ export async function createMachine(name: string, address: string, disk: string,
     "sh",
     ...shell(`ip link set lo up; ip link set eth0 up; ip address add ${address}/24 dev eth0`),
   ]);
-  return { start: (command) => startDaemon("nsenter", [...enter, ...command]) };
+  return { commandPrefix: ["nsenter", ...enter], start: (command) => startDaemon("nsenter", [...enter, ...command]) };
 }
