@@ -210,3 +210,15 @@ test("min.insync.replicas=1 is corrected for each topic once the cluster's defau
   assert.equal(commandWith("1"), "samsa configs alter --broker-defaults min.insync.replicas=2");
   assert.equal(commandWith("2"), "samsa configs alter --topic=t min.insync.replicas=2");
 });
+
+test("a failed link is a finding unless its target is down", () => {
+  const failedLinks = [{ brokerId: 3, address: "c:9092", reason: "timeout", durationMs: 4000 }];
+  const health = { disks: [], certificates: [], remoteStorage: null, failedLinks };
+  const codesWith = (quorumLagMs: number): string[] => {
+    const state = stateWith({ quorum: quorumOf([replica(1), replica(2), replica(3, quorumLagMs)]) }, 3);
+    const brokers = state.brokers.map((broker) => (broker.id === 1 ? { ...broker, health } : broker));
+    return checkHealth({ ...state, brokers }).map(({ code }) => code);
+  };
+  assert.deepEqual(codesWith(100), ["node-down", "link-failed"]);
+  assert.deepEqual(codesWith(5000), ["node-down"]);
+});

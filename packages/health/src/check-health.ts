@@ -4,6 +4,7 @@ import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
+import { checkLinks } from "./checks/links.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
 import { problemsOfQueue } from "./checks/queues.ts";
@@ -17,6 +18,7 @@ import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/clust
 
 const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkNodesAndQuorum,
+  checkLinks,
   checkDisks,
   checkPartitions,
   checkBrokerHealthReports,

@@ -63,7 +63,11 @@ export class FetchOperation {
     this.#reader = new FetchRequester(request, { version, listenerName: connection.listenerName, services });
     this.#bytesMax = Math.min(request.maxBytes, services.config.fetch.bytesMax);
     this.#bytesMin = Math.min(request.minBytes, this.#bytesMax);
-    if (readFetchReplicaId(request) >= 0) exchange.countNothing();
+    const replicaId = readFetchReplicaId(request);
+    if (replicaId >= 0) {
+      exchange.countNothing();
+      services.replication.noteFetchOf(replicaId);
+    }
     this.#deadlineMs = services.world.clock.monotonicMs() + Math.min(request.maxWaitMs, fetchWaitMsMax);
     this.#findTargets();
   }

@@ -24,6 +24,8 @@ import { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import { NodeQuotas } from "../quotas/node-quotas.ts";
 import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
+import { CutOffFailover } from "../replication/cut-off-failover.ts";
+import { LinkMonitor } from "../replication/link-monitor.ts";
 import { NodeCertificates } from "../tls/node-tls.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
@@ -147,9 +149,13 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   }
   const tables = new TableTopicRegistry(config, partitions);
   opened.whenVisible((image) => tables.update(image));
+  const { atBrokers } = startup.options.interNodeSecurity;
+  const linkMonitor = new LinkMonitor(world, { replication, quorum: channel.quorum, security: atBrokers });
+  opened.whenVisible((image) => linkMonitor.update(image));
   const health = () => ({
     disks: logs.disks,
     diskLatencies: logs.diskLatencies,
+    failedLinks: linkMonitor.failures,
     certificates: tls.expiries,
     remoteStorage: remoteStorage?.health ?? null,
     journalProblem: world.journal?.problem,
@@ -173,6 +179,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     quotas,
     remoteStorage,
     tables,
+    linkMonitor,
     services,
   };
 }
@@ -263,6 +270,15 @@ async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<vo
   await parts.remoteStorage?.begin();
   for (const listener of forClients) listener.open();
   startBalancer(startup, parts);
+  startLinkMonitor(startup, parts);
+}
+
+function startLinkMonitor(startup: NodeStartupContext, parts: OpenedParts): void {
+  const { linkMonitor } = parts;
+  const { config } = startup.options;
+  const failover = new CutOffFailover(startup.world, { ...parts, config, links: linkMonitor.links });
+  linkMonitor.start(() => failover.check());
+  startup.closeWith(() => linkMonitor.close());
 }
 
 function startBalancer(startup: NodeStartupContext, { controller, partitions, whenVisible }: OpenedParts): void {

@@ -1,6 +1,6 @@
 /**
- * Whether a reassignment or the balancer is about to replace a partition's leader. The next leader lacks the records
- * that are not replicated at that moment, so `acks=1` waits for the replicas until then.
+ * Whether a partition's leader steps aside, or a reassignment or the balancer is about to replace it. The next leader
+ * lacks the records that are not replicated at that moment, so `acks=1` waits for the replicas until then.
  */
 import { balancerBatchKey, parseBalancerMoveBatch } from "@samsa/metadata/balancing";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
@@ -11,6 +11,7 @@ import type { HostedPartition } from "./partition.ts";
 const batches = new WeakMap<ConfigurationsImage, ReadonlySet<string>>();
 
 export function isLeaderMoving(partition: HostedPartition, { configurations }: MetadataImage): boolean {
+  if (partition.isSteppingAside) return true;
   // A move first changes the preferred leader.
   if (partition.isLedByPreferredReplica) return false;
   if (partition.isLeaderBeingRemoved) return true;

@@ -138,6 +138,10 @@ export class HostedPartition {
   #commitWaits: OffsetWaiterQueue | undefined;
   /** Bytes appended since this object was created: the difference of two readings is what was appended in between. */
   appendedBytes = 0;
+  /** The end of the records that producers without `acks=all` have sent to this leader, and do not wait for. */
+  acknowledgedEndOffset = 0;
+  /** This leader has asked the controller to replace it. */
+  isSteppingAside = false;
   /** Counts for all partitions of the topic on this node. */
   readonly traffic: TopicCounters;
   readonly topic: string;
@@ -263,6 +267,8 @@ export class HostedPartition {
 
   #endLeadership(error: number): void {
     this.#leadership = undefined;
+    this.acknowledgedEndOffset = 0;
+    this.isSteppingAside = false;
     this.endWaits(error);
   }
 
@@ -467,6 +473,11 @@ export class HostedPartition {
   /** Whether a follower is about to be in sync, which may complete the reassignment that removes this leader. */
   get isHandingOver(): boolean {
     return this.isLeaderBeingRemoved && this.#leadership?.hasJoiningFollower === true;
+  }
+
+  /** Whether another leader would lack records that their producers do not send again. */
+  get hasUnreplicatedAcknowledgements(): boolean {
+    return this.acknowledgedEndOffset > this.log.highWatermark;
   }
 
   get isAtMinInSyncReplicas(): boolean {

@@ -74,6 +74,8 @@ export class ReplicaFetcher {
   #inFlight: { readonly connection: BrokerConnection; readonly epoch: number | undefined } | undefined;
   /** The last logged reason why the leader could not be reached. */
   #lastError = "";
+  /** When the first request after the leader's last response began. */
+  #waitingSinceMs: number | undefined;
   /** The bytes to request for each partition. */
   #partitionBytes: number;
 
@@ -121,6 +123,12 @@ export class ReplicaFetcher {
     return most;
   }
 
+  /** How long the leader has not responded, including the attempts to connect. */
+  get silenceMs(): number {
+    if (this.#waitingSinceMs === undefined || this.#followed.size === 0) return 0;
+    return this.#context.world.clock.monotonicMs() - this.#waitingSinceMs;
+  }
+
   /** A leader that restarted after a power failure never responds to requests to its previous incarnation. */
   checkLeader(): void {
     if (this.#inFlight !== undefined && this.#inFlight.epoch !== this.#context.broker(this.#leaderId)?.epoch)
@@ -143,6 +151,7 @@ export class ReplicaFetcher {
       }
     } finally {
       this.#isRunning = false;
+      this.#waitingSinceMs = undefined;
     }
   }
 
@@ -187,6 +196,7 @@ export class ReplicaFetcher {
   async #fetch(): Promise<void> {
     const { backoffMs } = this.#context.fetchSettings;
     const startMs = this.#context.world.clock.monotonicMs();
+    this.#waitingSinceMs ??= startMs;
     let response: PooledResponse<FetchResponse>;
     try {
       response = await this.#request();
@@ -196,6 +206,7 @@ export class ReplicaFetcher {
       await this.#pause(backoffMs);
       return;
     }
+    this.#waitingSinceMs = undefined;
     try {
       this.#adaptSize(response.message, startMs);
       await this.#onResponse(response);

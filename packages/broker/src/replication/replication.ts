@@ -52,6 +52,10 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
   readonly #sources = new Map<HostedPartition, number>();
   /** Partitions that this node leads and that have other replicas. */
   readonly #led = new Set<HostedPartition>();
+  /** Computed when it is needed, and again after the partitions have changed. */
+  #inSyncReplicaIds: Set<number> | undefined;
+  /** When each registered broker last sent a fetch. */
+  readonly #lastFetchMs = new Map<number, number>();
   /** Partitions whose leadership changed since the last visible image. */
   #changed = new Set<HostedPartition>();
   /** Undefined before the broker is registered, and once it leaves the cluster. */
@@ -94,6 +98,7 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
   /** Called for each image that has become visible. */
   update(image: MetadataImage): void {
     const areBrokersOthers = image.cluster !== this.#image.cluster;
+    if (image.topics !== this.#image.topics) this.#inSyncReplicaIds = undefined;
     this.#image = image;
     const configuration = this.#options.configuration();
     this.#leaderQuota.rate = configuration.number("leader.replication.throttled.rate");
@@ -122,6 +127,28 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
   /** The largest number of records that a followed partition is behind its leader. */
   get recordsBehindMax(): number {
     return Math.max(0, ...Array.from(this.#fetchers.values(), ({ recordsBehindMax }) => recordsBehindMax));
+  }
+
+  /** The brokers that are in sync for a partition that this node leads, including this one. */
+  get inSyncReplicaIds(): ReadonlySet<number> {
+    const { topics } = this.#image;
+    this.#inSyncReplicaIds ??= new Set(
+      [...this.#led].flatMap(({ topicId, index }) => topics.partition(topicId, index)?.isr ?? []),
+    );
+    return this.#inSyncReplicaIds;
+  }
+
+  noteFetchOf(brokerId: number): void {
+    if (this.broker(brokerId) !== undefined) this.#lastFetchMs.set(brokerId, this.nowMs());
+  }
+
+  lastFetchMsOf(brokerId: number): number {
+    return this.#lastFetchMs.get(brokerId) ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** How long this node has waited for a response of that leader. */
+  leaderSilenceMs(brokerId: number): number {
+    return this.#fetchers.get(brokerId)?.silenceMs ?? 0;
   }
 
   get brokerEpoch(): number {
@@ -194,6 +221,7 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
     if (this.#changed.size === 0) return;
     const changed = this.#changed;
     this.#changed = new Set();
+    this.#inSyncReplicaIds = undefined;
     for (const partition of changed) this.#applyTo(partition);
   }
 

@@ -2,7 +2,7 @@
 
 export { KafkaError } from "../kafka-error.ts";
 export type { ApiDefinition, PooledResponse, RequestBuilder } from "./api.ts";
-export type { BrokerAddress } from "./broker-address.ts";
+export { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 export type { BrokerConnection } from "./broker-connection.ts";
 export type { ConnectionSettings } from "./connection-settings.ts";
 export { ConnectionPool, type ConnectionPurpose } from "./connections.ts";
@@ -22,6 +22,7 @@ export {
   type DiskHealth,
   describeServersRequest,
   describeServersResponse,
+  type FailedLink,
   type ServerDescription,
   type ServerState,
 } from "./servers-message.ts";

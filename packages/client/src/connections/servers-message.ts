@@ -32,11 +32,22 @@ export interface DiskHealth extends DiskUsage {
   readonly state: "ok" | "low" | "full";
 }
 
+/** A broker to which another one cannot connect. */
+export interface FailedLink {
+  readonly brokerId: number;
+  /** `host:port` of its inter-broker listener. */
+  readonly address: string;
+  readonly reason: string;
+  readonly durationMs: number;
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
   /** Undefined before 0.7. */
   readonly diskLatencies?: readonly DiskLatency[];
+  /** Undefined before 0.8. */
+  readonly failedLinks?: readonly FailedLink[];
   readonly certificates: readonly { readonly listener: string; readonly expiresMs: number }[];
   /** Null if the broker has none. The lag counts the closed segments of the partitions that it leads. */
   readonly remoteStorage: {

@@ -15,6 +15,7 @@ const clusterFindingReleases = {
   "cluster-unreachable": "0.5",
   "no-quorum": "0.5",
   "node-down": "0.5",
+  "link-failed": "0.8",
   "voter-lagging": "0.5",
   "voter-replaced": "0.5",
   "partitions-offline": "0.5",

@@ -170,6 +170,7 @@ class ProduceOperation {
       // A move may have advanced during the append, or ended this leadership.
       const needsWait = needsCommit || (wasMoving && !partition.isLeader) || this.#wouldLoseRecords(partition);
       const isWaitedFor = needsWait && result.error === errorCode.NONE;
+      if (!needsWait && result.error === errorCode.NONE) partition.acknowledgedEndOffset = result.lastOffset + 1;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
       else this.#done();
     });

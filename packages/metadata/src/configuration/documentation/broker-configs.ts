@@ -215,7 +215,8 @@ export const brokerConfigDocs: Readonly<Record<string, string>> = {
   "remote.log.storage.system.enable": "Whether this broker supports remote storage.",
   "replica.alter.log.dirs.io.max.bytes.per.second": "The maximum bytes per second of moves between log directories.",
   "replica.fetch.backoff.ms": "The backoff of a replica fetcher after an error.",
-  "replica.fetch.max.bytes": "The maximum bytes per partition that a replica requests in a fetch.",
+  "replica.fetch.max.bytes":
+    "The maximum bytes per partition that a replica requests in a fetch. If it is not set, full fetches grow to 4 MiB.",
   "replica.fetch.min.bytes": "The minimum bytes that a replica waits for in a fetch.",
   "replica.fetch.response.max.bytes": "The maximum size of a response to a replica's fetch.",
   "replica.fetch.wait.max.ms": "The maximum time that a replica's fetch waits for new records.",
