@@ -14,6 +14,7 @@ class FakeSession {
   readonly waiters = new WaiterList<FetchSessionWaiter>();
   addWaiter = (waiter: FetchSessionWaiter) => this.waiters.add(waiter);
   removeWaiter = this.waiters.remove.bind(this.waiters);
+  owesHighWatermark = () => false;
 
   /** Appends bytes to a partition that had no more to read. */
   append(partition: FakePartition, sizeInBytes: number): void {
