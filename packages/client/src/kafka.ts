@@ -100,6 +100,7 @@ export class Kafka {
     this.#activity = new ClientActivityRecorder(this.#settings.clientId, world.clock, this.#logger, options.onRequest);
     this.#connections = new ConnectionPool(world, {
       ...this.#settings,
+      logger: this.#logger,
       activity: this.#activity,
       idleMsMax: bootstrap[0]?.url === undefined ? connectionIdleMsMax : gatewayIdleMsMax,
       authenticate: sasl === undefined ? undefined : createSaslAuthenticator(sasl),

@@ -49,6 +49,13 @@ export type RequestEncoder = (correlationId: number) => readonly Buffer[];
 export interface FrameClient {
   /** The number of requests that wait for a response. */
   readonly inFlight: number;
+  /** Whether a part of a response has arrived. */
+  readonly isReceiving: boolean;
+  /**
+   * When the peer last showed that the connection works, by the monotonic clock: it has sent bytes, or has made room for
+   * queued ones since the previous call.
+   */
+  progressMs(): number;
   /**
    * Sends a message and resolves with its response. Rejects with `unencodableRequestErrorCode` if it cannot be encoded, and with
    * ProtocolError if the response cannot be decoded.
@@ -104,6 +111,9 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
   #nextCorrelationId = 0;
   #ended = false;
   #hasResponse = false;
+  #progressMs = Number.NEGATIVE_INFINITY;
+  /** The connection's `sentBytes` at the last look, if the kernel's buffer was full then. */
+  #blockedAtBytes = Number.POSITIVE_INFINITY;
 
   constructor(
     world: World,
@@ -144,6 +154,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
   }
 
   received(length: number): void {
+    this.#progressMs = this.#world.clock.monotonicMs();
     this.#reader.received(length);
   }
 
@@ -177,6 +188,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
   #client(connection: Connection): FrameClient {
     const writer = new FrameWriter(connection, this.#world.clock);
     const waiting = this.#waiting;
+    const reader = this.#reader;
     const over = this.#over;
     void over.then((error) => {
       writer.end(error);
@@ -187,6 +199,10 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
       get inFlight() {
         return waiting.length;
       },
+      get isReceiving() {
+        return reader.hasPartialFrame;
+      },
+      progressMs: () => this.#noteSendProgress(connection),
       call: (api, version, message) => this.#call(writer, api, version, message),
       request: (encode) => this.#request(writer, encode),
       send: (encode) =>
@@ -199,6 +215,13 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
         connection.end();
       },
     };
+  }
+
+  /** A kernel whose buffer has room also accepts bytes for a dead connection. */
+  #noteSendProgress({ sentBytes, queuedBytes }: Connection): number {
+    if (sentBytes > this.#blockedAtBytes) this.#progressMs = this.#world.clock.monotonicMs();
+    this.#blockedAtBytes = queuedBytes > 0 ? sentBytes : Number.POSITIVE_INFINITY;
+    return this.#progressMs;
   }
 
   /** An int32 in the header. It wraps around to the smallest value, as in Java's client. */

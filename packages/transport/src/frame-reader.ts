@@ -93,6 +93,11 @@ export class FrameReader {
     this.#limits = limits;
   }
 
+  /** Whether a part of a frame has arrived. */
+  get hasPartialFrame(): boolean {
+    return this.#partial !== undefined;
+  }
+
   buffer(): Buffer {
     const { scratch } = this.#options;
     if (this.#partial !== undefined) this.#target = this.#partial.bytes.subarray(this.#partialFilled);

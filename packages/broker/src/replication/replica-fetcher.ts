@@ -203,7 +203,8 @@ export class ReplicaFetcher {
     } catch (error) {
       this.#session.lost();
       this.#logOnce(String(error));
-      await this.#pause(backoffMs);
+      // The time that the request has taken counts, so a dead connection is replaced at once.
+      await this.#pause(Math.max(0, startMs + backoffMs - this.#context.world.clock.monotonicMs()));
       return;
     }
     this.#waitingSinceMs = undefined;

@@ -82,8 +82,6 @@ export class Cluster {
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;
-  /** The number of metadata requests without a response since the last successful one. */
-  #failures = 0;
   #bootstrap: readonly BrokerAddress[];
 
   constructor(options: ClusterOptions) {
@@ -339,10 +337,11 @@ export class Cluster {
       ...(version >= autoCreationVersion ? { allowAutoTopicCreation: mayCreate && isAllowed } : {}),
     });
     const response = await this.send("any", api, messageOf, { deadline }).catch((error: unknown) => {
-      this.#noteSilence(error);
+      if (this.metadata.brokers.size > 0 && KafkaError.is(error) && error.code !== "CLOSED")
+        this.activity.outages.metadataFailed(error);
       throw error;
     });
-    this.#failures = 0;
+    this.activity.outages.metadataReceived();
     if (response.brokers.length > 0)
       connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...this.#bootstrap]);
     return response;
@@ -352,17 +351,6 @@ export class Cluster {
   #reachable(id: number, address: BrokerAddress): BrokerAddress {
     const gateway = this.#options.bootstrap[0]?.url;
     return gateway === undefined ? address : brokerAddressViaGateway(gateway, id, address);
-  }
-
-  /**
-   * An outage is logged once, because producers and consumers wait until it is over. Before the first response, the
-   * call that needs a broker fails with the reason.
-   */
-  #noteSilence(error: unknown): void {
-    if (this.metadata.brokers.size === 0 || !KafkaError.is(error) || error.code === "CLOSED") return;
-    // The first request may have failed only because the client, or its connection, was being closed.
-    if (++this.#failures !== 2) return;
-    this.#options.logger.warn("No broker is reachable; retrying until one is", { error: error.message });
   }
 
   /**

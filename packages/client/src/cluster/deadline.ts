@@ -57,8 +57,8 @@ export class Deadline {
     if (this.signal?.aborted === true) throw this.#abortedError();
   }
 
-  throwIfEnded(what: string): void {
-    if (this.hasEnded) throw this.endError(what);
+  throwIfEnded(what: string, last?: KafkaError): void {
+    if (this.hasEnded) throw this.endError(what, last);
   }
 
   /** Creates the error for an expired call. `last` is the error of the last try. */
@@ -129,8 +129,8 @@ export class Deadline {
   }
 
   /** Creates the error for a call that was aborted, or else has expired. */
-  endError(what: string): KafkaError {
-    return this.signal?.aborted === true ? this.#abortedError() : this.error(what, undefined);
+  endError(what: string, last?: KafkaError): KafkaError {
+    return this.signal?.aborted === true ? this.#abortedError() : this.error(what, last);
   }
 
   #abortedError(): KafkaError {

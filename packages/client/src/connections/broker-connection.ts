@@ -2,7 +2,8 @@
  * One connection to one broker. It has negotiated the API versions and authenticated (SASL) before anybody else can use
  * it.
  *
- * Invariants: every call settles, at the latest at its timeout, and after a timeout no new call gets this connection.
+ * Invariants: every call settles, at the latest at its timeout unless a response is arriving, and after a timeout no
+ * new call gets this connection.
  * It is closed when all earlier calls have settled, each in its own time. Requests are sent in the order of the calls,
  * also when the connection reauthenticates before its session expires (KIP-368), and when the broker throttles the
  * client: the broker reads nothing during that time (KIP-219), so nothing is sent and timeouts are suspended. Errors
@@ -16,9 +17,16 @@ import { connectFrameClient, type FrameClient } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
 import type { ApiDefinition, PooledResponse, RequestBuilder } from "./api.ts";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
-import { connectError, noResponseError, notKafkaBrokerError, requestEncodingError } from "./connection-errors.ts";
+import {
+  connectError,
+  deadConnectionError,
+  noResponseError,
+  notKafkaBrokerError,
+  requestEncodingError,
+} from "./connection-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
 import { DelayedRequestQueue } from "./delayed-requests.ts";
+import { type RequestKind, requestKindOf } from "./request-kinds.ts";
 import { poolLargeBuffersOnly, unpooledBuffers } from "./unpooled-buffers.ts";
 import { withTimeout } from "./with-timeout.ts";
 
@@ -51,6 +59,21 @@ interface VersionRange {
 export interface SharedConnectionState {
   /** True if a broker has responded to any request besides ApiVersions. */
   hasResponse: boolean;
+  /** Called for each request that expects a response. */
+  readonly onRequest: () => void;
+}
+
+export interface CallOptions {
+  readonly timeoutMs?: number;
+  /** Replaces the kind that the API has by default. */
+  readonly kind?: RequestKind;
+}
+
+export interface RequestInFlight {
+  readonly kind: RequestKind;
+  readonly sentMs: number;
+  /** How long the request asks the broker to wait for records. */
+  readonly waitMs: number;
 }
 
 interface Opening {
@@ -62,6 +85,8 @@ interface Opening {
 
 export class BrokerConnection {
   readonly address: BrokerAddress;
+  /** By the monotonic clock. */
+  readonly openedMs: number;
   readonly #world: World;
   readonly #frames: FrameClient;
   readonly #settings: ConnectionSettings;
@@ -79,7 +104,13 @@ export class BrokerConnection {
   readonly #held = new DelayedRequestQueue();
   /** The total time for which the broker has throttled this connection. */
   #throttledMs = 0;
+  #throttledUntilMs = Number.NEGATIVE_INFINITY;
   #isRetired = false;
+  #isDead = false;
+  /** The latest requests, oldest first. The last `inFlight` of them have no response yet. */
+  readonly #sent: RequestInFlight[] = [];
+  /** Requests without responses may still be in the kernel's buffer, where any later one waits behind them. */
+  #sendsWithoutResponses = false;
   /** The number of unsettled calls. */
   #calls = 0;
   #isLoggingIn = false;
@@ -97,7 +128,8 @@ export class BrokerConnection {
     this.#settings = settings;
     this.#ending = ending;
     this.#client = client;
-    this.#usedMs = world.clock.monotonicMs();
+    this.openedMs = world.clock.monotonicMs();
+    this.#usedMs = this.openedMs;
     this.#usedAtMs = world.clock.nowMs();
     void frames.over.then(() => {
       this.#isOver = true;
@@ -127,7 +159,7 @@ export class BrokerConnection {
       error: () => new KafkaError("TIMED_OUT", `${formatBrokerAddress(address)} did not accept a connection in time`),
     }).catch((error: unknown) => {
       ending.abort();
-      throw KafkaError.is(error) ? error : connectError(address, error);
+      throw KafkaError.is(error) ? error : connectError(address, error, options.tls !== undefined);
     });
     const connection = new BrokerConnection(world, address, frames, opening);
     try {
@@ -157,6 +189,28 @@ export class BrokerConnection {
   /** The number of requests in flight. */
   get inFlight(): number {
     return this.#frames.inFlight;
+  }
+
+  /** Whether a healthy connection would respond to `ping` at once. */
+  get isIdle(): boolean {
+    return this.#calls === 0 && !this.#held.isHolding && !this.#sendsWithoutResponses;
+  }
+
+  get oldestRequest(): RequestInFlight | undefined {
+    return this.#sent[this.#sent.length - this.inFlight];
+  }
+
+  /** When bytes last arrived or left, by the monotonic clock. */
+  progressMs(): number {
+    return this.#frames.progressMs();
+  }
+
+  /** For how long the broker has owed a response and sent nothing. Not positive if it owes none. */
+  overdueMs(): number {
+    const oldest = this.oldestRequest;
+    if (oldest === undefined) return 0;
+    const dueMs = Math.max(oldest.sentMs, this.progressMs(), this.#throttledUntilMs) + oldest.waitMs;
+    return this.#world.clock.monotonicMs() - dueMs;
   }
 
   get over(): Promise<unknown> {
@@ -197,11 +251,16 @@ export class BrokerConnection {
   async call<Request, Response>(
     api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
-    options: { readonly timeoutMs?: number } = {},
+    options: CallOptions = {},
   ): Promise<Response> {
     const version = this.versionOf(api);
     const timeoutMs = options.timeoutMs ?? this.#settings.requestTimeoutMs;
-    return (await this.#callIn(version, api, messageOf, timeoutMs)).message;
+    return (await this.#callIn(version, api, messageOf, timeoutMs, options.kind)).message;
+  }
+
+  /** Sends a request that a broker responds to at once. */
+  async ping(options: CallOptions = {}): Promise<void> {
+    await this.call({ ...versionsApi, highestVersion: 0 }, () => ({}), options);
   }
 
   /** Like `call`, but for large responses in pooled memory. The caller must release the frame. */
@@ -219,6 +278,7 @@ export class BrokerConnection {
   ): Promise<void> {
     const version = this.versionOf(api);
     const { clientId, requestTimeoutMs } = this.#settings;
+    this.#sendsWithoutResponses = true;
     const encode = (id: number) => {
       try {
         return encodeRequestFrame(api.request, version, id, clientId, messageOf(version));
@@ -249,13 +309,26 @@ export class BrokerConnection {
   }
 
   /**
+   * Called when the connection is dead. Idempotent requests fail at once, as if they had timed out. If there is another
+   * one, all keep their timeouts, because the broker may still process it.
+   */
+  abandon(): void {
+    this.#isRetired = true;
+    const inFlight = this.#sent.slice(this.#sent.length - this.inFlight);
+    const isIdempotent = !this.#sendsWithoutResponses && inFlight.every(({ kind }) => kind !== "not idempotent");
+    if (this.#calls > 0 && !isIdempotent) return;
+    this.#isDead = true;
+    this.#ending.abort();
+  }
+
+  /**
    * Called when the connection may have ended without notice. If it has a request in flight, it has to respond to a
    * short one, too, soon. Otherwise, and with `isReplaceable`, another one costs less than the wait for that.
    */
   doubt(isReplaceable: boolean): void {
     if (this.isRetired || this.#world.clock.nowMs() - this.#usedAtMs < trustedMs) return;
     if (isReplaceable || this.inFlight === 0) this.cut();
-    else this.call(versionsApi, () => ({}), { timeoutMs: doubtMsMax }).catch(() => this.cut());
+    else this.ping({ timeoutMs: doubtMsMax }).catch(() => this.cut());
   }
 
   /**
@@ -273,14 +346,32 @@ export class BrokerConnection {
     api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     timeoutMs: number,
+    kind: RequestKind = requestKindOf(api.request),
   ): Promise<PooledResponse<Response>> {
-    const call = async () => this.#frames.call(api, version, messageOf(version));
+    const call = async () => {
+      const message = messageOf(version);
+      const earlier = this.inFlight;
+      const responding = this.#frames.call(api, version, message);
+      // A request that cannot be encoded is not sent.
+      if (this.inFlight > earlier) this.#noteSent(kind, message as { readonly maxWaitMs?: number });
+      return responding;
+    };
     const response = await this.#sendInTurn(api.request, { version, timeoutMs }, call, ({ frame }) => frame.release());
     if (api.request !== apiVersionsRequest) this.#client.hasResponse = true;
     const { throttleTimeMs = 0 } = response.message as { readonly throttleTimeMs?: number };
     if (throttleTimeMs > 0) this.#throttle(throttleTimeMs);
     return response;
   }
+
+  #noteSent(kind: RequestKind, { maxWaitMs = 0 }: { readonly maxWaitMs?: number }): void {
+    this.#sent.push({ kind, sentMs: this.#world.clock.monotonicMs(), waitMs: maxWaitMs });
+    while (this.#sent.length > this.inFlight) this.#sent.shift();
+    this.#client.onRequest();
+  }
+
+  /** Infinite unless a part of a response has arrived. */
+  readonly #responseStalledMs = (): number =>
+    this.#frames.isReceiving ? this.#world.clock.monotonicMs() - this.progressMs() : Number.POSITIVE_INFINITY;
 
   /**
    * Sends the request, immediately or when the connection may send again, and waits for the response. `late` receives a
@@ -304,6 +395,7 @@ export class BrokerConnection {
     const timeout = {
       timeoutMs,
       putOffMs: () => this.#throttledMs,
+      stalledMs: this.#responseStalledMs,
       late,
       error: () =>
         new KafkaError(
@@ -323,7 +415,9 @@ export class BrokerConnection {
       ended(undefined, (result as Partial<PooledResponse<unknown>> | undefined)?.frame?.bytes.length);
       return result;
     } catch (error) {
-      const failure = noResponseError(this.address, name, error, this.#hint);
+      const failure = this.#isDead
+        ? deadConnectionError(this.address, name)
+        : noResponseError(this.address, name, error, this.#hint);
       ended(failure);
       this.#isRetired ||= failure.code === "TIMED_OUT";
       throw failure;
@@ -337,6 +431,7 @@ export class BrokerConnection {
 
   #throttle(ms: number): void {
     this.#throttledMs += ms;
+    this.#throttledUntilMs = this.#world.clock.monotonicMs() + ms;
     this.#held.hold();
     this.#world.clock.setTimer(ms, () => this.#held.release(), { background: true });
   }

@@ -17,6 +17,14 @@ export function noResponseError(address: BrokerAddress, api: string, error: unkn
   );
 }
 
+/** The code is that of the timeout that the request would have met. */
+export function deadConnectionError(address: BrokerAddress, api: string): KafkaError {
+  return new KafkaError(
+    "TIMED_OUT",
+    `${formatBrokerAddress(address)} did not respond to ${api}: the connection is dead`,
+  );
+}
+
 function textOf(error: unknown): string {
   return typeof error === "object" && error !== null && "message" in error ? String(error.message) : String(error);
 }
@@ -26,7 +34,7 @@ export function requestEncodingError(error: unknown): KafkaError {
   return new KafkaError("BAD_OPTION", `the request cannot be encoded: ${textOf(error)}`, { cause: error });
 }
 
-export function connectError(address: BrokerAddress, error: unknown): KafkaError {
+export function connectError(address: BrokerAddress, error: unknown, hasTls = true): KafkaError {
   const code = codeOf(error);
   const where = formatBrokerAddress(address);
   const reasons: Readonly<Record<string, string>> = {
@@ -35,6 +43,7 @@ export function connectError(address: BrokerAddress, error: unknown): KafkaError
     EAI_AGAIN: `the host name ${address.host} cannot be resolved at the moment`,
     EHOSTUNREACH: `no route to ${where}`,
     ETIMEDOUT: `${where} does not respond`,
+    ...(hasTls ? {} : { ECONNRESET: `${where} has reset the connection` }),
   };
   const reason = reasons[code] ?? describeTlsError(code, where) ?? `cannot connect to ${where}: ${textOf(error)}`;
   return new KafkaError("CONNECTION_FAILED", reason, { cause: error, retriable: !isForGood(code) });

@@ -1,5 +1,5 @@
 /** The settings of all connections to a cluster. */
-import type { BufferPool, TlsOptions } from "@samsa/env";
+import type { BufferPool, Logger, TlsOptions } from "@samsa/env";
 import type { ClientActivityRecorder } from "../diagnostics/activity.ts";
 import type { BrokerConnection } from "./broker-connection.ts";
 
@@ -12,6 +12,8 @@ export interface ConnectionSettings {
   readonly idleMsMax?: number;
   /** Counts and publishes the requests; undefined for connections between brokers. */
   readonly activity?: ClientActivityRecorder;
+  /** The world's by default. */
+  readonly logger?: Logger;
   /** Undefined: no TLS. A function is called for each connection, because certificates are renewed. */
   readonly tls: TlsOptions | undefined | (() => TlsOptions | undefined);
   /**

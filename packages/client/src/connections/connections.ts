@@ -1,6 +1,6 @@
 /**
  * The connections to the brokers of a cluster, one for each broker and purpose. A connection is opened when it is first
- * needed, and again after it was closed.
+ * needed, and again after it was closed or found dead.
  *
  * Invariants: all callers that request a connection while it is being opened get the same one; after each failure the
  * backoff grows.
@@ -10,6 +10,7 @@ import { KafkaError } from "../kafka-error.ts";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 import { BrokerConnection, type SharedConnectionState } from "./broker-connection.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
+import { DeadConnectionDetector } from "./dead-connections.ts";
 
 /**
  * The purpose of a connection. A waiting request delays everything that is sent after it on the same connection, so
@@ -49,13 +50,18 @@ const reconnectBackoffMs = { min: 50, max: 1000 };
 /** Thousands of pages may wait for one gateway, and must not all come back at the same time. */
 const gatewayBackoffMs = { min: 200, max: 30_000, jitterShare: 0.5 };
 
+/** A broker that takes longer to accept a connection says nothing about the older ones. */
+const probeTimeoutMs = 5000;
+
 export class ConnectionPool {
   readonly #world: World;
   readonly #settings: ConnectionSettings;
   readonly #entries = new Map<string, PoolEntry>();
   /** Includes replaced connections with requests in flight. */
   readonly #open = new Set<BrokerConnection>();
-  readonly #state: SharedConnectionState = { hasResponse: false };
+  readonly #state: SharedConnectionState = { hasResponse: false, onRequest: () => this.#detector.watch() };
+  readonly #detector: DeadConnectionDetector;
+  #probes = 0;
   #isClosed = false;
   /** The timer that checks for idle connections; undefined without connections. */
   #idleTimer: Timer | undefined;
@@ -69,21 +75,35 @@ export class ConnectionPool {
     this.#world = world;
     this.#settings = settings;
     this.#gatewayBackoff = new Backoff(world, gatewayBackoffMs);
+    this.#detector = DeadConnectionDetector.of(world);
   }
 
   /** Rejects with a KafkaError if the broker cannot be reached. */
   to(address: BrokerAddress, purpose: ConnectionPurpose = "requests"): Promise<BrokerConnection> {
     if (this.#isClosed) return Promise.reject(new KafkaError("CLOSED", "the client is closed"));
     const key = `${purpose} ${formatBrokerAddress(address)}`;
-    let entry = this.#entries.get(key);
-    if (entry === undefined) {
-      const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
-      entry = { backoff, opening: undefined, ending: undefined, connection: undefined };
-      this.#entries.set(key, entry);
-    }
+    const entry = this.#entries.get(key) ?? this.#addEntry(key, address);
     const { connection } = entry;
     if (connection !== undefined && !connection.isRetired) return Promise.resolve(connection);
     entry.opening ??= this.#connect(entry, address);
+    return entry.opening;
+  }
+
+  #addEntry(key: string, address: BrokerAddress): PoolEntry {
+    const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
+    const entry = { backoff, opening: undefined, ending: undefined, connection: undefined };
+    this.#entries.set(key, entry);
+    return entry;
+  }
+
+  /** Opens a connection that no caller gets. Its entry lets it end like the others. */
+  #probe(address: BrokerAddress): Promise<BrokerConnection> {
+    const key = `probe ${++this.#probes} ${formatBrokerAddress(address)}`;
+    const entry = this.#addEntry(key, address);
+    const connectTimeoutMs = Math.min(this.#settings.connectTimeoutMs, probeTimeoutMs);
+    entry.opening = this.#connect(entry, address, { ...this.#settings, connectTimeoutMs });
+    const remove = (): void => void this.#entries.delete(key);
+    entry.opening.then(({ over }) => over).then(remove, remove);
     return entry.opening;
   }
 
@@ -169,7 +189,10 @@ export class ConnectionPool {
     await Promise.all(open.map(({ over }) => over));
   }
 
-  async #connect(entry: PoolEntry, address: BrokerAddress): Promise<BrokerConnection> {
+  async #connect(entry: PoolEntry, address: BrokerAddress, settings = this.#settings): Promise<BrokerConnection> {
+    const { activity } = settings;
+    const broker = formatBrokerAddress(address);
+    const attemptedMs = this.#world.clock.monotonicMs();
     try {
       this.#unwatch ??= this.#world.network.watch?.(() => this.#doubt());
       await entry.backoff.pause();
@@ -177,17 +200,18 @@ export class ConnectionPool {
       this.#checkOpen();
       const ending = new AbortController();
       entry.ending = ending;
-      const opening = { settings: this.#settings, ending, client: this.#state };
+      const opening = { settings, ending, client: this.#state };
       const connection = await BrokerConnection.open(this.#world, address, opening);
       entry.connection = connection;
       this.#open.add(connection);
+      this.#detector.add(connection, { logger: settings.logger ?? this.#world.logger, probe: (to) => this.#probe(to) });
       entry.backoff.succeeded();
       this.#gatewayBackoff.succeeded();
-      const { activity } = this.#settings;
-      activity?.connection(formatBrokerAddress(address), "opened");
+      activity?.outages.connected(broker);
+      activity?.connection(broker, "opened");
       void connection.over.then(() => {
         this.#open.delete(connection);
-        activity?.connection(formatBrokerAddress(address), "closed");
+        activity?.connection(broker, "closed");
       });
       this.#watchIdle();
       this.#wasLetIn = true;
@@ -197,7 +221,9 @@ export class ConnectionPool {
       if (isNotOpened(error)) this.#gatewayBackoff.failed();
       else entry.backoff.failed();
       const failure = this.#wasLetIn ? passing(error) : error;
-      if (KafkaError.is(failure)) this.#settings.activity?.connection(formatBrokerAddress(address), "failed", failure);
+      if (!KafkaError.is(failure)) throw failure;
+      activity?.outages.connectFailed(broker, failure, attemptedMs);
+      activity?.connection(broker, "failed", failure);
       throw failure;
     } finally {
       entry.opening = undefined;

@@ -12,12 +12,14 @@ import {
   type ClientRetryEvent,
   diagnosticsChannels,
 } from "./channels.ts";
+import { OutageLog } from "./outages.ts";
 
 /** The minimum time between two log lines about lost records. */
 const lossMsMin = 10_000;
 
 export class ClientActivityRecorder {
   readonly clientId: string;
+  readonly outages: OutageLog;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #onRequest: ((event: ClientRequestEvent) => void) | undefined;
@@ -35,6 +37,7 @@ export class ClientActivityRecorder {
     this.clientId = clientId;
     this.#clock = clock;
     this.#logger = logger;
+    this.outages = new OutageLog(clock, logger);
   }
 
   /** `sentMs` is by the monotonic clock. */

@@ -234,7 +234,7 @@ export class Producer<Key, Value> {
     const isInTransaction = this.#settings.transactionalId !== undefined;
     const sentMs = isInTransaction ? Number.POSITIVE_INFINITY : this.#context.cluster.world.clock.monotonicMs();
     while (this.#isUnderWaySince(sentMs)) {
-      deadline.throwIfEnded("flush");
+      deadline.throwIfEnded("flush", this.#context.cluster.activity.outages.cause);
       await this.#nextSettled(deadline);
     }
     const unseen = this.#failures.take() ?? this.#transactions.failure;
@@ -295,7 +295,8 @@ export class Producer<Key, Value> {
       const deadline = new Deadline(this.#context.cluster.world.clock, timeoutMs ?? Number.POSITIVE_INFINITY, signal);
       const delivery = this.#add(topic, record);
       const giveUp = (): void => {
-        this.#accumulator.abort(delivery, deadline.endError(`sending to ${topic}`));
+        const { cause } = this.#context.cluster.activity.outages;
+        this.#accumulator.abort(delivery, deadline.endError(`sending to ${topic}`, cause));
         this.#wakeFlushes();
       };
       delivery.whenOver(deadline.whenEnded(giveUp));

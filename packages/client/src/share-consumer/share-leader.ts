@@ -180,11 +180,7 @@ export class ShareLeaderFetcher {
     return requested.length > 0 ? this.#fetch(requested) : undefined;
   }
 
-  /** A fetch may take `waitMs` longer, because the broker waits for records. */
-  #context({
-    waitMs = 0,
-    deadline = new Deadline(this.#options.cluster.world.clock, requestMsMax + waitMs),
-  } = {}): ShareRequestContext {
+  #context({ deadline = new Deadline(this.#options.cluster.world.clock, requestMsMax) } = {}): ShareRequestContext {
     const { cluster, settings, broker, memberId } = this.#options;
     return { cluster, settings, broker, memberId: memberId(), deadline };
   }
@@ -205,10 +201,16 @@ export class ShareLeaderFetcher {
     const waitMs = this.#waitMsOf(acknowledged);
     return this.#send(acknowledged, async () => {
       try {
-        const response = await sendShareFetch(this.#context({ waitMs }), this.#session.fetch(requested, acknowledged), {
-          waitMs,
-          recordsWanted: this.#options.recordsWanted(),
-        });
+        // Each step has its own timeout, and a response that is arriving takes as long as the link needs.
+        const deadline = new Deadline(this.#options.cluster.world.clock, Number.POSITIVE_INFINITY);
+        const response = await sendShareFetch(
+          this.#context({ deadline }),
+          this.#session.fetch(requested, acknowledged),
+          {
+            waitMs,
+            recordsWanted: this.#options.recordsWanted(),
+          },
+        );
         this.#locks.lockMs = response.lockMs > 0 ? response.lockMs : this.#locks.lockMs;
         for (const partition of requested) this.#receive(partition, response);
         return response;

@@ -25,6 +25,12 @@ import type { TlsListener } from "./tls-listener.ts";
 
 type Done = (error: Error | undefined) => void;
 
+/**
+ * Keep-alive probes stop NATs from forgetting an idle connection, and end a dead one. The kernel's default is two hours,
+ * and load balancers forget after a minute or more.
+ */
+export const tcpOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 } as const;
+
 export class RealConnection implements Connection {
   readonly id: number;
   localAddress = "";
@@ -127,6 +133,7 @@ export class RealConnection implements Connection {
     connection.remotePort = address.port;
     connection.#begin(owner);
     socket.once("secureConnect", () => {
+      socket.setNoDelay(tcpOptions.noDelay).setKeepAlive(tcpOptions.keepAlive, tcpOptions.keepAliveInitialDelay);
       connection.#learnAddresses();
       connection.#open();
     });
@@ -158,7 +165,7 @@ export class RealConnection implements Connection {
   }
 
   #createSocket(handle: object | undefined): net.Socket {
-    const options: net.SocketConstructorOpts = { noDelay: true, keepAlive: true };
+    const options: net.SocketConstructorOpts = { ...tcpOptions };
     if (this.#fast) {
       options.onread = {
         buffer: () => this.#nextBuffer(),

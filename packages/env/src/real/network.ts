@@ -20,7 +20,7 @@ import type {
   TlsListenerOptions,
 } from "../network.ts";
 import { realClock } from "./clock.ts";
-import { RealConnection } from "./connection.ts";
+import { RealConnection, tcpOptions } from "./connection.ts";
 import { setImmediate } from "./timers.ts";
 import { TlsListener } from "./tls-listener.ts";
 import { WebSocketConnection } from "./web-socket.ts";
@@ -51,7 +51,7 @@ export class RealNetwork implements Network {
   ): Promise<Listener> {
     const address = host === "" || host === "0.0.0.0" ? { port } : { host: await this.addressOf(host), port };
     const encryption = tls === undefined ? undefined : new TlsListener(tls, this.#logger);
-    const server = net.createServer({ pauseOnConnect: true, noDelay: true, keepAlive: true });
+    const server = net.createServer({ pauseOnConnect: true, ...tcpOptions });
     server.on("connection", (accepted) => {
       const id = ++this.#connections;
       if (encryption === undefined) RealConnection.accept(id, this.#fast, accepted, accept);

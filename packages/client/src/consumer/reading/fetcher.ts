@@ -246,7 +246,8 @@ export class Fetcher {
     const session = this.#sessionWith(broker);
     try {
       const requestTimeoutMs = waitMs + responseMsMax;
-      const deadline = new Deadline(cluster.world.clock, requestTimeoutMs, signal);
+      // Each step has its own timeout, and a response that is arriving takes as long as the link needs.
+      const deadline = new Deadline(cluster.world.clock, Number.POSITIVE_INFINITY, signal);
       const how = { deadline, purpose: this.#purpose, requestTimeoutMs };
       const { api, message } = this.#nextRequest(session, partitions, bytesMax, waitMs);
       const fetched = this.#options.fetching?.(broker);

@@ -267,7 +267,8 @@ export class ProduceRequestSender {
       } else {
         const { clock } = cluster.world;
         const sentMs = clock.monotonicMs();
-        const response = await connection.call(api, message, { timeoutMs });
+        const kind = settings.isIdempotent ? "slow" : "not idempotent";
+        const response = await connection.call(api, message, { timeoutMs, kind });
         const nowMs = clock.monotonicMs();
         pace.responseMs = Math.min(nowMs - sentMs, settings.deliveryTimeoutMs / 2);
         if (response.throttleTimeMs > 0) pace.throttledUntilMs = nowMs + response.throttleTimeMs;

@@ -133,7 +133,8 @@ export class TransactionRunner {
         isRefused = !hasStarted;
         if (isRefused) refused.reject(call.endError("waiting for earlier transactions"));
         // This rejects the sends that the function awaits. A commit that has begun is not affected.
-        else if (this.#open?.call === call) this.failed(call.endError("the transaction"));
+        else if (this.#open?.call === call)
+          this.failed(call.endError("the transaction", this.#options.cluster.activity.outages.cause));
       });
       running.then(cancel, cancel);
     }
