@@ -307,7 +307,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /** False if the partition was sought, paused or revoked since the record was taken, or the consumer was closed. */
   #continuesAfter({ state, progress }: RecordInProgress): boolean {
-    const isStopped = state.isPaused || state.isLeaving || state.isGone || this.#closing !== undefined;
+    const isStopped = state.isPaused || state.isRevoked || this.#closing !== undefined;
     return !isStopped && state.progress === progress;
   }
 
@@ -611,14 +611,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       this.#startOver(state);
       return;
     }
-    // Nothing is read from the partition meanwhile.
-    state.isComing = true;
+    state.transition("reset started");
     try {
       const { isReadCommitted } = settings;
       const options = { isReadCommitted, deadline: this.#deadline({}) };
       const [first] = await listOffsetsForTimestamp(cluster, [state], listOffsetsTimestamps.earliest, options);
       // It may have moved to another position, or to another member.
-      if (state.isGone || state.seeks !== seeks) return;
+      if (state.isUnassigned || state.seeks !== seeks) return;
       if (first !== undefined && first.offset < offset) this.#onReplaced?.({ topic, partition, offset });
       if (first === undefined || first.offset <= offset || !needsReason) this.#startOver(state);
       else {
@@ -635,7 +634,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       // The next fetch finds the same again.
       if (!isRetriablePartitionError(error)) this.#failPartition(state, error);
     } finally {
-      state.isComing = false;
+      state.transition("wait ended");
       this.#changed();
     }
   }
@@ -647,7 +646,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       offset: fetchOffset,
     });
     state.mayBeCommitted = false;
-    state.fetchOffset = undefined;
+    state.clearPosition();
     this.#positions.wake();
   }
 

@@ -73,7 +73,7 @@ async function handleMessages(
   const { topic, partition } = batch;
   const heartbeat = () => checkMembership(context);
   for (const message of batch.messages) {
-    if (state.isPaused || state.isLeaving || !isRunning() || isStale()) return;
+    if (state.isPaused || state.isRevoked || !isRunning() || isStale()) return;
     // Handlers may change the message.
     const { offset } = message;
     try {

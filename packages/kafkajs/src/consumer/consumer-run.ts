@@ -282,7 +282,7 @@ export class RunningConsumer {
 
   #jobOf(partition: AssignedPartition): (() => Promise<void>) | undefined {
     const generation = this.#generation;
-    if (generation === undefined || partition.isLeaving) return undefined;
+    if (generation === undefined || partition.isRevoked) return undefined;
     if (this.#seeks.has(partition.name) || partition.hasReady) return () => this.#work(generation, partition);
     // The records of a paused partition are fetched again after `resume`.
     partition.putBack();
@@ -297,7 +297,7 @@ export class RunningConsumer {
     this.#hungHandlers.batches.add(progress);
     try {
       if (this.#heartbeats.isOverdue(performance.now())) await this.#heartbeats.next();
-      if (!this.#isRunning || partition.isLeaving) return;
+      if (!this.#isRunning || partition.isRevoked) return;
       if (isStale()) await this.#applySeek(generation, partition);
       else if (partition.hasReady)
         await runBatchHandler({

@@ -43,7 +43,8 @@ export class AssignedPartition extends ConsumedPartitionState {
   /** The partition starts again as `fromBeginning` specifies. */
   reset(): void {
     this.seek(0);
-    this.fetchOffset = this.resolved = this.committed = undefined;
+    this.clearPosition();
+    this.resolved = this.committed = undefined;
     this.mayBeCommitted = false;
   }
 }
@@ -84,10 +85,7 @@ export class GroupGeneration {
 
   end(state: "revoked" | "lost"): void {
     this.state = state;
-    for (const partition of this.partitions) {
-      partition.isLeaving = true;
-      partition.drop();
-    }
+    for (const partition of this.partitions) partition.transition("revoked");
   }
 
   /** As in kafkajs, the partitions are strings, although their type says otherwise. */

@@ -64,7 +64,7 @@ export async function* readTopicRecords(
   const seekFirst = async (state: ConsumedPartitionState, isRecreated = false): Promise<void> => {
     const { topic, partition, fetchOffset: offset = 0 } = state;
     // Nothing is fetched meanwhile, so the gap is reported once.
-    state.fetchOffset = undefined;
+    state.clearPosition();
     const nextOffset = await firstOffset(kafka, state);
     log?.(isRecreated ? recreatedTopicError(topic) : deletedRecordsError({ topic, partition, offset, nextOffset }));
     state.seek(nextOffset);

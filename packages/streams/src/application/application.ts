@@ -113,7 +113,7 @@ export class Application implements AsyncDisposable {
         },
         (error: unknown) => {
           // The task is revoked if the recreated topic lacks its partition.
-          if (!input.isGone) failed(error);
+          if (!input.isUnassigned) failed(error);
         },
       );
     this.#reader = kafka.partitionReader(

@@ -123,11 +123,11 @@ export class StartOffsets {
    */
   async skipGap(input: ConsumedPartitionState, isRecreated: boolean): Promise<void> {
     const { fetchOffset: next = 0 } = input;
-    input.fetchOffset = undefined;
+    input.clearPosition();
     const deadline = new Deadline(this.#kafka.cluster.world.clock, taskOpenTimeoutMs);
     let offset = await this.#listOffset(input, "earliest", deadline);
     if (!isRecreated && next > offset) offset = await this.#firstOffset(input, deadline);
-    if (input.isGone) return;
+    if (input.isUnassigned) return;
     if (isRecreated) {
       this.#options.onFromObsolete?.(input.topic);
       this.#reportRecreated(input);

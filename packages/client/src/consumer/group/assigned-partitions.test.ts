@@ -46,8 +46,8 @@ test("a partition that is assigned again while its last commit is pending is sti
   };
   await simulation.settle(coming(), { eventsMax: 1000 });
   assert.deepEqual(
-    assigned.inTurn.map(({ name, isGone }) => ({ name, isGone })),
-    [{ name: "orders-0", isGone: false }],
+    assigned.inTurn.map(({ name, isUnassigned }) => ({ name, isUnassigned })),
+    [{ name: "orders-0", isUnassigned: false }],
   );
 });
 

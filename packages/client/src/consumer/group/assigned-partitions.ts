@@ -65,12 +65,12 @@ export class AssignedPartitions {
       cluster.trackTopic(state.topic);
       const offset = starts.get(state.name);
       if (offset !== undefined) state.seek(offset);
-      state.isComing = true;
+      state.transition("callback started");
     }
     this.inTurn = [...this.#options.byName.values()];
     this.#options.added(added);
     void callbacks.call("onAssigned", partitions).then(() => {
-      for (const state of added) state.isComing = false;
+      for (const state of added) state.transition("wait ended");
       changed();
     });
   }
@@ -81,11 +81,7 @@ export class AssignedPartitions {
     const { clock } = cluster.world;
     this.#publish("revoked", partitions);
     const states = this.named(partitions);
-    for (const state of states) {
-      state.isLeaving = true;
-      state.onLeaving?.();
-      state.drop();
-    }
+    for (const state of states) state.transition("revoked");
     const deadline = new Deadline(clock, settings.rebalanceTimeoutMs);
     await deadline.wait(Promise.all(states.map(({ progress }) => progress.idle())));
     if (this.#isClosed) return this.#remove(states);
@@ -128,10 +124,8 @@ export class AssignedPartitions {
   #remove(states: readonly ConsumedPartitionState[]): void {
     const { byName } = this.#options;
     for (const state of states) {
-      state.isGone = true;
-      state.onLeaving?.();
+      state.transition("unassigned");
       if (state.topicId !== undefined) this.#formerTopicIds.set(state.topic, state.topicId);
-      state.drop();
       state.progress.abandon();
       // The partition may have been assigned again during the revocation.
       if (byName.get(state.name) === state) byName.delete(state.name);

@@ -120,7 +120,7 @@ export class OffsetCommitter implements OriginatingConsumer {
     let isCommitted = false;
     try {
       const now = () => {
-        for (const { state } of claims) if (state.isGone) throw goneError(state);
+        for (const { state } of claims) if (state.isUnassigned) throw goneError(state);
         return offsets();
       };
       await this.#commit(now, deadline);
@@ -139,7 +139,7 @@ export class OffsetCommitter implements OriginatingConsumer {
     await this.#byClock;
     const offsets = () =>
       left.flatMap(({ state, record }) => {
-        if (state.isGone) throw goneError(state);
+        if (state.isUnassigned) throw goneError(state);
         const { topic, topicId = state.topicId, partition, offset, leaderEpoch } = record;
         if (this.#isOfDeletedTopic({ topic, topicId })) return [];
         return { topic, topicId, partition, offset: offset + 1, leaderEpoch };
@@ -170,7 +170,7 @@ export class OffsetCommitter implements OriginatingConsumer {
     const { group } = this;
     if (group === undefined)
       throw new KafkaError("INVALID_GROUP_ID", "offsets can only be committed by a consumer with the option `group`");
-    const isAwaited = [...this.#options.partitions.values()].some(({ isLeaving }) => isLeaving);
+    const isAwaited = [...this.#options.partitions.values()].some(({ isRevoked }) => isRevoked);
     return { group, offsets: offsets(), isAwaited };
   }
 
@@ -181,9 +181,10 @@ export class OffsetCommitter implements OriginatingConsumer {
   #doneOffsetsOf(states: Iterable<ConsumedPartitionState>): OffsetWithTopicId[] {
     const offsets: OffsetWithTopicId[] = [];
     for (const state of states) {
-      const { topic, topicId, partition, isGone, progress } = state;
+      const { topic, topicId, partition, isUnassigned, progress } = state;
       const position = this.#positionOf(state);
-      if (position === undefined || isGone || progress.transactions > 0 || this.#isOfDeletedTopic(state)) continue;
+      if (position === undefined || isUnassigned || progress.transactions > 0 || this.#isOfDeletedTopic(state))
+        continue;
       const { doneOffset: offset, leaderEpoch } = position;
       offsets.push({ topic, topicId, partition, offset, leaderEpoch });
     }

@@ -69,9 +69,9 @@ export class EndOffsetWatcher {
   }
 
   /** A position beyond the log may still be reset, so the leader must have accepted it. */
-  #isAtEnd({ name, fetchOffset, isComing, isLeaving, progress, highWatermark }: ConsumedPartitionState): boolean {
+  #isAtEnd({ name, fetchOffset, isPositioned, progress, highWatermark }: ConsumedPartitionState): boolean {
     const end = this.#ends.get(name)?.offset;
-    if (end === undefined || fetchOffset === undefined || isComing || isLeaving) return false;
+    if (end === undefined || fetchOffset === undefined || !isPositioned) return false;
     return progress.doneOffset === end || (progress.doneOffset > end && highWatermark >= progress.doneOffset);
   }
 }

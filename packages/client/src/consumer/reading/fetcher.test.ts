@@ -29,7 +29,7 @@ test("after a partition error, the fetcher waits for new metadata before it fetc
     },
   };
   const partition = new ConsumedPartitionState({ topic: "orders", partition: 0 });
-  partition.fetchOffset = 0;
+  partition.seek(0);
   const fetcher = new Fetcher({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,

@@ -218,11 +218,8 @@ export class Fetcher {
   }
 
   #shouldFetch(partition: ConsumedPartitionState): boolean {
-    const { isPaused, isComing, isLeaving, hasFailed, fetchOffset, refusedOffset, bufferedBytes } = partition;
-    if (isPaused || isComing || isLeaving || hasFailed || this.#refused.has(partition)) return false;
-    // Process the prefetched records before continuing at another position.
-    if (refusedOffset !== undefined && refusedOffset === fetchOffset && bufferedBytes > 0) return false;
-    return fetchOffset !== undefined && bufferedBytes < this.#options.settings.fetchPartitionBytesMax;
+    if (!partition.isFetchable || this.#refused.has(partition)) return false;
+    return partition.bufferedBytes < this.#options.settings.fetchPartitionBytesMax;
   }
 
   /** Whether the topic was deleted and created again. The prefetched records of the old topic are processed first. */
@@ -341,7 +338,7 @@ export class Fetcher {
     data: FetchResponsePartitionData,
     hold: () => () => void,
   ): void {
-    if (partition.isGone || partition.isLeaving || partition.seeks !== seeks) return;
+    if (partition.isRevoked || partition.seeks !== seeks) return;
     // The former leader may respond after a request to the next one.
     if (partition.fetchOffset !== offset || partition.expectedEpoch.value !== currentLeaderEpoch) return;
     if (data.errorCode !== errorCode.NONE && partition.replica !== undefined) {
@@ -351,7 +348,7 @@ export class Fetcher {
       return;
     }
     if (data.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
-      if (this.#isRefusedAgain(partition, offset)) this.#options.outOfRange(partition);
+      if (this.#isRefusedAgain(partition)) this.#options.outOfRange(partition);
       return;
     }
     if (data.errorCode !== errorCode.NONE) {
@@ -365,9 +362,10 @@ export class Fetcher {
     }
     const { epoch: leaderEpoch, endOffset } = data.divergingEpoch;
     if (endOffset >= 0) {
-      this.#goWhereLogsPart(partition, offset, { offset: Number(endOffset), leaderEpoch });
+      this.#handleDivergingEpoch(partition, offset, { offset: Number(endOffset), leaderEpoch });
       return;
     }
+    partition.transition("validation ended");
     partition.isLogged = false;
     partition.expectedEpoch.isValidated = true;
     partition.highWatermark = Number(data.highWatermark);
@@ -380,8 +378,7 @@ export class Fetcher {
       firstOffset: Number(firstOffset),
     }));
     const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
-    partition.fetchOffset = next.offset;
-    partition.fetchEpoch = next.leaderEpoch;
+    partition.advance(next);
     partition.servedAt = ++this.#served;
     this.replacedLogs?.fetched(partition, next.offset, records);
     const { isReadCommitted } = this.#options.settings;
@@ -395,22 +392,22 @@ export class Fetcher {
   }
 
   /** Called when the leader does not have the epoch of the last record that was read, or has fewer records of it. */
-  #goWhereLogsPart(partition: ConsumedPartitionState, offset: number, position: LogPosition): void {
+  #handleDivergingEpoch(partition: ConsumedPartitionState, offset: number, position: LogPosition): void {
     // An epoch may have started and ended without records, so that other replicas never knew it.
     if (position.offset >= offset) partition.fetchEpoch = position.leaderEpoch;
-    else if (this.#isRefusedAgain(partition, offset)) this.#options.truncated(partition, position);
+    else if (this.#isRefusedAgain(partition)) this.#options.truncated(partition, position);
   }
 
   /**
    * Another leader may have this offset, or the topic may be a new one. So the metadata is refreshed first, and only if
    * the offset is rejected again does reading continue at another position.
    */
-  #isRefusedAgain(partition: ConsumedPartitionState, offset: number): boolean {
-    if (partition.refusedOffset === offset && partition.bufferedBytes === 0) {
-      partition.refusedOffset = undefined;
+  #isRefusedAgain(partition: ConsumedPartitionState): boolean {
+    if (partition.fetchState === "await validation" && partition.bufferedBytes === 0) {
+      partition.transition("validation ended");
       return true;
     }
-    partition.refusedOffset = offset;
+    partition.transition("position refused");
     this.#refused.add(partition, "the fetch offset is outside of the partition's log", { shouldLog: false });
     return false;
   }

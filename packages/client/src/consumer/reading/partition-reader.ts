@@ -63,8 +63,7 @@ export class PartitionReader {
   }
 
   remove(state: ConsumedPartitionState): void {
-    state.isGone = true;
-    state.drop();
+    state.transition("unassigned");
     this.#partitions.delete(state);
     this.#fetcher.wake();
   }

@@ -1,17 +1,18 @@
 /** A partition that this consumer reads: its position, the prefetched records, and the progress in processing them. */
-import { formatTopicPartition, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { formatTopicPartition, type LogPosition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
 import { ExpectedLeaderEpoch } from "./expected-epoch.ts";
 import type { FetchSessionPartition } from "./fetch-session.ts";
+import { type FetchState, type FetchStateEvent, nextFetchState } from "./fetch-state.ts";
 import { PartitionProgress } from "./progress.ts";
 
 export class ConsumedPartitionState implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   readonly name: string;
-  /** The offset of the next fetch; undefined while it is unknown. */
-  fetchOffset: number | undefined;
+  #fetchState: FetchState = "initializing";
+  #fetchOffset: number | undefined;
   /**
    * The leader epoch of the record before that offset; -1 if it is unknown. A later epoch of the same log is valid too:
    * the log must have the epoch if it still has the record.
@@ -32,21 +33,13 @@ export class ConsumedPartitionState implements TopicPartition {
   topicId: string | undefined;
   /** What was last requested for the partition in its fetch session. */
   requested: FetchSessionPartition | undefined;
-  /** The position that the leader has rejected because it is not in the log. */
-  refusedOffset: number | undefined;
   /** The number of the last response with records of this partition, as counted by the fetcher. */
   servedAt = 0;
   isPaused = false;
-  /** True while the partition is being revoked: its current records are finished, and no more are taken. */
-  isLeaving = false;
   /** Called when the partition is revoked or lost. */
-  onLeaving: (() => void) | undefined;
+  onRevoked: (() => void) | undefined;
   /** True while `run` holds as many records of the partition as it may. */
   isFull = false;
-  /** True while `onAssigned` runs for the partition, which is not read yet. */
-  isComing = false;
-  /** True if the partition no longer belongs to this consumer. Responses for it are dropped. */
-  isGone = false;
   /** True if there may be a committed offset. It is requested before the starting point of the options is used. */
   mayBeCommitted = true;
   /** True if the current problem was already logged. */
@@ -68,9 +61,44 @@ export class ConsumedPartitionState implements TopicPartition {
     this.name = formatTopicPartition(this);
   }
 
+  get fetchState(): FetchState {
+    return this.#fetchState;
+  }
+
+  transition(event: FetchStateEvent): void {
+    this.#fetchState = nextFetchState(this.#fetchState, event, this.#fetchOffset !== undefined);
+    if (event !== "revoked" && event !== "unassigned") return;
+    this.onRevoked?.();
+    this.drop();
+  }
+
+  /** The offset of the next fetch; undefined while it is unknown. */
+  get fetchOffset(): number | undefined {
+    return this.#fetchOffset;
+  }
+
+  /** Whether the revocation has begun or is complete. Responses for the partition are dropped. */
+  get isRevoked(): boolean {
+    return this.#fetchState === "pending revocation" || this.isUnassigned;
+  }
+
+  get isUnassigned(): boolean {
+    return this.#fetchState === "unassigned";
+  }
+
+  /** Whether there is a position, and nothing that reading must wait for. */
+  get isPositioned(): boolean {
+    return this.#fetchState === "fetching" || this.#fetchState === "await validation";
+  }
+
+  get isFetchable(): boolean {
+    if (this.isPaused || this.hasFailed) return false;
+    return this.#fetchState === "fetching" || (this.#fetchState === "await validation" && this.bufferedBytes === 0);
+  }
+
   /** Whether the starting position is still unknown. */
   get needsPosition(): boolean {
-    return this.fetchOffset === undefined && !this.isComing && !this.isGone && !this.isLeaving && !this.hasFailed;
+    return this.#fetchState === "initializing" && !this.hasFailed;
   }
 
   /** Whether the leader has to check the position before a follower may be read. */
@@ -106,7 +134,23 @@ export class ConsumedPartitionState implements TopicPartition {
   #goTo(offset: number): void {
     this.seeks++;
     this.drop();
-    this.fetchOffset = offset;
+    this.#setPosition(offset);
+  }
+
+  /** Continues after the records of a response. */
+  advance({ offset, leaderEpoch }: LogPosition): void {
+    this.fetchEpoch = leaderEpoch;
+    this.#setPosition(offset);
+  }
+
+  /** The prefetched records stay. */
+  clearPosition(): void {
+    this.#setPosition(undefined);
+  }
+
+  #setPosition(offset: number | undefined): void {
+    this.#fetchOffset = offset;
+    this.transition("position changed");
   }
 
   /** Drops the prefetched records. */
@@ -172,6 +216,6 @@ export class ConsumedPartitionState implements TopicPartition {
   }
 
   get hasReady(): boolean {
-    return !this.isPaused && !this.isLeaving && !this.isFull && !this.isEmpty;
+    return !this.isPaused && !this.isRevoked && !this.isFull && !this.isEmpty;
   }
 }

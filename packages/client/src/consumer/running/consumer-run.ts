@@ -104,11 +104,11 @@ export class ConsumerRun<Record> {
       this.#context.backlogMsMax,
     );
     this.#partitions.set(state, partition);
-    state.onLeaving = () => {
+    state.onRevoked = () => {
       partition.stop(`the partition ${state.name} is no longer assigned to this consumer`);
       this.#partitions.delete(state);
     };
-    if (state.isLeaving || state.isGone || this.#context.closing.aborted) state.onLeaving();
+    if (state.isRevoked || this.#context.closing.aborted) state.onRevoked();
     return partition;
   }
 

@@ -73,7 +73,7 @@ export class PartitionRun {
   }
 
   mayStart({ state, progress, raw: { offset } }: RecordInProgress): boolean {
-    if (state.isGone || state.progress !== progress) return false;
+    if (state.isUnassigned || state.progress !== progress) return false;
     if (this.#stop === undefined) return true;
     if (offset > this.#lastStartedOffset || offset > this.#firstLeftOffset) return false;
     return this.#drainsLeft-- > 0 || this.#clock.monotonicMs() - this.#stop.atMs < this.#drainMsMax;

@@ -120,10 +120,10 @@ export class PartitionTailers {
       const isMissing = count !== undefined && state.partition >= count;
       const start = isMissing ? 0 : await this.#listOffset(follower.followed, "earliest");
       const end = isMissing ? 0 : await this.#listOffset(follower.followed, "latest");
-      if (!state.isGone) follower.beginAt(start, end);
+      if (!state.isUnassigned) follower.beginAt(start, end);
       this.#reader.wake();
     } catch (error) {
-      if (!state.isGone) this.#failed(error);
+      if (!state.isUnassigned) this.#failed(error);
     }
   }
 
@@ -206,7 +206,7 @@ class OneFollower implements PartitionTailer {
   restart(): void {
     if (this.#isRestarting) return;
     this.#isRestarting = true;
-    this.#state.fetchOffset = undefined;
+    this.#state.clearPosition();
     this.#hooks.restart();
   }
 
