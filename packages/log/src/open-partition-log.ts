@@ -11,6 +11,7 @@ import { PartitionLog } from "./partition-log.ts";
 import { PartitionLogState } from "./partition-state.ts";
 import { TailCache } from "./reading/tail-cache.ts";
 import { loadPartition } from "./recovery/load-partition.ts";
+import { ReplayBudget } from "./recovery/replay-budget.ts";
 import { IndexCache } from "./segments/index-cache.ts";
 import type { StorageContext } from "./storage-context.ts";
 import { BatchThreads } from "./threads/batch-threads.ts";
@@ -53,6 +54,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
     ...createDirectoryPacing(world, directory),
     ...(options.disk !== undefined && { disk: options.disk }),
+    replayBudget: new ReplayBudget(world.clock),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
     batchThreads: new BatchThreads(world),

@@ -39,6 +39,8 @@ import { abortedTransactionsInRange } from "./reading/aborted-transactions.ts";
 import { offsetForTimestamp } from "./reading/offset-for-timestamp.ts";
 import { PartitionLogReader } from "./reading/partition-reads.ts";
 import { findTimestampInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
+import type { ReplayPoint } from "./recovery/replay-point.ts";
+import { replayBytesOf, takeFinalReplayPoint, takeReplayPoint } from "./recovery/take-replay-point.ts";
 import { LogStartOffsetUpdater } from "./retention/log-start.ts";
 import { SegmentRemover } from "./retention/segment-removal.ts";
 import {
@@ -49,7 +51,7 @@ import {
 } from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
-import { LogFlusher, syncCachedFile } from "./segments/flusher.ts";
+import { LogFlusher } from "./segments/flusher.ts";
 import type { LogSegment } from "./segments/segment.ts";
 import { SegmentChangeQueue } from "./segments/segment-changes.ts";
 import type { StorageContext } from "./storage-context.ts";
@@ -165,6 +167,21 @@ export class PartitionLog {
   /** Everything below it is durable. */
   get recoveryPoint(): number {
     return this.#state.recoveryPoint;
+  }
+
+  /** The place from which recovery would scan this log; undefined if it has none. */
+  get replayPoint(): ReplayPoint | undefined {
+    return this.#state.replayPoint;
+  }
+
+  /** The bytes that a new replay point would save. */
+  get replayBytes(): number {
+    return replayBytesOf(this.#state);
+  }
+
+  /** Never rejects: on a full disk the old point stays, and on other errors the partition fails. */
+  takeReplayPoint(): Promise<void> {
+    return this.#changes.inTurn(() => takeReplayPoint(this.#state, this.#queue, this.#flusher));
   }
 
   get sizeInBytes(): number {
@@ -599,8 +616,9 @@ export class PartitionLog {
     this.#queue.truncateLeftoversNow();
     await active.finish(state.context.disk);
     state.takeSnapshotNow(state.logEndOffset);
-    for (const index of active.indexes) if (index.isUnsynced) await syncCachedFile(index.file);
+    for (const index of active.indexes) await index.sync();
     await this.#durable();
+    await takeFinalReplayPoint(state);
   }
 
   #durable(): Promise<void> {

@@ -25,6 +25,7 @@ import type { LogConfig } from "./log-config.ts";
 import { encodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 import type { ProducerState } from "./producers/producer-state.ts";
 import type { PartitionTailCache } from "./reading/tail-cache.ts";
+import type { ReplayPoint } from "./recovery/replay-point.ts";
 import { LogSegment } from "./segments/segment.ts";
 import type { LogSegments } from "./segments/segments.ts";
 import type { StorageContext } from "./storage-context.ts";
@@ -44,6 +45,7 @@ export interface LoadedPartition {
   readonly isTiered: boolean;
   readonly logEndOffset: number;
   readonly recoveryPoint: number;
+  readonly replayPoint: ReplayPoint | undefined;
   readonly highWatermark: number;
   readonly cleanedUpTo: number | undefined;
   readonly directoryChanged: boolean;
@@ -91,6 +93,9 @@ export class PartitionLogState {
   snapshots: Set<number>;
   /** Producer snapshots that are not synced yet. */
   unsyncedSnapshots = new Set<number>();
+  replayPoint: ReplayPoint | undefined;
+  /** Without a replay point, recovery may have to start with the segment that contains the offset before this one. */
+  replayFromOffset: number;
   truncations = 0;
   /** Meanwhile the open and the aborted transactions are incomplete, so no record counts as stable. */
   isTruncating = false;
@@ -150,6 +155,8 @@ export class PartitionLogState {
     this.mayHaveCopies = loaded.isTiered;
     this.logEndOffset = loaded.logEndOffset;
     this.recoveryPoint = loaded.recoveryPoint;
+    this.replayPoint = loaded.replayPoint;
+    this.replayFromOffset = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;
     this.gapOffset = loaded.gapOffset;
     // The next start would not find the gap in segments that were merged or deleted.
@@ -185,10 +192,18 @@ export class PartitionLogState {
     return Math.max(unstable, this.logStartOffset);
   }
 
+  /** Called before the files change from `offset` on. The stored point then no longer matches them. */
+  dropReplayPoint(offset: number): void {
+    this.replayPoint = undefined;
+    this.replayFromOffset = Math.min(this.replayFromOffset, offset);
+    this.context.replayBudget.added(this.segments.sizeInBytes);
+  }
+
   forgetGap(): void {
     if (this.gapOffset === undefined) return;
     this.gapOffset = undefined;
     this.holds.delete(gapHolder);
+    this.context.replayBudget.added(this.segments.sizeInBytes);
   }
 
   /** Limits the value to the range from log start to log end offset. */
@@ -249,6 +264,8 @@ export class PartitionLogState {
   /** Replaces segments by a compacted one, and resets what readers have cached about them. */
   replaceSegments(old: readonly LogSegment[], segment: LogSegment): void {
     this.segments.replace(old, segment);
+    const { replayPoint } = this;
+    if (old.some(({ baseOffset }) => baseOffset === replayPoint?.baseOffset)) this.dropReplayPoint(this.recoveryPoint);
     this.truncations++;
     this.readHint = undefined;
     const next = this.segments.at(this.segments.floorIndex(segment.baseOffset) + 1);
@@ -266,6 +283,7 @@ export class PartitionLogState {
     this.snapshots = future.snapshots;
     this.unsyncedSnapshots = future.unsyncedSnapshots;
     this.recoveryPoint = future.recoveryPoint;
+    this.dropReplayPoint(future.recoveryPoint);
     this.directoryChanged = true;
     this.truncations++;
     this.readHint = undefined;

@@ -14,6 +14,7 @@ import type { Disk } from "./pacing/disk.ts";
 import type { PacedFileRemover } from "./pacing/paced-removal.ts";
 import type { SteadyWriteback } from "./pacing/writeback.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
+import type { ReplayBudget } from "./recovery/replay-budget.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
 import type { BatchThreads } from "./threads/batch-threads.ts";
 
@@ -26,6 +27,7 @@ export interface StorageContext {
   readonly disk: Disk;
   readonly reserve: DiskSpaceReserve;
   readonly writeback: SteadyWriteback;
+  readonly replayBudget: ReplayBudget;
   readonly remover: PacedFileRemover;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;

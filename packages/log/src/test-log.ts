@@ -4,7 +4,13 @@
 import assert from "node:assert";
 import type { BufferPool, Clock, Logger, World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
-import { type BatchToWrite, buildRecordBatch, readRecords, recordBatch } from "@samsa/protocol/records";
+import {
+  type BatchToWrite,
+  buildControlBatch,
+  buildRecordBatch,
+  readRecords,
+  recordBatch,
+} from "@samsa/protocol/records";
 import { defaultLogConfig, type LogConfig } from "./log-config.ts";
 import { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
 import type { PartitionLog } from "./partition-log.ts";
@@ -58,6 +64,12 @@ export function buildTestBatch({ values, timestamp = 1000, keys, ...rest }: Test
     };
   });
   return buildRecordBatch({ ...rest, records });
+}
+
+/** Returns the marker that ends a transaction of this producer in epoch 0. */
+export function buildTestMarker(type: "ABORT" | "COMMIT", producerId: number, timestamp: number): Buffer {
+  const records = [{ type, message: { coordinatorEpoch: 0 } }];
+  return buildControlBatch({ records, producerId, producerEpoch: 0, isTransactional: true, timestamp });
 }
 
 export interface TestLogOptions extends Partial<PartitionLogOptions> {

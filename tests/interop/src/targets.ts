@@ -110,6 +110,8 @@ export interface NodeSetup {
   readonly clusterId: string;
   /** Only for Samsa. */
   readonly logLevel: "info" | "debug";
+  /** Only for Samsa: the command of an installed release, instead of the sources. */
+  readonly samsaProgram?: string | undefined;
   /** Only for Apache Kafka. */
   readonly kafkaVersion: string;
 }
@@ -220,7 +222,8 @@ export function brokerCommand(
   const overrideArgs = Object.entries(overrides).flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   // The console is disabled, because tests run in parallel and its port is fixed.
   const ownArgs = ["--override", "samsa.console.port=-1", "--log-level", setup.logLevel];
-  if (kind === "samsa") return samsaCommand(["start", setup.configFile, ...ownArgs, ...overrideArgs]);
+  const start = ["start", setup.configFile, ...ownArgs, ...overrideArgs];
+  if (kind === "samsa") return setup.samsaProgram === undefined ? samsaCommand(start) : [setup.samsaProgram, start];
   const options = ["-Xmx1G", "-Xms256M", "-server", "-XX:+UseG1GC"];
   return java(options, "server", "kafka.Kafka", [setup.configFile, ...overrideArgs], setup.kafkaVersion);
 }

@@ -328,6 +328,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     for (const { batch } of group) if (batch !== undefined) this.#commitBatch(batch, segment, config, isPooled);
     const state = this.#state;
     state.context.writeback.wrote(this.#flusher, segment.sizeInBytes - sizeBefore);
+    state.context.replayBudget.added(segment.sizeInBytes - sizeBefore);
     const { active } = state.segments;
     const isRolled = active.baseOffset !== this.#activeBaseOffset;
     this.#activeBaseOffset = active.baseOffset;

@@ -4,7 +4,7 @@
  *
  * Invariants: a corrupt snapshot is removed and the next older one is used; without any, the log is read from its start
  * (but after a clean shutdown of a broker that wrote no snapshots, the state is empty, as in Kafka); snapshots above
- * the offset are removed, and so are older ones that belong to no segment.
+ * the offset are removed, and so are older ones that belong to no segment and to no replay point.
  */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset } from "../batches/batch-header.ts";
@@ -12,12 +12,15 @@ import { stopScanSignal } from "../batches/batch-scanner.ts";
 import { StoredBatchCheck, scanFromOffset } from "../batches/stored-batch-scans.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { readWithLatencyGuard } from "../files/latency-guarded-files.ts";
+import type { ReplayPoint } from "../recovery/replay-point.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { restoreProducerBatchHistory } from "./earlier-batches.ts";
+import type { ProducerEntry } from "./producer-entry.ts";
 import { ProducerReplay } from "./producer-replay.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
 import { isProducerExpired, type ProducerState } from "./producer-state.ts";
+import { mergeEarlierBatches } from "./snapshot-history.ts";
 
 export interface ProducerStateLoadInput {
   readonly context: StorageContext;
@@ -25,6 +28,7 @@ export interface ProducerStateLoadInput {
   readonly segments: LogSegments;
   readonly snapshots: Set<number>;
   readonly producers: ProducerState;
+  readonly replayPoint?: ReplayPoint | undefined;
 }
 
 /** Rejects with `FileSystemError`. */
@@ -36,7 +40,10 @@ export async function loadProducerState(
   const { snapshots, producers } = load;
   const newest = Math.max(...[...snapshots].filter((offset) => offset <= endOffset));
   for (const offset of snapshots) {
-    const isStray = offset !== newest && load.segments.at(load.segments.floorIndex(offset))?.baseOffset !== offset;
+    const isStray =
+      offset !== newest &&
+      offset !== load.replayPoint?.offset &&
+      load.segments.at(load.segments.floorIndex(offset))?.baseOffset !== offset;
     if (isStray || offset > endOffset || offset < logStartOffset) await removeSnapshot(load, offset);
   }
   // Recovery has already processed the batches.
@@ -69,8 +76,12 @@ async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | un
     const path = snapshotPath(options.directory, offset);
     const entries = decodeProducerSnapshot(await readWithLatencyGuard(context, path));
     if (entries !== undefined) {
-      const alive = entries.filter((entry) => !isProducerExpired(entry, nowMs, context.producerIdExpirationMs));
-      await restoreProducerBatchHistory(load, alive, offset);
+      let hasHistory = false;
+      const merged = mergeEarlierBatches(entries, () => {
+        hasHistory = true;
+      });
+      const alive = [...merged].filter((entry) => isAlive(load, offset, entry, nowMs));
+      if (!hasHistory) await restoreProducerBatchHistory(load, alive, offset);
       producers.load(alive, offset);
       return offset;
     }
@@ -78,6 +89,18 @@ async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | un
     await removeSnapshot(load, offset);
   }
   return undefined;
+}
+
+/** A producer of records with old timestamps may be retrying, if it was alive at a recent replay point. */
+function isAlive(
+  { context, replayPoint }: ProducerStateLoadInput,
+  offset: number,
+  entry: ProducerEntry,
+  nowMs: number,
+): boolean {
+  const expirationMs = context.producerIdExpirationMs;
+  if (offset === replayPoint?.offset && nowMs - replayPoint.snapshotModifiedMs < expirationMs) return true;
+  return !isProducerExpired(entry, nowMs, expirationMs);
 }
 
 async function replay(

@@ -1,6 +1,6 @@
 /**
  * Loads a partition directory: after a clean shutdown only from file names and last entries, otherwise by checking
- * every batch above the recovery point.
+ * the batches from the segment with the recovery point on, or from the replay point if that is later.
  *
  * Invariants: the loaded log is valid (whole batches, increasing offsets, matching indexes and producers); it is
  * truncated only above the recovery point, and each truncation is logged; everything else that was lost or corrupt
@@ -46,7 +46,15 @@ import { LogSegments } from "../segments/segments.ts";
 import { TransactionIndex } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { indexBatch, recoverBatchState, recoverSegment } from "./recover-segment.ts";
+import { checkReplayPoint, replayPointAtEnd } from "./check-replay-point.ts";
+import {
+  indexBatch,
+  loadProducersForScan,
+  recoverBatchState,
+  recoverSegment,
+  replayPointIn,
+} from "./recover-segment.ts";
+import type { ReplayPoint } from "./replay-point.ts";
 
 export interface LoadPartitionOptions {
   readonly directory: string;
@@ -66,6 +74,8 @@ export interface LoadPartitionOptions {
   readonly isClean: boolean;
   /** `recoveryPoint` is from a checkpoint, and not a default. */
   readonly hasRecoveryPoint?: boolean;
+  /** As stored; it may be outdated. */
+  readonly replayPoint?: ReplayPoint | undefined;
   /** This log never has gaps, so segments after a gap are removed. */
   readonly isGapless?: boolean;
 }
@@ -118,6 +128,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
     });
     await removeSegments(files, directory, segments.removeFrom(0), snapshots);
     epochs.clear();
+    load.replayPoint = undefined;
   }
   if (segments.all.length === 0) {
     logEndOffset = options.logStartOffset;
@@ -134,6 +145,8 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   epochs.truncateFromEnd(logEndOffset);
   epochs.truncateFromStart(logStartOffset);
   await loadProducerState(load, localStartOffset, logEndOffset);
+  const point = isClean ? await replayPointAtEnd(load, logEndOffset) : load.replayPoint;
+  const replayPoint = point !== undefined && snapshots.has(point.offset) && !hasNewIndexes ? point : undefined;
   const recoveryPoint = isClean ? logEndOffset : Math.min(options.recoveryPoint, logEndOffset);
   // Most partitions of a large node are idle; their files are reopened when needed.
   for (const segment of segments.all) segment.closeIfIdle();
@@ -151,6 +164,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
     isTiered,
     logEndOffset,
     recoveryPoint,
+    replayPoint,
     highWatermark: options.highWatermark,
     cleanedUpTo: options.cleanedUpTo,
     // A clean shutdown has synced all file names. The names in a new log are durable, too, except for that of its
@@ -175,6 +189,10 @@ export interface PartitionLoadContext {
   readonly epochs: LeaderEpochCache;
   isDamaged: boolean;
   gapOffset?: number | undefined;
+  /** Set if it matches the files. */
+  replayPoint?: ReplayPoint | undefined;
+  /** The last segment that was scanned. */
+  recovered?: { readonly segment: LogSegment; readonly endOffset: number };
 }
 
 /** Returns undefined if the directory has none yet. */
@@ -280,11 +298,13 @@ async function removeOrphans(
 async function recoverSegments(load: PartitionLoadContext): Promise<void> {
   const { segments, options } = load;
   const first = Math.max(0, segments.floorIndex(options.recoveryPoint));
-  const startedAt = segments.at(first)?.baseOffset;
-  if (startedAt === undefined) return;
+  const start = segments.at(first);
+  if (start === undefined) return;
+  const startedAt = start.baseOffset;
+  load.replayPoint = await checkReplayPoint(load);
   const before = segments.at(first - 1);
   if (before !== undefined && startedAt === options.recoveryPoint) await rebuildIndexesBefore(load, before, startedAt);
-  await loadProducerState(load, options.logStartOffset, startedAt);
+  await loadProducersForScan(load, start);
   let filled = { index: first, endOffset: startedAt };
   for (let index = first; index < segments.all.length; index++) {
     const segment = segments.at(index);
@@ -334,19 +354,20 @@ function reportGap(load: PartitionLoadContext, from: number, to: number): void {
  */
 async function rebuildIndexesBefore(load: PartitionLoadContext, segment: LogSegment, endOffset: number): Promise<void> {
   const { context, options, producers, snapshots } = load;
+  const point = replayPointIn(load, segment);
   // Otherwise, loading an earlier state would remove the file.
-  const hasSnapshot = snapshots.delete(endOffset);
-  await loadProducerState(load, options.logStartOffset, segment.baseOffset);
+  const hasSnapshot = point?.offset !== endOffset && snapshots.delete(endOffset);
+  await loadProducersForScan(load, segment);
   if (hasSnapshot) snapshots.add(endOffset);
   // There may be millions of them. A start removes a leftover file with this suffix.
   const name = offsetFileName(segment.baseOffset, transactionIndexSuffix + cleanedSuffix);
   const aborted = new TransactionIndex(context.fileCache.file(options.directory, name), context.indexCache, 0);
-  const isIntact = await rebuildIndexes(load, segment, (b, at) => {
+  const isIntact = await rebuildIndexes(load, segment, point, (b, at) => {
     const entry = recoverBatchState(load, b, at);
     if (entry !== undefined) aborted.appendEntry(entry);
   });
   const { transactionIndex } = segment;
-  if (isIntact && transactionIndex.count > 0) transactionIndex.truncateNow(0);
+  if (isIntact) transactionIndex.keepFirst(point?.transactionEntries ?? 0);
   aborted.collect(0, Number.POSITIVE_INFINITY, (entry) => {
     if (entry.lastOffset > transactionIndex.lastOffset) transactionIndex.appendEntry(entry);
   });
@@ -379,7 +400,9 @@ async function removeSegmentsAfter(load: PartitionLoadContext, index: number, en
 }
 
 /** Writes a snapshot, so that the next start or a truncation need not read the recovered segment again. */
-function keepSnapshot({ context, options, producers, snapshots }: PartitionLoadContext, endOffset: number): void {
+function keepSnapshot(load: PartitionLoadContext, endOffset: number): void {
+  const { context, options, producers, snapshots } = load;
+  if (endOffset === load.replayPoint?.offset && snapshots.has(endOffset)) return;
   const content = encodeProducerSnapshot(producers.entries);
   writeProducerSnapshotSync(context, options.directory, { content, endOffset });
   snapshots.add(endOffset);
@@ -405,6 +428,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
   const { segments, context, options } = load;
   const segment = segments.all.at(-1);
   if (segment === undefined) return options.logStartOffset;
+  if (load.recovered?.segment === segment) return load.recovered.endOffset;
   let logEndOffset = segment.baseOffset;
   const indexed = segment.offsetIndex.lastPosition();
   const check = new StoredBatchCheck(segments, segment);
@@ -457,14 +481,15 @@ async function rebuildMissingIndexes(load: PartitionLoadContext, names: Set<stri
   return hasNew;
 }
 
-/** Rebuilds the segment's offset and time index from its batches. Returns whether all of them are intact. */
+/** Rebuilds the segment's offset and time index from its batches after `point`. Returns whether those are intact. */
 async function rebuildIndexes(
   load: PartitionLoadContext,
   segment: LogSegment,
+  point?: ReplayPoint,
   visit?: (b: Buffer, at: number) => void,
 ): Promise<boolean> {
   const { sizeInBytes } = segment;
-  segment.resetForScan({ keepTransactions: true });
+  segment.resetForScan(point);
   const check = new StoredBatchCheck(load.segments, segment);
   const index = check.visitor((b, at, position) => {
     // The previous batch may have been skipped.
@@ -474,7 +499,12 @@ async function rebuildIndexes(
     check.problem ??= crcValidationError(b, at);
     return undefined;
   });
-  const scanned = await scanBatches(load.context.pool, segment.log, { from: 0, to: sizeInBytes }, index);
+  const scanned = await scanBatches(
+    load.context.pool,
+    segment.log,
+    { from: segment.sizeInBytes, to: sizeInBytes },
+    index,
+  );
   segment.sizeInBytes = sizeInBytes;
   await segment.finish(load.context.disk);
   const isCorrupt = check.report(load.context, scanned);

@@ -1,16 +1,35 @@
-/** Checks every batch of a segment after an unclean shutdown, and rebuilds its indexes. */
+/** Checks a segment's batches after an unclean shutdown, and rebuilds its indexes. */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
 import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
+import { loadProducerState } from "../producers/load-producer-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoadContext } from "./load-partition.ts";
+import type { ReplayPoint } from "./replay-point.ts";
+
+/** Returns the replay point if it is in this segment. */
+export function replayPointIn({ replayPoint }: PartitionLoadContext, segment: LogSegment): ReplayPoint | undefined {
+  return replayPoint?.baseOffset === segment.baseOffset ? replayPoint : undefined;
+}
+
+/** Loads the producers at the place from which the segment will be scanned. Rejects with `FileSystemError`. */
+export async function loadProducersForScan(load: PartitionLoadContext, segment: LogSegment): Promise<void> {
+  const { logStartOffset } = load.options;
+  const point = replayPointIn(load, segment);
+  if (point === undefined) return loadProducerState(load, logStartOffset, segment.baseOffset);
+  // Loading may search the segment, whose bytes and index entries after the point are not checked yet.
+  const { sizeInBytes } = segment;
+  segment.resetForScan(point);
+  await loadProducerState(load, Math.min(logStartOffset, point.offset), point.offset);
+  segment.sizeInBytes = sizeInBytes;
+}
 
 /**
  * Truncates the segment at its first invalid batch. Returns the number of bytes lost and the segment's end offset. The
- * remaining batches are added to the producers, which must have the state at the start of the segment, and to the
+ * remaining batches are added to the producers, which must have the state at the start of the scan, and to the
  * epochs. Rejects with `FileSystemError`.
  */
 export async function recoverSegment(
@@ -19,8 +38,10 @@ export async function recoverSegment(
 ): Promise<{ readonly bytesLost: number; readonly isCutOff: boolean; readonly nextOffset: number }> {
   const { context, options } = load;
   const { sizeInBytes } = segment;
-  let nextOffset = segment.baseOffset;
-  segment.resetForScan({ keepTransactions: false });
+  const point = replayPointIn(load, segment);
+  let nextOffset = point?.offset ?? segment.baseOffset;
+  segment.resetForScan(point);
+  segment.transactionIndex.keepFirst(point?.transactionEntries ?? 0);
   const visit = (b: Buffer, at: number): string | undefined => {
     const problem = batchValidationError(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
@@ -30,7 +51,8 @@ export async function recoverSegment(
     nextOffset = batchLastOffset(b, at) + 1;
     return undefined;
   };
-  const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, visit, context.disk);
+  const range = { from: segment.sizeInBytes, to: sizeInBytes };
+  const scanned = await scanBatches(context.pool, segment.log, range, visit, context.disk);
   const bytesLost = sizeInBytes - scanned.position;
   if (bytesLost > 0) {
     context.world.logger.warn("segment truncated at its first invalid batch", {
@@ -44,6 +66,7 @@ export async function recoverSegment(
   }
   // The last segment remains active; its index entries are written later.
   if (segment !== load.segments.active) await segment.finish(context.disk);
+  load.recovered = { segment, endOffset: nextOffset };
   load.producers.endOffset = Math.max(nextOffset, options.logStartOffset);
   return { bytesLost, isCutOff: scanned.isCutOff, nextOffset };
 }

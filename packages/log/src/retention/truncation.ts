@@ -150,6 +150,7 @@ async function startTruncation(state: PartitionLogState, offset: number): Promis
   // Records that replace the removed ones are not released yet.
   lowerHolds(state, offset);
   state.tail.truncateTo(offset);
+  if (offset < (state.replayPoint?.offset ?? state.replayFromOffset)) state.dropReplayPoint(offset);
   if (offset >= state.recoveryPoint) return;
   state.recoveryPoint = offset;
   await state.context.checkpointRecoveryPoints();
@@ -190,8 +191,11 @@ async function truncateSegment(state: PartitionLogState, segment: LogSegment, of
 }
 
 async function reloadProducers(state: PartitionLogState): Promise<void> {
-  const { context, segments, snapshots, producers, directory, highWatermark } = state;
+  const { context, segments, snapshots, producers, directory, highWatermark, replayPoint } = state;
   producers.endOffset = -1;
-  const load = { context, options: { directory, highWatermark, isClean: false }, segments, snapshots, producers };
+  const options = { directory, highWatermark, isClean: false };
+  const load = { context, options, segments, snapshots, producers, replayPoint };
   await loadProducerState(load, state.localStartOffset, state.logEndOffset);
+  // A snapshot below the start of the log is removed.
+  if (replayPoint !== undefined && !snapshots.has(replayPoint.offset)) state.dropReplayPoint(replayPoint.offset);
 }

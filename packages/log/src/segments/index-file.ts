@@ -8,7 +8,7 @@
  * Invariant: the `count` entries are the ones on disk followed by the tail.
  */
 import assert from "node:assert";
-import type { FileSystemError } from "@samsa/env";
+import { completed, type FileSystemError } from "@samsa/env";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { IndexCache, IndexPage } from "./index-cache.ts";
@@ -70,9 +70,24 @@ export class IndexFile {
     return this.#countOnDisk() + this.#tailCount;
   }
 
-  /** The file has changed since it was loaded or created. */
+  /** The file has changed since it was loaded, created or last synced by `sync`. */
   get isUnsynced(): boolean {
     return this.#isUnsynced;
+  }
+
+  /** Makes the written entries durable, unless they are. Rejects with `FileSystemError`. */
+  async sync(): Promise<void> {
+    if (!this.#isUnsynced) return;
+    const file = this.file.pin();
+    this.#isUnsynced = false;
+    try {
+      await completed((done) => file.sync(done));
+    } catch (error) {
+      this.#isUnsynced = true;
+      throw error;
+    } finally {
+      this.file.unpin();
+    }
   }
 
   get isTailFull(): boolean {
@@ -282,6 +297,8 @@ export class IndexFile {
   #endTailWrite({ bytes, onDisk, hadLeftovers }: TailWrite): void {
     assert(bytes.length === this.#tailCount * this.entryBytes, "an index must not change while it is written");
     this.#hasLeftovers = hadLeftovers;
+    // A sync may have begun during the write.
+    this.#isUnsynced = true;
     this.#diskCount = onDisk + this.#tailCount;
     this.#tailCount = 0;
     this.#tail = undefined;

@@ -37,6 +37,14 @@ export interface AppendedBatch {
   readonly maxTimestamp: Int64;
 }
 
+/** The first bytes of a segment's log file, and the number of entries that each index has for them. */
+export interface SegmentPrefix {
+  readonly sizeInBytes: number;
+  readonly offsetEntries: number;
+  readonly timeEntries: number;
+  readonly transactionEntries: number;
+}
+
 export interface LogSegmentOptions {
   readonly directory: string;
   readonly baseOffset: number;
@@ -113,6 +121,16 @@ export class LogSegment {
 
   get files(): CachedFileHandle[] {
     return [this.log, ...this.indexes.map(({ file }) => file)];
+  }
+
+  /** All that the segment has now. Throws `FileSystemError`. */
+  get prefix(): SegmentPrefix {
+    return {
+      sizeInBytes: this.sizeInBytes,
+      offsetEntries: this.offsetIndex.count,
+      timeEntries: this.timeIndex.count,
+      transactionEntries: this.transactionIndex.count,
+    };
   }
 
   get indexes(): readonly IndexFile[] {
@@ -254,19 +272,24 @@ export class LogSegment {
   }
 
   /**
-   * Removes all index entries, before the segment is scanned from its start (`appended` per batch). Throws
-   * `FileSystemError`.
+   * Removes the entries of the offset and time index, before the segment is scanned (`appended` per batch): all of them,
+   * or those after `kept`, at which the segment must have been finished. Throws `FileSystemError`.
    */
-  resetForScan(options: { readonly keepTransactions: boolean }): void {
-    this.offsetIndex.restart();
-    this.timeIndex.restart();
-    if (!options.keepTransactions && this.transactionIndex.count > 0) this.transactionIndex.truncateNow(0);
-    this.sizeInBytes = 0;
+  resetForScan(kept?: SegmentPrefix): void {
+    this.sizeInBytes = kept?.sizeInBytes ?? 0;
     this.#bytesSinceIndexEntry = 0;
     this.#indexRoomFor = undefined;
+    this.#firstTimestamp = undefined;
+    if (kept !== undefined) {
+      this.offsetIndex.truncateNow(kept.offsetEntries);
+      this.timeIndex.truncateNow(kept.timeEntries);
+      this.#isMaxTimestampKnown = false;
+      return;
+    }
+    this.offsetIndex.restart();
+    this.timeIndex.restart();
     this.#noteTimestamp(-1, this.baseOffset);
     this.isMaxTimestampChecked = true;
-    this.#firstTimestamp = undefined;
   }
 
   /**

@@ -60,6 +60,11 @@ export class TransactionIndex extends IndexFile {
     return entry?.lastOffset === offset ? entry : undefined;
   }
 
+  /** Like `truncateNow`, but creates no file. */
+  keepFirst(count: number): void {
+    if (this.count > 0) this.truncateNow(count);
+  }
+
   /** Keeps the transactions that ended below `offset`. */
   truncateToOffset(offset: number): void {
     this.truncateNow(this.partitionPoint((buffer, at) => lastOffsetAt(buffer, at) < offset));

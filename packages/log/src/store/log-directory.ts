@@ -21,6 +21,7 @@ import {
   parsePartitionDirectory,
   partitionDirectoryName,
   recoveryPointCheckpointFileName,
+  replayPointsFileName,
   strayDirectoryName,
 } from "../files/file-names.ts";
 import {
@@ -42,6 +43,8 @@ import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { consumeCleanShutdownFile, writeCleanShutdownFile } from "../recovery/clean-shutdown.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
+import { ReplayBudget } from "../recovery/replay-budget.ts";
+import { formatReplayPoints, parseReplayPoints, type ReplayPoint } from "../recovery/replay-point.ts";
 import { consumeRunningMarker, removeRunningMarker, writeRunningMarker } from "../recovery/running-marker.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { makeLogDirectory } from "./make-log-directory.ts";
@@ -57,6 +60,7 @@ export type SharedStorageContext = Omit<
   | "directoryFailed"
   | "foundNoRoom"
   | "names"
+  | "replayBudget"
   | keyof DirectoryPacing
 >;
 
@@ -65,6 +69,7 @@ export interface OpenDirectoryOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly unsyncedBytesMax?: number | undefined;
+  readonly replayBytesMax?: number | undefined;
   /** Returns whether the node can start without this directory. If undefined, it needs all of them. */
   readonly mayBeOffline?: (path: string) => boolean;
   readonly configFor: (topic: string) => LogConfig;
@@ -97,6 +102,7 @@ interface Checkpoints {
   readonly highWatermarks: Offsets;
   readonly logStartOffsets: Offsets;
   readonly cleanedUpTo: Offsets;
+  readonly replayPoints: Map<string, ReplayPoint>;
 }
 
 export class LogDirectory {
@@ -132,6 +138,8 @@ export class LogDirectory {
   readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) =>
     log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
   );
+  /** The content of the file with the replay points. */
+  #storedReplayPoints = formatReplayPoints([]);
   /** -1 before the broker has registered, and after the directory has closed. */
   #brokerEpoch = -1;
   readonly #runningMarker = new CoalescedTask(() =>
@@ -158,6 +166,8 @@ export class LogDirectory {
     this.context = {
       ...shared,
       ...createDirectoryPacing(shared.world, options.path, options.unsyncedBytesMax),
+      // The files of a diskless node are only a cache.
+      replayBudget: new ReplayBudget(shared.world.clock, shared.world.journal ? undefined : options.replayBytesMax),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
@@ -256,6 +266,7 @@ export class LogDirectory {
         highWatermarks: await this.#readOffsets(highWatermarkCheckpointFileName),
         logStartOffsets: await this.#readOffsets(logStartOffsetCheckpointFileName),
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
+        replayPoints: await this.#readReplayPoints(),
       };
       const { clock } = this.context.world;
       const disk = new Disk(this.context.world, this.path, startupDiskLatencyLimits);
@@ -314,6 +325,7 @@ export class LogDirectory {
         isTiered: isTiered(parsed.topic),
         highWatermark: checkpoints.highWatermarks.get(partition) ?? 0,
         cleanedUpTo: checkpoints.cleanedUpTo.get(partition),
+        replayPoint: checkpoints.replayPoints.get(name),
         isClean: this.#isClean,
         hasRecoveryPoint: checkpoints.recoveryPoints.has(partition),
       },
@@ -362,6 +374,50 @@ export class LogDirectory {
     return offsets;
   }
 
+  async #readReplayPoints(): Promise<Map<string, ReplayPoint>> {
+    const { world, replayBudget } = this.context;
+    const path = `${this.path}/${replayPointsFileName}`;
+    if (replayBudget.isEnabled && (await world.files.status(path)) !== undefined)
+      this.#storedReplayPoints = (await world.files.readWhole(path)).toString("utf8");
+    return parseReplayPoints(this.#storedReplayPoints);
+  }
+
+  /** Called when all logs are loaded. After a clean shutdown, each of them then has a replay point at its end. */
+  async startReplayBudget(): Promise<void> {
+    const { replayBudget } = this.context;
+    if (!replayBudget.isEnabled || this.#failure !== undefined) return;
+    if (this.#isClean) {
+      // Those of Apache Kafka and of earlier releases have none yet. They need no sync.
+      const logs = [...this.partitions.values()].filter(({ replayBytes }) => replayBytes > 0);
+      await forEachConcurrently(atOnceMax, logs, (log) => log.takeReplayPoint());
+      if (logs.length > 0) await this.#checkpointReplayPoints();
+    }
+    replayBudget.start({
+      logs: () => (this.#failure === undefined ? this.partitions.values() : []),
+      checkpoint: () => this.#checkpointReplayPoints(),
+    });
+  }
+
+  /** A point above the checkpointed recovery point is not used. */
+  async #checkpointReplayPoints(): Promise<void> {
+    await this.checkpointRecoveryPoints();
+    await this.#writeReplayPoints();
+  }
+
+  async #writeReplayPoints(): Promise<void> {
+    const points = [...this.partitions].flatMap(([name, { replayPoint }]) =>
+      replayPoint === undefined ? [] : [[name, replayPoint] as const],
+    );
+    const content = formatReplayPoints(points);
+    if (content === this.#storedReplayPoints || this.#failure !== undefined) return;
+    try {
+      await this.#replaceCheckpoint(replayPointsFileName, content);
+      this.#storedReplayPoints = content;
+    } catch (error) {
+      unlessFull(error);
+    }
+  }
+
   /** Rejects with `FileSystemError` on a full disk; the caller must then not truncate or replace anything. */
   writeRecoveryPoints(): Promise<void> {
     return this.#recoveryPoints.run();
@@ -407,9 +463,12 @@ export class LogDirectory {
       const offset = offsetOf(log);
       if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset });
     }
+    await this.#replaceCheckpoint(name, formatPartitionOffsets(entries));
+  }
+
+  async #replaceCheckpoint(name: string, content: string): Promise<void> {
     try {
       const { disk, world } = this.context;
-      const content = formatPartitionOffsets(entries);
       await disk.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
@@ -434,8 +493,9 @@ export class LogDirectory {
 
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
   async close(brokerEpoch: number): Promise<void> {
+    await this.context.replayBudget.stop();
     await forEachConcurrently(atOnceMax, [...this.partitions.values(), ...this.futures.values()], (log) => log.close());
-    await this.checkpointRecoveryPoints();
+    await this.#checkpointReplayPoints();
     await this.checkpointHighWatermarks();
     await this.checkpointLogStartOffsets();
     this.#brokerEpoch = -1;
@@ -460,6 +520,7 @@ export class LogDirectory {
   async abandon(): Promise<void> {
     const logs = [...this.partitions.values(), ...this.futures.values(), ...this.foundFutures];
     try {
+      await this.context.replayBudget.stop();
       await forEachConcurrently(atOnceMax, logs, (log) => log.abandon());
     } finally {
       await this.#lock?.release();

@@ -35,6 +35,7 @@ import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
+import { defaultReplayBytesMax } from "../recovery/replay-budget.ts";
 import { PartitionRemover, renameLogAsDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
 import { BatchThreads } from "../threads/batch-threads.ts";
@@ -86,6 +87,8 @@ export interface LogStoreLimits {
   readonly diskReserveBytes?: number | undefined;
   /** `samsa.log.unsynced.max.bytes`. If undefined, the kernel decides when active segments are written. */
   readonly unsyncedBytesMax?: number | undefined;
+  /** `samsa.log.replay.max.bytes`. If undefined, there are no replay points. */
+  readonly replayBytesMax: number | undefined;
 }
 
 const diskCheckIntervalMs = 1000;
@@ -101,6 +104,7 @@ const defaultLogStoreLimits: LogStoreLimits = {
   logStartOffsetCheckpointIntervalMs: 60_000,
   flushCheckIntervalMs: Number.POSITIVE_INFINITY,
   retentionCheckIntervalMs: 300_000,
+  replayBytesMax: defaultReplayBytesMax,
   cleaner: defaultCleanerConfig,
   scrub: defaultScrubConfig,
   producerIdExpirationMs: 86_400_000,
@@ -247,11 +251,13 @@ export class LogStore {
     };
     world.threads.shares.addLogDirectories(options.directories);
     const directories: LogDirectory[] = [];
-    const { unsyncedBytesMax } = limits;
+    const { unsyncedBytesMax, replayBytesMax } = limits;
     const failed = options.directoryFailed ?? (() => {});
     try {
       for (const path of options.directories)
-        directories.push(await LogDirectory.open(shared, { ...options, path, failed, unsyncedBytesMax }));
+        directories.push(
+          await LogDirectory.open(shared, { ...options, path, failed, unsyncedBytesMax, replayBytesMax }),
+        );
       const failure = directories.every(({ state }) => state === "offline") ? directories[0]?.failure : undefined;
       if (failure !== undefined) throw failure;
       rejectDuplicates(directories);
@@ -264,6 +270,7 @@ export class LogStore {
       if (isGivenUp()) throw new LoadAbortedError();
       await resolveDuplicateLogs(world, directories);
       await recoverFutureLogs(world, directories);
+      for (const directory of directories) await directory.startReplayBudget();
     } catch (error) {
       for (const directory of directories)
         await directory.abandon().catch((problem: unknown) => {

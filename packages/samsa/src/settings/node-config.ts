@@ -25,6 +25,7 @@ import { openFilesMaxForNode } from "../process/open-files.ts";
 import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import {
   diskReserveBytesOf,
+  replayBytesMaxOf,
   replicationFactorMaxOf,
   scrubConfigOf,
   sendfileBytesMinOf,
@@ -66,6 +67,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
     comparesDefaults: true,
     diskReserveBytes: diskReserveBytesOf(properties),
     unsyncedBytesMax: unsyncedBytesMaxOf(properties),
+    replayBytesMax: replayBytesMaxOf(properties),
     requestTimeoutMs: config.number("request.timeout.ms"),
     properties,
     ...quorumSettings(config),

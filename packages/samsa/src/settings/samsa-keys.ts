@@ -5,7 +5,7 @@
 
 import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
-import { defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
+import { defaultReplayBytesMax, defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import {
   commonServerSettingKeys,
@@ -21,6 +21,7 @@ const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
 const unsyncedBytesMaxKey = "samsa.log.unsynced.max.bytes";
+const replayBytesMaxKey = "samsa.log.replay.max.bytes";
 const diskReserveKey = "samsa.disk.reserve.bytes";
 export const disklessEnableKey = "samsa.diskless.enable";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
@@ -46,6 +47,13 @@ const numberKeys = [
     lowest: -1,
     description:
       "Logs are flushed in the background when a log directory has more unsynced bytes, or one partition a sixteenth of them; -1 disables that. It keeps latency steady and is no guarantee of durability.",
+  },
+  {
+    key: replayBytesMaxKey,
+    defaultValue: defaultReplayBytesMax,
+    lowest: -1,
+    description:
+      "How many bytes of a log directory the start after a kill or a power failure reads at most. A lower value needs more syncs while the node runs. With -1 the start reads the newest segment of each partition, as in Apache Kafka.",
   },
   {
     key: diskReserveKey,
@@ -124,6 +132,12 @@ export function diskReserveBytesOf(settings: ReadonlyMap<string, string>): numbe
 /** Returns undefined if there is no limit. Throws `StartError` if the value is not an integer in range. */
 export function unsyncedBytesMaxOf(settings: ReadonlyMap<string, string>): number | undefined {
   const bytes = readIntegerSetting(settings, unsyncedBytesMaxKey, keys.get(unsyncedBytesMaxKey));
+  return bytes < 0 ? undefined : bytes;
+}
+
+/** Like `unsyncedBytesMaxOf`. */
+export function replayBytesMaxOf(settings: ReadonlyMap<string, string>): number | undefined {
+  const bytes = readIntegerSetting(settings, replayBytesMaxKey, keys.get(replayBytesMaxKey));
   return bytes < 0 ? undefined : bytes;
 }
 

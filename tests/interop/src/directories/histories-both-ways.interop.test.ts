@@ -3,6 +3,8 @@
  * with an idempotent producer that continues its sequence numbers, and with transactions that begin on one broker and
  * end on the other. Turns end with clean stops and kills. After each start and at the end of each turn kcat reads
  * everything with both isolation levels, and DumpLogSegments verifies the files after each clean stop.
+ *
+ * With SAMSA_EARLIER_RELEASE, the command of an installed release, that release takes the turns of Apache Kafka.
  */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -19,7 +21,14 @@ import {
   tryProduce,
   unverifiedTransactions,
 } from "../requests/raw-log-requests.ts";
-import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "../targets.ts";
+import {
+  type BrokerKind,
+  type NodeSetup,
+  type RunningBroker,
+  removeSetup,
+  setUpNode,
+  startBroker,
+} from "../targets.ts";
 import { dumpLogDirectory } from "../tools/dump-log.ts";
 import { cleanedOffsets } from "./cleaned-logs.ts";
 
@@ -36,6 +45,9 @@ const topics: Record<string, Record<string, string>> = {
   transactional: {},
 };
 const cleanerBusy = { "log.cleaner.backoff.ms": "300" };
+/** Samsa takes replay points all the time, so the other broker finds their snapshots and outdates them. */
+const manyReplayPoints = { "samsa.log.replay.max.bytes": "8000" };
+const earlierRelease = process.env.SAMSA_EARLIER_RELEASE;
 const waitMs = 60_000;
 const keys = 700;
 const sequencedProducerId = 4000;
@@ -272,11 +284,23 @@ const turns: readonly [BrokerKind, "stop" | "kill"][] = [
   ["apache-kafka", "stop"],
   ["samsa", "kill"],
   ["apache-kafka", "kill"],
+  ["samsa", "kill"],
+  ["samsa", "stop"],
+  ["apache-kafka", "kill"],
   ["samsa", "stop"],
 ];
 
+function start(kind: BrokerKind, setup: NodeSetup): Promise<RunningBroker> {
+  if (kind === "samsa") return startBroker(kind, setup, { ...cleanerBusy, ...manyReplayPoints });
+  return startBroker(
+    earlierRelease === undefined ? kind : "samsa",
+    { ...setup, samsaProgram: earlierRelease },
+    cleanerBusy,
+  );
+}
+
 async function takeTurn(setup: NodeSetup, model: Model, kind: BrokerKind, how: "stop" | "kill"): Promise<void> {
-  const broker = await startBroker(kind, setup, cleanerBusy);
+  const broker = await start(kind, setup);
   try {
     if (model.turn === 0) {
       await createTopics(
@@ -309,7 +333,7 @@ describe("Samsa and Apache Kafka alternate on a directory whose topics have been
       const setup = await setUpNode({ formatBy, properties: unverifiedTransactions });
       const model = new Model();
       try {
-        const order = formatBy === "samsa" ? turns : turns.slice(1).concat(turns.slice(1, 2));
+        const order = formatBy === "samsa" ? turns : turns.slice(1, 5).concat(turns.slice(1, 2));
         for (const [index, [kind, how]] of order.entries()) {
           await context.test(
             `run ${index + 1}: ${kind} reads the records and offsets that earlier runs have left (ended by: ${how})`,

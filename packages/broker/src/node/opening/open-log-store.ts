@@ -109,6 +109,7 @@ export class LogStoreLoader {
         ...config.logs,
         diskReserveBytes: config.diskReserveBytes,
         unsyncedBytesMax: config.unsyncedBytesMax,
+        replayBytesMax: config.replayBytesMax,
         cleaner: logConfigs.cleaner(emptyMetadataImage),
       },
       directoryFailed: ({ path }, error) => {
