@@ -15,8 +15,9 @@ const introduction = join(browser, "introduction");
 /**
  * Returns the files that went into the engine.
  * @param {string} outDir
+ * @param {number} brotliQuality
  */
-export async function buildIntroduction(outDir) {
+export async function buildIntroduction(outDir, brotliQuality = 10) {
   const target = join(outDir, "introduction");
   mkdirSync(target, { recursive: true });
   await build({
@@ -30,7 +31,7 @@ export async function buildIntroduction(outDir) {
   });
   const engine = await bundleForBrowser(join(introduction, "engine-worker.ts"), { minify: true });
   // Two megabytes of the package otherwise. The server decompresses it.
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 10 };
+  const params = { [constants.BROTLI_PARAM_QUALITY]: brotliQuality };
   writeFileSync(join(target, "engine.js.br"), brotliCompressSync(engine.script, { params }));
   writeFileSync(join(target, "icon.svg"), readFileSync(join(browser, "look/icon.svg")));
   writeFileSync(join(outDir, "introduction.html"), page());
