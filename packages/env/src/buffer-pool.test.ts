@@ -91,7 +91,7 @@ test("the buffer pool can overwrite released buffers, so that a use after releas
     const late = shared.bytes;
     late.fill(1);
     shared.release();
-    assert.ok(late.every((byte) => byte === 0xdb));
+    assert.ok(late.equals(Buffer.alloc(late.length, 0xdb)));
   }
 });
 

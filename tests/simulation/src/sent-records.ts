@@ -51,7 +51,7 @@ export function toRecordToWrite({ timestamp, key, value, headers }: SentRecord):
 /** Identifies a record by its contents. */
 export function identifyReadRecord({ timestamp, key, value, headers }: Record): SentRecord {
   const text = value?.toString() ?? "";
-  const [id = ""] = text.split(" ");
+  const [id = ""] = text.split(" ", 1);
   const [order = "", number = ""] = id.split("#");
   return {
     id,
