@@ -12,9 +12,10 @@
  */
 import assert from "node:assert";
 import type { Clock } from "@samsa/env";
+import { largeAppendBytes } from "../pacing/disk.ts";
 
-/** A turn has up to four rounds of deferred work. The page cache takes four times this much in about a millisecond. */
-const largeBytesMax = 256 * 1024;
+/** A turn has up to four rounds of deferred work. The page cache takes four times this much in one or two milliseconds. */
+const largeBytesMax = 512 * 1024;
 
 export interface CoalescedAppendWriter<Append> {
   writeTurn(appends: Append[]): void;
@@ -51,11 +52,13 @@ export class AppendCoalescer<Append> {
     return (turn.writers.push(writer) - 1) * 2 + this.#next;
   }
 
-  /** Returns whether there is time for a large write. If not, the writer enters again, and other clients come first. */
-  takeTimeFor(bytes: number): boolean {
-    if (this.#largeBytes >= largeBytesMax) return false;
-    this.#largeBytes += bytes;
-    return true;
+  /** A small write always has time. A writer without time enters again, so that other clients come first. */
+  hasTimeFor(bytes: number): boolean {
+    return bytes < largeAppendBytes || this.#largeBytes < largeBytesMax;
+  }
+
+  wrote(bytes: number): void {
+    if (bytes >= largeAppendBytes) this.#largeBytes += bytes;
   }
 
   add(slot: number, append: Append): void {

@@ -13,7 +13,6 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
-import { largeAppendBytes } from "../pacing/disk.ts";
 import { type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { ProducerStateUpdate } from "../producers/producer-entry.ts";
@@ -181,6 +180,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     let left = appends;
     let thread = leave;
     while (left !== undefined && left.length > 0 && this.#mayWrite() && this.#state.failure === undefined) {
+      if (thread === undefined && !this.#turns.hasTimeFor(this.#queuedBytes)) break;
       const { config } = this.#state;
       let count: number;
       try {
@@ -199,7 +199,6 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         this.#waitForThread(left, bytes);
         return;
       }
-      if (thread === undefined && bytes >= largeAppendBytes && !this.#turns.takeTimeFor(bytes)) break;
       this.#waitLonger(isAll ? undefined : left.slice(count));
       if (count === 0) this.#roll(left[0]?.batch, thread);
       else this.#write(group, config, bytes, thread);
@@ -295,6 +294,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         this.#writeFailed(group, asFileSystemError(error));
         return;
       }
+      this.#turns.wrote(bytes);
       this.#commit(group, segment, config, false);
     }
   }
