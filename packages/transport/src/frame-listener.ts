@@ -59,6 +59,11 @@ export interface FrameHandler {
   frame(frame: SharedBuffer): void;
   /** Everything sent has been accepted by the kernel. */
   drained(): void;
+  /**
+   * The socket has closed: no more frames arrive, and none can be sent. The connection counts toward the limits until
+   * the handler calls `end`, so it can still handle the frames that it has. Without this method it is closed at once.
+   */
+  disconnected?(): void;
   closed(): void;
   /**
    * A large frame, which gets its memory in steps, is about to need `heldBytes`; `head` contains its first bytes.
@@ -237,7 +242,7 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
   readonly #reader: FrameReader;
   readonly #writer: FrameWriter;
   readonly #handler: FrameHandler;
-  #over = false;
+  #state: "open" | "disconnected" | "closed" = "open";
   /**
    * `Clock.monotonicMs` of the last bytes received or response sent. Initialized with a number, so that V8 updates it
    * in place instead of allocating one each time.
@@ -309,15 +314,21 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
   }
 
   drained(): void {
-    if (!this.#over) this.#handler.drained();
+    if (this.#state === "open") this.#handler.drained();
   }
 
   closed(error: Error | undefined): void {
-    this.#finish(error);
+    if (this.#state !== "open") return;
+    this.#state = "disconnected";
+    this.#reader.stop();
+    this.#writer.end(error);
+    if (this.#state !== "disconnected") return;
+    if (this.#handler.disconnected === undefined) this.#finish();
+    else this.#handler.disconnected();
   }
 
   frame(frame: SharedBuffer): void {
-    if (this.#over) frame.release();
+    if (this.#state !== "open") frame.release();
     else this.#handler.frame(frame);
   }
 
@@ -344,7 +355,7 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
   }
 
   resume(): void {
-    if (!this.#over) this.#connection.resume();
+    if (this.#state === "open") this.#connection.resume();
   }
 
   limitFrames(limits: FrameLimits | undefined): void {
@@ -352,22 +363,23 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
   }
 
   end(): void {
-    if (this.#over) return;
+    if (this.#state === "disconnected") this.#finish();
+    if (this.#state === "closed") return;
     this.#reader.ignore();
     this.#writer.flush();
     this.#connection.end();
   }
 
   refuse(reason: string): void {
-    if (this.#over) return;
+    if (this.#state === "closed") return;
     const { remoteAddress, remotePort } = this.#connection;
     this.#shared.logger.warn(`Closed connection from ${remoteAddress}:${remotePort} because of ${reason}`);
     this.destroy();
   }
 
   destroy(): void {
-    if (this.#over) return;
-    this.#finish(undefined);
+    if (this.#state === "closed") return;
+    this.#finish();
     this.#connection.destroy();
   }
 
@@ -379,11 +391,10 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
     this.destroy();
   }
 
-  #finish(error: Error | undefined): void {
-    if (this.#over) return;
-    this.#over = true;
+  #finish(): void {
+    this.#state = "closed";
     this.#reader.stop();
-    this.#writer.end(error);
+    this.#writer.end(undefined);
     this.#shared.connections.delete(this);
     this.#shared.idle.remove(this);
     this.#shared.admission.leave(this.#connection.remoteAddress);

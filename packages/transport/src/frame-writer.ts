@@ -24,7 +24,7 @@ export class FrameWriter {
 
   /** Bytes passed to `send` that the kernel has not accepted yet. */
   get unsentBytes(): number {
-    return this.#pendingBytes + this.#connection.queuedBytes;
+    return this.#ended ? 0 : this.#pendingBytes + this.#connection.queuedBytes;
   }
 
   send(parts: readonly BufferOrFileRange[], sent?: Sent): void {

@@ -219,6 +219,8 @@ export interface TopicsConfig {
    * this.
    */
   readonly defaultReplicationFactorMax: number;
+  /** What a broker requests for automatically created topics. With -1 the controller's default applies. */
+  readonly autoCreated: { readonly partitions: number; readonly replicationFactor: number };
   /** `max.request.partition.size.limit`: for DescribeTopicPartitions. */
   readonly describePartitionsMax: number;
 }

@@ -71,7 +71,10 @@ function connect(changes: Partial<ListenerContext> = {}) {
     pause: () => void events.push("pause"),
     resume: () => void events.push("resume"),
     limitFrames() {},
-    end() {},
+    end(): void {
+      events.push("end");
+      requests.closed();
+    },
     refuse(reason: string): void {
       events.push(`closed because of ${reason}`);
       requests.closed();
@@ -190,6 +193,33 @@ test("if requests behind waiting fetches use too much memory, the connection wit
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 3]);
   for (const { requests } of [consumers[0], consumers[2]].filter((each) => each !== undefined)) requests.closed();
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 1]);
+});
+
+test("a disconnected client's requests are handled one at a time without responses, and then its connection ends", () => {
+  const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 10_000 });
+  const { requests, receive, slots, events } = connect({ budget });
+  requests.whenOver(() => events.push("over"));
+  receive(apiKey.FETCH, { count: 3 });
+  requests.disconnected();
+  let releaseCount = 0;
+  for (let left = 3; left > 0; left--) {
+    assert.deepStrictEqual([slots.length, slots[0]?.abandoned, events.includes("over")], [1, true, false]);
+    slots.shift()?.finish([], () => releaseCount++);
+  }
+  const withoutFlushes = events.filter((event) => event !== "flush");
+  assert.deepStrictEqual([withoutFlushes, releaseCount, budget.bytesHeld], [["end", "over"], 3, 0]);
+});
+
+test("a node that is starting or stopping drops the requests of a disconnected client", () => {
+  const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 10_000 });
+  const [starting, stopping] = [connect({ budget, open: false }), connect({ budget })];
+  for (const { receive, requests } of [starting, stopping]) {
+    receive(apiKey.FETCH, { count: 3 });
+    requests.disconnected();
+  }
+  stopping.requests.stop();
+  assert.deepStrictEqual([starting.events, stopping.events], [["end"], ["end"]]);
+  assert.deepStrictEqual([respondToAll(starting), respondToAll(stopping), budget.bytesHeld], [0, 1, 0]);
 });
 
 test("a request's duration is published on the diagnostics channel only if a subscriber existed when the request began", () => {

@@ -6,6 +6,9 @@
  * effect in their order. Only Produce requests overlap, since the log keeps the order of their appends. Whether the
  * connection is read at all is decided in `waiting-requests.ts`.
  *
+ * Requests that have arrived are handled although their client has disconnected, in order and within its quotas. Clients
+ * do not wait for their last commit, their LeaveGroup, or records with `acks=0`.
+ *
  * Invariants: each frame's count is released exactly once, at the latest when its request is finished; responses leave
  * in request order; after the connection has closed nothing is started or sent.
  */
@@ -51,8 +54,8 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   /** Of the last request. */
   #clientId: string | null = null;
   #isBeginning = false;
-  #over = false;
-  #stopping = false;
+  /** `stopping`: the node starts no more requests. `disconnected`: the client has closed, and requests remain. */
+  #state: "open" | "stopping" | "disconnected" | "closed" = "open";
 
   /** `forget` is called once, when the connection has closed. */
   constructor(context: ListenerContext, frames: FrameConnection, forget: () => void) {
@@ -140,7 +143,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
       return;
     }
     if (this.login?.isUnauthenticated) this.#context.logins?.partialFrames.forget(this);
-    if (this.#stopping) {
+    if (this.#state !== "open") {
       frame.release();
       return;
     }
@@ -171,8 +174,19 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     this.beginRequests();
   }
 
+  disconnected(): void {
+    // The clients of a starting node time out and retry, so their requests would accumulate.
+    if (this.#waiting.isEmpty || !this.#context.open) {
+      this.#frames.end();
+      return;
+    }
+    this.#state = "disconnected";
+    for (const slot of [...this.#slots]) slot.abandon();
+    this.sendFinished();
+  }
+
   closed(): void {
-    this.#over = true;
+    this.#state = "closed";
     this.throttle.close();
     this.login?.close();
     this.#context.logins?.partialFrames.forget(this);
@@ -188,25 +202,27 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
 
   /** Starts no more requests; closes the connection when those in progress have their responses. */
   stop(): void {
-    this.#stopping = true;
+    const awaitsResponses = this.#state !== "disconnected" && this.#slots.length > 0;
+    if (this.#state === "open") this.#state = "stopping";
     this.#waiting.drop();
-    if (this.#slots.length === 0) this.#frames.end();
+    if (!awaitsResponses) this.#frames.end();
   }
 
   /** Sends finished responses in order, then starts the next requests. Called by a slot when it is finished. */
   sendFinished(): void {
     let mayWait = true;
-    while (!this.#over) {
+    while (this.#state !== "closed") {
       const oldest = this.#slots[0];
       if (oldest === undefined || !oldest.finished) break;
       removeFirstElement(this.#slots);
       oldest.send(this.#frames);
       mayWait &&= oldest.header.apiKey === apiKey.PRODUCE;
     }
+    if (this.#state === "closed") return;
     // Only Produce responses are sent together. A consumer gets new records before their producer gets its response,
     // and whoever is sent to first may get the idle core.
-    if (!mayWait && !this.#over) this.#frames.flush();
-    if (this.#stopping && this.#slots.length === 0) this.#frames.end();
+    if (!mayWait) this.#frames.flush();
+    if (this.#state !== "open" && !this.busy) this.#frames.end();
     else this.beginRequests();
   }
 
@@ -242,7 +258,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   beginRequests(): void {
     if (this.#isBeginning) return;
     this.#isBeginning = true;
-    while (!this.#over && this.#context.open && this.#mayBegin()) this.#begin(this.#waiting.take());
+    while (this.#state !== "closed" && this.#context.open && this.#mayBegin()) this.#begin(this.#waiting.take());
     this.#isBeginning = false;
     this.#waiting.update();
   }
@@ -292,6 +308,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     const slot = new InFlightRequest(this, handler, header, frame);
     slot.begins(this.#waiting.takenArrivedMs);
     this.#slots.push(slot);
+    if (this.#state === "disconnected") slot.abandon();
     this.#clientId = header.clientId;
     slot.faults = this.#context.faults?.match(handler.name, header.clientId);
     if (slot.faults?.disconnect === "before") slot.finish(undefined, undefined);

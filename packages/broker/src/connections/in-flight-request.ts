@@ -79,22 +79,21 @@ export class InFlightRequest implements PipelinedRequest {
   finish(response: readonly BufferOrFileRange[] | undefined, sent: ResponseSentCallback | undefined): void {
     this.releaseRequest();
     this.onAbandoned = undefined;
-    if (this.abandoned) {
-      sent?.();
-      return;
-    }
     this.finished = true;
     this.#timer?.responded(this.connection.nowMs());
     this.#response = response;
     this.#sent = sent;
+    if (this.abandoned) this.#discardResponse();
     this.connection.sendFinished();
   }
 
   send(frames: FrameConnection): void {
+    if (this.abandoned) return;
     const { header } = this;
     const response = this.#response;
     const begunMs = this.#begunMs;
     const sent = this.#timer === undefined ? this.#sent : this.#timedSending(this.#timer);
+    this.#sent = undefined;
     this.#counters.responded(header.apiVersion);
     if (requestDiagnosticsChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
     const isLost = this.faults?.disconnect !== undefined;
@@ -116,7 +115,7 @@ export class InFlightRequest implements PipelinedRequest {
 
   close(reason: string): void {
     this.releaseRequest();
-    if (!this.abandoned) this.connection.refuse(reason);
+    this.connection.refuse(reason);
   }
 
   fail(error: unknown): void {
@@ -124,11 +123,19 @@ export class InFlightRequest implements PipelinedRequest {
     this.connection.fail(this.handler, this, error);
   }
 
-  /** The connection has closed. */
+  /** The response can no longer be sent. Idempotent. */
   abandon(): void {
+    if (this.abandoned) return;
     this.abandoned = true;
-    if (this.finished) this.#sent?.();
+    if (this.finished) this.#discardResponse();
     else this.onAbandoned?.();
+  }
+
+  #discardResponse(): void {
+    const sent = this.#sent;
+    this.#sent = undefined;
+    this.#response = undefined;
+    sent?.();
   }
 
   releaseFrame(): void {

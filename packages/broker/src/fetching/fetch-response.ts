@@ -70,7 +70,7 @@ function partitionData(
 function exception(result: FetchedPartition, version: number, leaders: CurrentLeaderHints) {
   return {
     ...(result.divergingEpoch === undefined ? {} : { divergingEpoch: result.divergingEpoch }),
-    ...(version < currentLeaderVersion ? {} : leaders.forError(result.errorCode, result.partition)),
+    ...(version < currentLeaderVersion ? {} : leaders.forError(result.errorCode, result.partition, result.target)),
   };
 }
 

@@ -100,7 +100,10 @@ export class ConnectionLogin {
   /** Returns the reason if a request of that API must close the connection now. */
   refusal(key: number): string | undefined {
     if (this.#attempt !== undefined) {
-      return key === apiKey.SASL_AUTHENTICATE ? undefined : `a request of API key ${key} during authentication`;
+      // The handlers of the other two respond with ILLEGAL_SASL_STATE before the connection is closed.
+      const isHandled =
+        key === apiKey.SASL_AUTHENTICATE || key === apiKey.SASL_HANDSHAKE || key === apiKey.API_VERSIONS;
+      return isHandled ? undefined : `a request of API key ${key} during authentication`;
     }
     if (key === apiKey.SASL_HANDSHAKE) return undefined;
     if (this.isUnauthenticated) {

@@ -201,6 +201,32 @@ test("an unauthenticated client may send ApiVersions once and log in; any other 
     assert.match(lines.join("\n"), /above the limit of 524288 \(sasl.server.max.receive.size\)/);
   }));
 
+test("ApiVersions or SaslHandshake during a login gets ILLEGAL_SASL_STATE, and then the connection is closed", () =>
+  withLogins(async ({ connect }) => {
+    for (const request of [requestVersions, (client: TestClient) => handshake(client, "PLAIN")]) {
+      const client = await connect();
+      await handshake(client, "PLAIN");
+      assert.strictEqual((await request(client)).errorCode, errorCode.ILLEGAL_SASL_STATE);
+      await assert.rejects(send(client, "\0shop\0secret"));
+    }
+  }));
+
+test("a disconnected client's request behind its login is handled only if the login succeeds", () =>
+  withLogins(async ({ connect, simulation, node }) => {
+    for (const password of ["secret", "wrong"]) {
+      const client = await connect();
+      await handshake(client, "PLAIN");
+      const topics = [{ name: password, numPartitions: 1, replicationFactor: 1 }];
+      const create = (validateOnly: boolean) =>
+        client.call(createTopicsRequest, createTopicsResponse, 7, { topics, timeoutMs: 1000, validateOnly });
+      const responses = Promise.allSettled([send(client, `\0shop\0${password}`), create(true), create(false)]);
+      client.frames.close();
+      await responses;
+    }
+    await sleep(simulation.world("client").clock, 1000);
+    assert.deepStrictEqual([...(node.inspect()?.image.topics.byName.keys() ?? [])], ["secret"]);
+  }));
+
 test("an unauthenticated client that is idle or sends slowly is disconnected after a timeout", () =>
   withLogins(async ({ connect, simulation }) => {
     const startedMs = simulation.nowMs;

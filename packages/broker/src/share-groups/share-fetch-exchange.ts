@@ -35,7 +35,8 @@ export class ShareFetchExchange {
     const { request } = this.#exchange;
     const isLast = request.shareSessionEpoch === specialShareSessionEpoch.last;
     const acknowledging = this.#acknowledge();
-    const fetched = isLast || request.isRenewAck ? [] : await this.#fetch();
+    // Records that are acquired for a disconnected client would lose a delivery attempt.
+    const fetched = isLast || request.isRenewAck || this.#exchange.abandoned ? [] : await this.#fetch();
     const acknowledged = await acknowledging;
     if (isLast) {
       const { shareGroups } = this.#services;
@@ -114,7 +115,7 @@ export class ShareFetchExchange {
         partitionIndex: share.partition,
         errorCode: share.error,
         acknowledgeErrorCode: before?.error ?? errorCode.NONE,
-        ...leaders.forError(share.error === errorCode.NONE ? (before?.error ?? 0) : share.error, share.led),
+        ...leaders.forError(share.error === errorCode.NONE ? (before?.error ?? 0) : share.error, share.led, share),
         records: [...share.parts],
         acquiredRecords: share.acquired.map(({ first, last, deliveryCount }) => ({
           firstOffset: first,
@@ -128,7 +129,7 @@ export class ShareFetchExchange {
       add(topicId, {
         partitionIndex,
         acknowledgeErrorCode: error,
-        ...leaders.forError(error, partition),
+        ...leaders.forError(error, partition, { topicId, partition: partitionIndex }),
         records: [],
       });
     return {

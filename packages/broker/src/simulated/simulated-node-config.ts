@@ -129,6 +129,7 @@ const servingConfig: Pick<NodeConfig, "logs" | "network" | "fetch" | "topics"> =
     defaultPartitions: 1,
     defaultReplicationFactor: 1,
     defaultReplicationFactorMax: 1,
+    autoCreated: { partitions: -1, replicationFactor: -1 },
     describePartitionsMax: 2000,
   },
 };

@@ -1,6 +1,6 @@
 /**
- * Creates topics that clients refer to, with the broker's defaults, if `auto.create.topics.enable` allows it.
- * Coordinators create the internal topics themselves.
+ * Creates topics that clients refer to, if `auto.create.topics.enable` allows it. The broker's defaults apply if it
+ * sets them, and otherwise the controller's. Coordinators create the internal topics themselves.
  *
  * Invariants: each name has one creation in progress at a time; at most `topicAutoCreationsMax` names at once.
  * Whatever exceeds that is left for the client's next attempt.
@@ -51,15 +51,13 @@ export class AutoTopicCreator {
   }
 
   async #request(names: readonly string[], context: RequestContext): Promise<void> {
-    const { defaultPartitions, defaultReplicationFactor, defaultReplicationFactorMax } = this.#config.topics;
-    // With -1 the controller chooses by the number of brokers.
-    const replicationFactor = defaultReplicationFactorMax > 1 ? -1 : defaultReplicationFactor;
+    const { partitions: numPartitions, replicationFactor } = this.#config.topics.autoCreated;
     try {
       const { topics } = await this.#controller.createTopics(
         {
           topics: names.map((name) => ({
             name,
-            numPartitions: defaultPartitions,
+            numPartitions,
             replicationFactor,
             assignments: [],
             configs: [],

@@ -13,6 +13,18 @@ export interface NodeEndpoint {
   readonly rack: string | null;
 }
 
+interface CurrentLeader {
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+}
+
+/** Older versions of Produce have the topic's name instead of its id. */
+interface RequestedPartition {
+  readonly topicId: string;
+  readonly topic?: string;
+  readonly partition: number;
+}
+
 export class CurrentLeaderHints {
   readonly endpoints: NodeEndpoint[] = [];
   readonly #services: NodeServices;
@@ -23,16 +35,24 @@ export class CurrentLeaderHints {
     this.#listenerName = listenerName;
   }
 
-  /** Returns the fields to add to a partition's response. */
+  /** Returns the fields to add to a partition's response. `hosted` is undefined if this broker has no replica. */
   forError(
     error: number,
-    partition: HostedPartition | undefined,
-  ): { currentLeader?: { leaderId: number; leaderEpoch: number } } {
+    hosted: HostedPartition | undefined,
+    requested: RequestedPartition,
+  ): { currentLeader?: CurrentLeader } {
     const moved = error === errorCode.NOT_LEADER_OR_FOLLOWER || error === errorCode.FENCED_LEADER_EPOCH;
-    if (!moved || partition === undefined) return {};
-    const { leaderId, leaderEpoch } = partition;
+    const leader = moved ? (hosted ?? this.#leaderInMetadata(requested)) : undefined;
+    if (leader === undefined) return {};
+    const { leaderId, leaderEpoch } = leader;
     this.#addEndpoint(leaderId);
     return { currentLeader: { leaderId, leaderEpoch } };
+  }
+
+  #leaderInMetadata({ topicId, topic = "", partition }: RequestedPartition): CurrentLeader | undefined {
+    const { topics } = this.#services.partitions.visible;
+    const found = (topics.byId.get(topicId) ?? topics.topic(topic))?.partitions.get(partition);
+    return found && { leaderId: found.leader, leaderEpoch: found.leaderEpoch };
   }
 
   #addEndpoint(nodeId: number): void {

@@ -40,7 +40,7 @@ export function handleClassicJoinInConsumerGroup(
 ): JoinGroupResult {
   const isNew = request.memberId === unknownMemberId;
   const error = consumerGroupJoinError(state, group, request);
-  if (error !== errorCode.NONE) return joinGroupErrorResult(error, request.memberId);
+  if (error !== errorCode.NONE) return refuse(error);
   const memberId = isNew ? randomUuid(state.services.random.bytes(16)) : request.memberId;
   if (isNew && request.groupInstanceId === null && context.apiVersion >= knownMemberIdVersion) {
     return joinGroupErrorResult(errorCode.MEMBER_ID_REQUIRED, memberId);
@@ -48,11 +48,15 @@ export function handleClassicJoinInConsumerGroup(
   const change = new PendingGroupChange();
   const before = findOrCreateJoiningMember(state, group, request, memberId, change);
   const member = typeof before === "number" ? before : applyJoinRequestToMember(before, request, context);
-  if (typeof before === "number" || typeof member === "number")
-    return joinGroupErrorResult(Number(member), request.memberId);
+  if (typeof before === "number" || typeof member === "number") return refuse(Number(member));
   const owned = readOwnedPartitions(state, request);
   const update = { state, group, before, member, owned, mayDescribe: () => true };
   return isLastToChange(state, group, member) ? downgrade(update) : join(update, change);
+}
+
+/** Unlike a classic group, a consumer group returns no member id with an error. */
+function refuse(error: number): JoinGroupResult {
+  return joinGroupErrorResult(error, unknownMemberId);
 }
 
 /** Whether this member was the last one with the new protocol, and now rejoins with the classic one. */
@@ -74,7 +78,7 @@ function downgrade(update: MemberUpdate): JoinGroupResult {
 function join(update: MemberUpdate, change: PendingGroupChange): JoinGroupResult {
   const { state, group, member } = update;
   const updated = updateConsumerMember(update, change);
-  if (isApiError(updated)) return joinGroupErrorResult(updated.code, member.id);
+  if (isApiError(updated)) return refuse(updated.code);
   const name = { groupId: group.id, memberId: member.id };
   change.whenAppended(() => {
     cancelDeadline(state, "join", name);

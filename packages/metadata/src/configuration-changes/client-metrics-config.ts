@@ -24,9 +24,10 @@ export function clientMetricsConfigError(altered: ReadonlyMap<string, string>): 
     if (key === undefined) return invalidRequest(`Unknown client metrics configuration: ${name}`);
     if (name === "interval.ms") {
       const { value, error } = key.parse(text);
+      if (error !== undefined) return { code: errorCode.INVALID_CONFIG, message: error };
       const outside = typeof value !== "number" || value < intervalMsMin || value > intervalMsMax;
       const bounds = `interval must be between ${intervalMsMin} and ${intervalMsMax} (1 hour)`;
-      if (error !== undefined || outside) return invalidRequest(`Invalid value ${text} for interval.ms, ${bounds}`);
+      if (outside) return invalidRequest(`Invalid value ${text} for interval.ms, ${bounds}`);
     }
     if (name === "match") {
       const illegal = text.split(",").find((pattern) => pattern.trim() !== "" && !isMatchPattern(pattern));

@@ -127,6 +127,11 @@ test("a CreateTopics response lists each config's value as it was given, with it
   assert.deepEqual([retention?.value, retention?.configSource], ["7200000", configSource.staticBroker]);
 });
 
+test("a CreateTopics response includes an internal key that the request has set", () => {
+  const created = createdTopicConfigs(new Map([["internal.segment.bytes", "1000"]]), broker);
+  assert.equal(created.find(({ name }) => name === "internal.segment.bytes")?.value, "1000");
+});
+
 test("DescribeConfigs for a group omits internal keys and takes the default assignor from the broker", () => {
   const described = new Map(describeGroupConfigs(new Map(), broker).map((config) => [config.name, config]));
   assert.equal(described.has("streams.num.warmup.replicas"), false);

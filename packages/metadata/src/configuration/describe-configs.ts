@@ -235,12 +235,10 @@ export function createdTopicConfigs(
   broker: BrokerConfig,
 ): CreatedTopicConfig[] {
   const definition = configKeysOfScope("topic");
-  return visibleNames(definition)
-    .sort()
-    .map((name) => {
-      const { value, source } = originOf(name, overrides, broker);
-      return { name, value, readOnly: false, configSource: source, isSensitive: false };
-    });
+  return [...new Set([...visibleNames(definition), ...overrides.keys()])].sort().map((name) => {
+    const { value, source } = originOf(name, overrides, broker);
+    return { name, value, readOnly: false, configSource: source, isSensitive: false };
+  });
 }
 
 function originOf(

@@ -34,6 +34,21 @@ test("an explicitly set replication factor is not raised when brokers join the c
   assert.deepEqual([topics.defaultReplicationFactor, topics.defaultReplicationFactorMax], [2, 2]);
 });
 
+test("automatically created topics get the broker's defaults if it sets them, and otherwise the controller's", () => {
+  const maxKey = "samsa.default.replication.factor.max";
+  const ofFile = [...oneNodeSettings].filter(([key]) => key !== maxKey);
+  const requested = (settings: Record<string, string>) => {
+    const { config } = validateServerProperties(new Map([...ofFile, ...Object.entries(settings)]));
+    const { partitions, replicationFactor } = buildNodeConfig(config).topics.autoCreated;
+    return [partitions, replicationFactor];
+  };
+  assert.deepEqual(requested({}), [-1, -1]);
+  assert.deepEqual(requested({ "num.partitions": "5", "default.replication.factor": "2" }), [5, 2]);
+  assert.deepEqual(requested({ "num.partitions": "1", [maxKey]: "1" }), [1, 1]);
+  assert.deepEqual(requested({ "samsa.compatibility": "0.7" }), [1, 1]);
+  assert.deepEqual(requested({ "samsa.compatibility": "0.7", [maxKey]: "3" }), [1, -1]);
+});
+
 test('each of Kafka\'s values for "no limit" becomes Infinity in the node configuration', () => {
   const config = nodeConfigWith({ "connections.max.idle.ms": "-1", "metadata.max.retention.bytes": "-1" });
   assert.equal(config.network.connectionsIdleMsMax, Number.POSITIVE_INFINITY);

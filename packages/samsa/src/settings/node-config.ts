@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import type { AdvertisedListener, Endpoint, NodeConfig, NodeRole } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { saslOptionsFromLogin } from "@samsa/commands/logins";
+import { compatibilityKey, isReleaseUpTo, parseRelease } from "@samsa/env";
 import { folderOfFileUrl } from "@samsa/env/platform";
 import {
   type BrokerConfig,
@@ -26,6 +27,7 @@ import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import {
   diskReserveBytesOf,
   replayBytesMaxOf,
+  replicationFactorMaxKey,
   replicationFactorMaxOf,
   scrubConfigOf,
   sendfileBytesMinOf,
@@ -166,6 +168,7 @@ function logSettings(config: BrokerConfig): Pick<NodeConfig, "logs" | "topics"> 
       defaultReplicationFactorMax: config.isSet("default.replication.factor")
         ? config.number("default.replication.factor")
         : replicationFactorMaxOf(config.layers.fixed),
+      autoCreated: autoCreatedTopicsOf(config),
       describePartitionsMax: config.number("max.request.partition.size.limit"),
     },
   };
@@ -193,4 +196,16 @@ function servingSettings(config: BrokerConfig): Pick<NodeConfig, "network" | "fe
       initialRegistrationTimeoutMs: config.number("initial.broker.registration.timeout.ms"),
     },
   };
+}
+
+/** Until 0.7, a broker without these settings requested one partition and one replica. */
+function autoCreatedTopicsOf(config: BrokerConfig): NodeConfig["topics"]["autoCreated"] {
+  const { fixed } = config.layers;
+  const unset = isReleaseUpTo(parseRelease(fixed.get(compatibilityKey) ?? ""), "0.7") ? 1 : -1;
+  const partitions = config.isSet("num.partitions") ? config.number("num.partitions") : unset;
+  if (config.isSet("default.replication.factor"))
+    return { partitions, replicationFactor: config.number("default.replication.factor") };
+  if (!fixed.has(replicationFactorMaxKey)) return { partitions, replicationFactor: unset };
+  // Only the controller can choose by the number of brokers.
+  return { partitions, replicationFactor: replicationFactorMaxOf(fixed) > 1 ? -1 : 1 };
 }

@@ -10,7 +10,7 @@ export interface CompatibilitySettings {
 export const compatibilitySetting: SettingDefinition = {
   key: compatibilityKey,
   description:
-    "A release such as `0.7`. Findings of later releases do not fail `samsa health`. `0.4` also gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
+    "A release such as `0.7`. Findings of later releases do not fail `samsa health`. Up to `0.7`, automatically created topics do not get the controller's defaults. `0.4` also gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
 };
 
 /** Throws `StartError` for an unknown release. */

@@ -13,7 +13,8 @@ import type { ApiVersionsRequest } from "@samsa/protocol/messages/api-versions-r
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { hasMetricSubscriptions } from "../../telemetry/metric-subscriptions.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import { decodeRequest, type RequestHandler, RequestResponseExchange } from "../handler.ts";
+import { decodeRequest, type PipelinedRequest, type RequestHandler, RequestResponseExchange } from "../handler.ts";
+import { refuseLogin } from "../logins/refuse-login.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const lowestVersion = 0;
@@ -32,10 +33,10 @@ export const apiVersionsHandler: RequestHandler = {
   highestVersion,
   advertisedLowestVersion: lowestVersion,
   begin(slot, services) {
+    if (slot.connection.login?.isInProgress) return refuseDuringLogin(slot, services);
     const { apiVersion } = slot.header;
-    if (apiVersion < lowestVersion || apiVersion > highestVersion) {
-      const empty = { clientSoftwareName: "", clientSoftwareVersion: "", clusterId: null, nodeId: -1 };
-      const exchange = new RequestResponseExchange(slot, empty, apiVersionsResponse);
+    if (!isSupported(apiVersion)) {
+      const exchange = new RequestResponseExchange(slot, undefined, apiVersionsResponse);
       exchange.respondInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
       return;
     }
@@ -73,6 +74,17 @@ export const apiVersionsHandler: RequestHandler = {
     exchange.respond(describeListener(exchange, services));
   },
 };
+
+function isSupported(version: number): boolean {
+  return version >= lowestVersion && version <= highestVersion;
+}
+
+async function refuseDuringLogin(slot: PipelinedRequest, services: NodeServices): Promise<void> {
+  const { apiVersion } = slot.header;
+  const exchange = new RequestResponseExchange(slot, undefined, apiVersionsResponse);
+  await refuseLogin(slot.connection, services, "ApiVersions during authentication");
+  exchange.respondInVersion(isSupported(apiVersion) ? apiVersion : 0, { errorCode: errorCode.ILLEGAL_SASL_STATE });
+}
 
 /**
  * A client with an outdated address may have reached another broker, or another cluster: this error makes it return to

@@ -21,7 +21,8 @@ export const saslHandshakeHandler: RequestHandler = defineHandler({
   async handle(exchange, services) {
     const { connection, request, version } = exchange;
     const { login, listenerName } = connection;
-    if (!login?.mayBegin) {
+    if (!login?.mayBegin || login.isInProgress) {
+      if (login?.isInProgress) await refuseLogin(connection, services, "SaslHandshake during authentication");
       exchange.respond({ errorCode: errorCode.ILLEGAL_SASL_STATE });
       return;
     }

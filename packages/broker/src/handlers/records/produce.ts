@@ -240,13 +240,14 @@ class ProduceOperation {
       name: topic.name,
       topicId: topic.topicId,
       partitionResponses: partitions.map((outcome, at) =>
-        this.#partitionResponse(topic.partitionData[at], outcome, leaders),
+        this.#partitionResponse(topic, topic.partitionData[at], outcome, leaders),
       ),
     }));
     this.#exchange.respond({ responses, nodeEndpoints: leaders.endpoints });
   }
 
   #partitionResponse(
+    { name, topicId }: { readonly name: string; readonly topicId: string },
     data: ProduceRequestPartitionProduceData | undefined,
     outcome: PartitionOutcome | undefined,
     leaders: CurrentLeaderHints,
@@ -266,7 +267,9 @@ class ProduceOperation {
       errorMessage: result.errorMessage,
     };
     // Object spread is slow in the engine, so it is used only where it is needed, as in Fetch's response.
-    return moved ? { ...response, ...leaders.forError(result.error, outcome?.partition) } : response;
+    if (!moved) return response;
+    const requested = { topic: name, topicId, partition: response.index };
+    return { ...response, ...leaders.forError(result.error, outcome?.partition, requested) };
   }
 
   /** With `acks=0` there is no response; the producer learns of an error when the connection closes. */

@@ -63,7 +63,7 @@ export const shareAcknowledgeHandler = defineHandler({
         partitions: partitions.map(({ partitionIndex, error, partition }) => ({
           partitionIndex,
           errorCode: error,
-          ...leaders.forError(error, partition),
+          ...leaders.forError(error, partition, { topicId, partition: partitionIndex }),
         })),
       })),
       nodeEndpoints: leaders.endpoints,

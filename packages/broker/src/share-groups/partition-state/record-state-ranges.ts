@@ -18,6 +18,8 @@ export interface OffsetRange {
 export interface RecordStateRange extends OffsetRange {
   readonly state: ShareRecordState;
   readonly deliveries: number;
+  /** The number of records in the first delivery of these records; the largest one if the run has several. */
+  readonly originalLength: number;
   /** The member that has acquired the records; "" unless acquired. */
   readonly member: string;
   /** When the acquisition lock expires; 0 unless acquired. */
@@ -37,6 +39,7 @@ export const newAvailableRecordRange = (range: OffsetRange, deliveries = 0): Rec
   last: range.last,
   state: shareRecordState.available,
   deliveries,
+  originalLength: offsetRangeLength(range),
   member: "",
   lockEndsMs: 0,
   next: undefined,
@@ -108,7 +111,7 @@ export class RecordStateRanges {
     const joined: RecordStateRange[] = [];
     for (const run of [...this.#runs.slice(start, from), ...pieces, ...this.#runs.slice(to, to + 1)]) {
       const before = joined.at(-1);
-      if (before !== undefined && isAlike(before, run)) joined[joined.length - 1] = { ...before, last: run.last };
+      if (before !== undefined && isAlike(before, run)) joined[joined.length - 1] = merge(before, run);
       else joined.push(run);
     }
     this.#runs.splice(start, Math.min(this.#runs.length, to + 1) - start, ...joined);
@@ -124,6 +127,10 @@ export class RecordStateRanges {
     }
     return low;
   }
+}
+
+function merge(before: RecordStateRange, run: RecordStateRange): RecordStateRange {
+  return { ...before, last: run.last, originalLength: Math.max(before.originalLength, run.originalLength) };
 }
 
 function cut(run: RecordStateRange, { first, last }: OffsetRange): RecordStateRange {

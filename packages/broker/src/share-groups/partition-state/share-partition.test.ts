@@ -226,3 +226,17 @@ test("a share partition's start offset passes undeliverable records only once th
   assert.equal(next.start, 5);
   assert.equal(partition({}, 0, [{ first: 0, last: 4, state: 3, deliveries: 1 }]).start, 5);
 });
+
+test("near the delivery limit, the original batch is halved for each delivery, whatever remains of it", () => {
+  const queue = partition({ deliveriesMax: 6 });
+  const deliveries: string[] = [];
+  while (queue.start < 40) {
+    deliveries.push(...take(queue, { recordsMax: 40, batches: log(0, 39) }));
+    store(queue, queue.release("mia"));
+  }
+  assert.equal(deliveries.filter((each) => /^(\d+)-\1 ×6$/.test(each)).length, 40);
+  assert.equal(
+    deliveries.filter((each) => !each.endsWith("×6")).join(", "),
+    "0-39 ×1, 0-39 ×2, 0-39 ×3, 0-19 ×4, 0-9 ×5, 10-19 ×5, 20-39 ×4, 20-29 ×5, 30-39 ×5",
+  );
+});

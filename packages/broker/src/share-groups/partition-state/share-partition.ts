@@ -170,7 +170,7 @@ export class SharePartition {
       if (together !== undefined && acquired.length > 0) break;
       const requested = run.first + room - 1;
       const soft = isExact ? requested : lastOfBatch(batches, requested);
-      const few = together === undefined ? run.last : run.first + together(offsetRangeLength(run)) - 1;
+      const few = together === undefined ? run.last : run.first + together(run.originalLength) - 1;
       const range = { first: run.first, last: Math.min(run.last, soft, few) };
       this.#markAcquired(range, request);
       acquired.push({ ...range, deliveryCount: run.deliveries + 1 });
@@ -192,9 +192,12 @@ export class SharePartition {
     }
     const requested = first + room - 1;
     const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? requested : lastOfBatch(batches, requested));
-    this.#append(newAvailableRecordRange({ first, last }));
+    const size = isExact ? Number.POSITIVE_INFINITY : batchSize;
+    const acquired = splitIntoBatchRanges({ first, last }, { batches, size });
+    const originalLength = acquired.reduce((most, range) => Math.max(most, offsetRangeLength(range)), 1);
+    this.#append({ ...newAvailableRecordRange({ first, last }), originalLength });
     this.#markAcquired({ first, last }, request);
-    return splitIntoBatchRanges({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
+    return acquired;
   }
 
   #markAcquired(range: OffsetRange, { member, nowMs }: Pick<AcquireRecordsRequest, "member" | "nowMs">): void {
@@ -209,14 +212,14 @@ export class SharePartition {
   }
 
   /**
-   * From half the maximum number of deliveries on, a run is halved each time, and the last time each record is
-   * delivered alone: so a record that always fails is isolated, and the others are not archived with it.
+   * From half the maximum number of deliveries on, the original batch is halved each time, and the last time each
+   * record is delivered alone: so a record that always fails is isolated, and the others are not archived with it.
    */
-  #togetherMax(deliveries: number): ((length: number) => number) | undefined {
+  #togetherMax(deliveries: number): ((originalLength: number) => number) | undefined {
     const { deliveriesMax } = this.#settings();
     if (deliveriesMax >= deliveriesToBeAlone && deliveries >= deliveriesMax - 1) return () => 1;
-    if (deliveries >= Math.max(2, Math.ceil(deliveriesMax / 2))) return (length) => Math.max(1, length >> 1);
-    return undefined;
+    const halvings = deliveries + 1 - Math.max(2, Math.ceil(deliveriesMax / 2));
+    return halvings > 0 ? (originalLength) => Math.max(1, originalLength >> halvings) : undefined;
   }
 
   /**
@@ -373,6 +376,7 @@ const isFree = (run: RecordStateRange): boolean => run.state === shareRecordStat
 
 const finished = (run: RecordStateRange, state: ShareRecordState): RecordStateRange => ({
   ...newAvailableRecordRange(run, run.deliveries),
+  originalLength: run.originalLength,
   state,
 });
 

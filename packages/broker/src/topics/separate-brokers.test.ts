@@ -1,0 +1,76 @@
+/** What brokers take from the controller: the defaults of automatically created topics, and the leaders of others. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sleep } from "@samsa/env";
+import { createBufferPool, createSimulation } from "@samsa/env/simulated";
+import { errorCode } from "@samsa/protocol";
+import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
+import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
+import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
+import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
+import { produceRequest } from "@samsa/protocol/messages/produce-request";
+import { produceResponse } from "@samsa/protocol/messages/produce-response";
+import { connectFrameClient } from "@samsa/transport";
+import type { NodeConfig } from "../configuration/node-config.ts";
+import { buildTestBatch, TestClient } from "../node/test-node.ts";
+import { SimulatedCluster, simulatedClientPort, simulatedHostName } from "../simulated/index.ts";
+
+/** Broker 2 has defaults for topics, and broker 3 has none. */
+class Cluster extends SimulatedCluster {
+  protected override configOf(id: number): NodeConfig {
+    const config = super.configOf(id);
+    const ofController = { defaultPartitions: 4, defaultReplicationFactor: 2 };
+    const own = id === 1 ? ofController : id === 2 ? { autoCreated: { partitions: 3, replicationFactor: 1 } } : {};
+    return { ...config, topics: { ...config.topics, autoCreateEnable: true, ...own } };
+  }
+
+  async connect(id: number): Promise<TestClient> {
+    const limits = { pool: createBufferPool({ bytesMax: 0 }), frameBytesMax: 1 << 20, inFlightMax: 1 };
+    const address = { host: simulatedHostName(id), port: simulatedClientPort };
+    return new TestClient(await connectFrameClient(this.simulation.world("client"), { ...address, ...limits }));
+  }
+
+  async createAutomatically(id: number, name: string) {
+    const client = await this.connect(id);
+    await client.call(metadataRequest, metadataResponse, 9, { topics: [{ name }], allowAutoTopicCreation: true });
+    await sleep(this.simulation.world("client").clock, 1000);
+    return this.inspect(id)?.image.topics.topic(name) ?? assert.fail(`${name} was not created`);
+  }
+}
+
+async function withCluster(body: (cluster: Cluster) => Promise<void>): Promise<void> {
+  const simulation = createSimulation({ seed: 1 });
+  const cluster = new Cluster(simulation, { nodes: { 1: ["controller"], 2: ["broker"], 3: ["broker"] } });
+  const run = async () => {
+    await cluster.start();
+    await body(cluster);
+  };
+  await simulation.settle(run(), { eventsMax: 1_000_000 });
+}
+
+test("an automatically created topic has the defaults of its broker, or else those of the controller", () =>
+  withCluster(async (cluster) => {
+    const topics = [await cluster.createAutomatically(2, "a"), await cluster.createAutomatically(3, "b")];
+    const shapes = topics.map(({ partitions }) => `${partitions.size}×${partitions.get(0)?.replicas.length}`);
+    assert.deepEqual(shapes, ["3×1", "4×2"]);
+  }));
+
+test("a broker without a replica returns the leader and its address with NOT_LEADER_OR_FOLLOWER", () =>
+  withCluster(async (cluster) => {
+    const { id: topicId, partitions } = await cluster.createAutomatically(2, "orders");
+    const leaderId = partitions.get(0)?.leader ?? assert.fail();
+    const client = await cluster.connect(leaderId === 2 ? 3 : 2);
+    const expected = [errorCode.NOT_LEADER_OR_FOLLOWER, { leaderId, leaderEpoch: 0 }, simulatedHostName(leaderId)];
+    const partitionData = [{ index: 0, records: buildTestBatch("book") }];
+    for (const version of [10, 13]) {
+      const topicData = [version === 10 ? { name: "orders", partitionData } : { topicId, partitionData }];
+      const request = { transactionalId: null, acks: 1, timeoutMs: 1000, topicData };
+      const { responses, nodeEndpoints } = await client.call(produceRequest, produceResponse, version, request);
+      const partition = responses[0]?.partitionResponses[0];
+      assert.deepEqual([partition?.errorCode, partition?.currentLeader, nodeEndpoints[0]?.host], expected);
+    }
+    const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+    const { responses, nodeEndpoints } = await client.call(fetchRequest, fetchResponse, 16, { topics });
+    const partition = responses[0]?.partitions[0];
+    assert.deepEqual([partition?.errorCode, partition?.currentLeader, nodeEndpoints[0]?.host], expected);
+  }));
