@@ -11,6 +11,8 @@ import type { ConnectorState } from "../storage/statuses.ts";
 import type { TransformPlugin } from "../transforms/index.ts";
 import { Worker, type WorkerOptions } from "../worker/worker.ts";
 
+export { rowSink } from "../rows/row-sink.ts";
+
 export interface TestWorker extends AsyncDisposable {
   readonly worker: Worker;
   readonly kafka: Kafka;

@@ -8,10 +8,12 @@ import { after, test } from "node:test";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { Kafka } from "@samsa/client";
+import { openTestWorker, rowSink, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
+import { Builder, json as jsonType, run, text } from "@samsa/streams";
 import { startNode } from "samsa";
 
 const program = join(import.meta.dirname, "../../../samsa/src/main.ts");
@@ -27,6 +29,12 @@ function unpack(archive: string): string {
     writeFileSync(join(folder, path), bytes, "base64");
   }
   return folder;
+}
+
+async function json({ bootstrapServers }: { readonly bootstrapServers: string }, ...args: string[]) {
+  const called = samsa(...args, "--json", "--bootstrap-server", bootstrapServers);
+  const { stdout, stderr } = await called.catch((failure) => failure);
+  return JSON.parse(stdout || assert.fail(stderr));
 }
 
 async function assertRecordsAndOffsets(kafka: Kafka): Promise<void> {
@@ -122,11 +130,6 @@ for (const archive of globSync("testdata/directories/*.json.gz", { cwd: import.m
   const settings = { ...properties, "log.retention.ms": "-1", "samsa.connect.files": join(folder, "files") };
   const open = (name: string, servers = {}) =>
     startNode({ logger: silentLogger, directory: join(folder, name), properties: settings, ...servers });
-  const json = async ({ bootstrapServers }: { bootstrapServers: string }, ...args: string[]) => {
-    const called = samsa(...args, "--json", "--bootstrap-server", bootstrapServers);
-    const { stdout, stderr } = await called.catch((failure) => failure);
-    return JSON.parse(stdout || assert.fail(stderr));
-  };
 
   test(`an interrupted backup of ${release} continues after its objects, and restores them`, async () => {
     await using node = await open("source");
@@ -176,5 +179,138 @@ for (const archive of globSync("testdata/directories/*.json.gz", { cwd: import.m
     await expectProblems("records-missed", "records-skipped");
     await json(node, "health", "acknowledge", "connector", "saved");
     await expectProblems("records-skipped");
+  });
+}
+
+/** The decider of record.sh. `evolved` gets the events that it applies. */
+function buildAccounts(evolved: number[]) {
+  const builder = new Builder();
+  const cents = jsonType<number>();
+  const accounts = builder.decider(
+    "accounts",
+    {
+      initial: () => 0,
+      decide(change: number, balance: number) {
+        if (balance + change < 0) throw new Error(`the balance is ${balance}`);
+        return [change];
+      },
+      evolve(balance: number, change: number) {
+        evolved.push(change);
+        return balance + change;
+      },
+    },
+    { id: text, command: cents, event: cents, state: cents },
+    { version: 1, partitions: 1, repeatableMs: 1e13 },
+  );
+  return { builder, accounts };
+}
+
+for (const archive of globSync("testdata/services/*.json.gz", { cwd: import.meta.dirname })) {
+  const [release, folder] = [basename(archive, ".json.gz"), unpack(join(import.meta.dirname, archive))];
+  const settings = { ...properties, "log.retention.ms": "-1" };
+  const open = (name: string, more = {}, servers = {}) =>
+    startNode({
+      logger: silentLogger,
+      directory: join(folder, name),
+      properties: { ...settings, ...more },
+      ...servers,
+    });
+
+  for (const [source, state, replayed] of [
+    ["its state directory", "state", []],
+    ["its events", "lost", [500, 300]],
+  ] as const)
+    test(`a decider of ${release} with a version gets its state from ${source}, and repeats its responses`, async () => {
+      await using node = await open("old");
+      const evolved: number[] = [];
+      const { builder, accounts } = buildAccounts(evolved);
+      const options = { brokers: node.bootstrapServers, stateDirectory: join(folder, state), logger: silentLogger };
+      await using bank = await run(builder, { ...options, applicationId: "bank", guarantee: "exactly-once" });
+      assert.deepEqual(await bank.send(accounts, "alice", 500, { commandId: "deposit" }), [500]);
+      await assert.rejects(bank.send(accounts, "alice", -700, { commandId: "refused" }), { code: "NOT_COVERED" });
+      await assert.rejects(bank.send(accounts, "alice", -1000), /the balance is 800/);
+      assert.deepEqual(evolved, replayed);
+    });
+
+  test(`the audit events of ${release} are followed by new ones with the same fields`, async (context) => {
+    await using node = await open("old", { "samsa.audit.topic": "_audit" });
+    await using kafka = new Kafka(node.clientOptions);
+    await kafka.admin().topics.create([{ name: "obsolete" }]);
+    await kafka.admin().topics.delete(["obsolete"]);
+    const [stored, added] = await context.waitFor(
+      async () => {
+        const events = (await readValues(kafka, "_audit")).map((value) => JSON.parse(value));
+        const deletions = events.filter(({ operation }) => operation === "DeleteTopics");
+        assert.equal(deletions.length, 2);
+        return deletions;
+      },
+      { timeout: 60_000 },
+    );
+    assert.equal(stored.subject, "topic:obsolete");
+    assert.partialDeepStrictEqual({ ...added, time: stored.time, id: stored.id }, stored);
+  });
+
+  test(`a sink gets the table definitions of ${release}, with former columns and for an empty table`, async () => {
+    await using node = await open("old");
+    const definitions = new Map<string, unknown>();
+    const define = async (definition: { table: string }) => void definitions.set(definition.table, definition);
+    const copy = rowSink(
+      { formatSetting: "table" },
+      {
+        config: { table: { type: "string", default: "", doc: "The target." } },
+        doc: "Records the definitions.",
+        open: () => ({ write() {}, define }),
+      },
+    );
+    await using test = await openTestWorker(node.bootstrapServers, { connectors: { copy } });
+    await test.worker.configure("copy", { "connector.class": "copy", "topics.regex": "shop[.]public[.].*" });
+    await waitUntil(test.kafka, () => definitions.size === 2);
+    assert.partialDeepStrictEqual(Object.fromEntries(definitions), {
+      "public.orders": {
+        key: ["id"],
+        columns: [{ name: "price", type: "string", sqlType: "text" }],
+        formerColumns: [{ name: "price", type: "int32", sqlType: "integer" }],
+      },
+      "public.returns": { columns: [{ name: "reason" }, { name: "amount", sqlType: "numeric(9,2)" }] },
+    });
+  });
+
+  test(`an empty Iceberg table gets its columns from a topic's definition of ${release}`, async (context) => {
+    await using node = await open("old", { "samsa.tables.location": join(folder, "tables") }, { tables: true });
+    await context.waitFor(
+      async () => {
+        const response = await fetch(`${node.tablesAddress}/v1/namespaces/kafka/tables/shop.public.returns`);
+        const { metadata } = (await response.json()) as { metadata: { schemas: { fields: unknown }[] } };
+        assert.partialDeepStrictEqual(metadata.schemas.at(-1)?.fields, [
+          { name: "id", type: "int" },
+          { name: "reason", type: "string" },
+          { name: "amount", type: "decimal(9, 2)" },
+        ]);
+      },
+      { timeout: 60_000 },
+    );
+  });
+
+  test(`a move of ${release} reports a promoted topic that grows in the source, and promotes the rest`, async (context) => {
+    await using old = await open("old");
+    await using target = await open("new");
+    await using from = new Kafka(old.clientOptions);
+    await using to = new Kafka(target.clientOptions);
+    for (const topic of ["moved", "staying"]) await from.producer().send(topic, { value: "late" });
+    const addresses = ["--from", old.bootstrapServers, "--bootstrap-server", target.bootstrapServers];
+    const following = samsa("standby", "follow", "--topics", "moved,staying", ...addresses);
+    try {
+      const grown = { findings: [{ code: "standby-source-written", topics: ["moved"] }] };
+      const hasGrown = async () => assert.partialDeepStrictEqual(await json(target, "health"), grown);
+      await context.waitFor(hasGrown, { timeout: 60_000 });
+    } finally {
+      following.child.kill();
+      await following.catch(() => {});
+    }
+    await samsa("standby", "promote", "--followed", ...addresses);
+    await to.producer().send("staying", { value: "own" });
+    assert.deepEqual(await readValues(to, "moved"), ["a", "b", "own"]);
+    assert.deepEqual(await readValues(to, "staying"), ["a", "b", "late", "own"]);
+    assert.partialDeepStrictEqual(await to.admin().groups.offsets("billing"), [{ topic: "moved", offset: 1 }]);
   });
 }

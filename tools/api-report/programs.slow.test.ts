@@ -1,0 +1,33 @@
+/** The released programs that do not fit into the quick tier. `programs.test.ts` checks that they are unchanged. */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { runProgram } from "./run-program.ts";
+
+describe("released programs", { concurrency: 2 }, () => {
+  test("0.7: tables have their own writes, and waiting for a group that is behind exits with 1", async () => {
+    const expected = { prices: [["book", 900]], sold: 5, billed: [2, 3], exitCodes: [0, 1] };
+    assert.deepEqual(await runProgram("0.7/tables.mjs"), expected);
+  });
+
+  test("0.7: a decider repeats responses, reports why it refuses, and replays its events for a new version", async () => {
+    const ofFirstVersion = [[500], [500], "unexpected", "NOT_COVERED balance 500"];
+    assert.deepEqual(await runProgram("0.7/deciders.mjs"), [...ofFirstVersion, [500], "NOT_COVERED balance 490"]);
+  });
+
+  test("0.7: dead jobs have their causes, and are retried, discarded and deleted", async () => {
+    assert.deepEqual(await runProgram("0.7/dead-jobs.mjs"), {
+      hasCauses: true,
+      changed: [1, 1],
+      sent: ["anna"],
+      left: ["carl"],
+      counts: { pending: 0, delayed: 0, dead: 0 },
+    });
+  });
+
+  test("0.7: commands use SAMSA_BOOTSTRAP_SERVER, a dry run changes nothing, and changes are audited", async () => {
+    assert.deepEqual(await runProgram("0.7/commands.mjs", { properties: { "samsa.audit.topic": "_audit" } }), {
+      exitCodes: [0, 0, 0, 0, 1],
+      audited: ["CreateTopics User:ANONYMOUS SUCCESS", "DeleteTopics User:ANONYMOUS SUCCESS"],
+    });
+  });
+});
