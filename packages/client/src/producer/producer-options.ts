@@ -10,6 +10,7 @@ import {
   type OptionRules,
   type OptionValidationRule,
   oneOfRule,
+  stringRule,
   wholeNumberRule,
 } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -61,6 +62,13 @@ export interface ProducerOptions<Key, Value> {
    * default partitioner is that of Kafka's Java producer.
    */
   readonly partitioner?: Partitioner | PartitionerName;
+  /** The rack of this producer, for `rackAware`. */
+  readonly rack?: string;
+  /**
+   * Sends records without a key to partitions whose leader is in `rack`, if there are any; false by default. Partitions
+   * that are led in a rack without producers then get no such records.
+   */
+  readonly rackAware?: boolean;
   /** Enables `transaction`. Only one producer at a time can use an id: a new one fences the old one. */
   readonly transactionalId?: string;
   /** The maximum duration of a transaction before the broker aborts it; one minute by default. */
@@ -90,6 +98,8 @@ export interface ProducerSettings extends SendingLimits {
   readonly deliveryTimeoutMs: number;
   /** How exactly the ages of the records within one batch are known. */
   readonly ageStepMs: number;
+  /** The rack whose leaders get the records without a key; undefined for all. */
+  readonly preferredRack: string | undefined;
   readonly transactionalId: string | undefined;
   readonly transactionTimeoutMs: number;
 }
@@ -119,6 +129,8 @@ export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
     functionRule,
     oneOfRule(...partitionerNames),
   ),
+  rack: stringRule,
+  rackAware: booleanRule,
   transactionalId: {
     admits: (id) => typeof id === "string" && id !== "" && id.length <= transactionalIdCharactersMax,
     expected: `a string of 1 to ${transactionalIdCharactersMax} characters`,
@@ -151,12 +163,15 @@ export function resolveProducerSettings(options: ProducerOptions<never, never>, 
     bufferBytes: options.bufferBytes ?? 33_554_432,
     deliveryTimeoutMs,
     ageStepMs: deliveryTimeoutMs * ageStepShare,
+    preferredRack: options.rackAware ? options.rack : undefined,
     transactionalId: options.transactionalId ?? undefined,
     transactionTimeoutMs: options.transactionTimeoutMs ?? 60_000,
   };
 }
 
-function checkTogether({ acks, compression, compressionLevel, idempotent, transactionalId }: AnyOptions): void {
+function checkTogether(options: AnyOptions): void {
+  const { acks, compression, compressionLevel, idempotent, rack, rackAware, transactionalId } = options;
+  if (rackAware && !rack) throw new KafkaError("BAD_OPTION", "kafka.producer: rackAware requires rack");
   if (compression === "zstd" && zstdCompressionRefusal !== undefined)
     throw new KafkaError("BAD_OPTION", `kafka.producer: ${zstdCompressionRefusal}`);
   if (compression === "gzip" && !gzipLevel.admits(compressionLevel ?? -1))

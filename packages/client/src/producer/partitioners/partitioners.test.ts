@@ -63,3 +63,24 @@ test("the named partitioners map keys to the same partitions as the partitioners
   );
   assert.equal(partitionOf("consistent_random", ""), undefined);
 });
+
+test("with rackAware, records without a key go to the leaders in the producer's rack, or to all if it has none", () =>
+  withProducerFixture(async ({ cluster, kafka }) => {
+    const usedPartitions = async (topic: string, options: { rack: string; rackAware?: boolean }, hasKeys = false) => {
+      const producer = kafka.producer(options);
+      const used = new Set<number>();
+      for (let number = 0; number < 40; number++)
+        used.add(
+          (await producer.send(topic, { key: hasKeys ? `${number}` : null, value: "x".repeat(9000) })).partition,
+        );
+      return [...used].toSorted();
+    };
+    cluster.create("two", [0, 1, 0, 1]);
+    cluster.create("one", [0, 1, 0]);
+    assert.deepEqual(await usedPartitions("two", { rack: "rack-1", rackAware: true }), [1, 3]);
+    assert.deepEqual(await usedPartitions("one", { rack: "rack-1", rackAware: true }), [1]);
+    assert.deepEqual(await usedPartitions("one", { rack: "rack-1", rackAware: true }, true), [0, 1, 2]);
+    assert.deepEqual(await usedPartitions("one", { rack: "rack-9", rackAware: true }), [0, 1, 2]);
+    assert.deepEqual(await usedPartitions("one", { rack: "rack-1" }), [0, 1, 2]);
+    assert.throws(() => kafka.producer({ rackAware: true }), /rackAware requires rack/);
+  }));

@@ -1,9 +1,10 @@
 /**
  * Chooses the partition of records without a key. They go to one partition until it has 16 KiB, then to another, so
  * that batches fill up and all partitions get their share (KIP-794). Partitions without a leader, and those that have
- * no room now, are used only when there are no others.
+ * no room now, are used only when there are no others. With a rack, so are those whose leader is in another one
+ * (KIP-1123).
  */
-import type { Random } from "@samsa/env";
+import type { Cluster } from "../../cluster/cluster.ts";
 import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 
 /** The default of `batch.size` in Java's producer. */
@@ -25,11 +26,13 @@ interface Turn {
 }
 
 export class StickyPartitioner {
-  readonly #random: Random;
+  readonly #cluster: Pick<Cluster, "metadata" | "world">;
+  readonly #rack: string | undefined;
   readonly #turns = new Map<string, Turn>();
 
-  constructor(random: Random) {
-    this.#random = random;
+  constructor(cluster: Pick<Cluster, "metadata" | "world">, rack: string | undefined) {
+    this.#cluster = cluster;
+    this.#rack = rack;
   }
 
   /** `loads` has an entry for each partition of the topic, and `bytes` is the size of the record. */
@@ -46,21 +49,39 @@ export class StickyPartitioner {
     return turn.partition;
   }
 
+  #choose(topic: TopicInfo, loads: readonly PartitionBacklog[], last: number): number {
+    const isAvailable = (partition: number): boolean => isFit(topic, loads, partition);
+    const isInRack = (partition: number): boolean =>
+      isAvailable(partition) &&
+      this.#cluster.metadata.brokers.get(topic.partitions[partition]?.leader ?? -1)?.rack === this.#rack;
+    return (
+      (this.#rack === undefined ? undefined : this.#chooseAmong(topic, loads, last, isInRack)) ??
+      this.#chooseAmong(topic, loads, last, isAvailable) ??
+      this.#draw(topic, (partition) => isLed(topic, partition)) ??
+      this.#draw(topic, () => true) ??
+      0
+    );
+  }
+
   /**
    * Draws two partitions and takes the one with fewer waiting bytes, so that a slow broker gets less than a fast one.
    */
-  #choose(topic: TopicInfo, loads: readonly PartitionBacklog[], last: number): number {
-    const isOther = (partition: number): boolean => partition !== last && isFit(topic, loads, partition);
+  #chooseAmong(
+    topic: TopicInfo,
+    loads: readonly PartitionBacklog[],
+    last: number,
+    isGood: (partition: number) => boolean,
+  ): number | undefined {
+    const isOther = (partition: number): boolean => partition !== last && isGood(partition);
     const [first, second] = [this.#draw(topic, isOther), this.#draw(topic, isOther)];
     if (first !== undefined && second !== undefined)
       return (loads[second]?.bytes ?? 0) < (loads[first]?.bytes ?? 0) ? second : first;
-    if (last >= 0 && isFit(topic, loads, last)) return last;
-    return this.#draw(topic, (partition) => isLed(topic, partition)) ?? this.#draw(topic, () => true) ?? 0;
+    return last >= 0 && isGood(last) ? last : undefined;
   }
 
   #draw({ partitions }: TopicInfo, isGood: (partition: number) => boolean): number | undefined {
     for (let tries = 0; tries < triesMax && partitions.length > 0; tries++) {
-      const drawn = this.#random.integer(partitions.length);
+      const drawn = this.#cluster.world.random.integer(partitions.length);
       if (isGood(drawn)) return drawn;
     }
     return partitions.find(({ partition }) => isGood(partition))?.partition;

@@ -68,7 +68,7 @@ export class RecordAccumulator {
   constructor(options: RecordAccumulatorOptions) {
     this.#options = options;
     const { cluster, settings } = options;
-    this.#sticky = new StickyPartitioner(cluster.world.random);
+    this.#sticky = new StickyPartitioner(cluster, settings.preferredRack);
     this.#unknown = new MetadataWaiters({
       cluster,
       timeoutMs: Math.min(settings.deliveryTimeoutMs, topicTimeoutMs),

@@ -70,6 +70,7 @@ async function runProducer(simulation: Simulation) {
   const deliveryTimeoutMs = random.integer(2) === 0 ? 700 : 120_000;
   const producer = kafka.producer({ batchBytes: 200, deliveryTimeoutMs });
   const outcomes: Promise<Outcome>[] = [];
+  const isBursty = random.integer(2) === 0;
   for (let number = 0; number < records; number++) {
     const value = `#${number}`;
     const topic = topics[random.integer(2)] ?? "";
@@ -79,7 +80,8 @@ async function runProducer(simulation: Simulation) {
         (error: unknown) => ({ value, sent: undefined, error }),
       ),
     );
-    if (random.integer(4) === 0) await sleep(random.integer(40));
+    // A burst fills more batches of a partition than may be in flight.
+    if (random.integer(isBursty ? 100 : 4) === 0) await sleep(random.integer(40));
     if (chance(1, 60)) moveLeader(cluster, random.integer(4));
   }
   isHealthy = true;

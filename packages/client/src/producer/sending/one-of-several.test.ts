@@ -194,3 +194,18 @@ test("the producer starves no partition when the broker is slower than the appli
     assert(Math.min(...counts) > Math.max(...counts) / 2, `each partition has its turn: ${counts}`);
     await producer.flush();
   }));
+
+for (const refused of [undefined, "12"])
+  test(`100 batches of one partition take 20 round trips and keep their order${refused ? ", also if one is refused" : ""}`, () =>
+    withProducerFixture(async ({ cluster, kafka, simulation }) => {
+      const [jobs] = cluster.create("jobs", [0]);
+      const producer = kafka.producer({ batchBytes: 1 });
+      await producer.send("jobs", { value: "first" });
+      cluster.fault = ({ values }) => (values[0] === refused ? errorCode.INVALID_RECORD : "stored");
+      simulation.startCounting();
+      const values = Array.from({ length: 100 }, (_, number) => String(number));
+      await Promise.allSettled(values.map((value) => producer.send("jobs", { value })));
+      assert.deepEqual(jobs?.log, ["first", ...values.filter((value) => value !== refused)]);
+      const { roundTrips } = simulation.costs("producer");
+      assert(roundTrips >= 20 && roundTrips <= (refused ? 24 : 20), `${roundTrips} round trips`);
+    }));

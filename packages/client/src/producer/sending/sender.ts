@@ -152,13 +152,27 @@ export class ProduceRequestSender {
     this.#armTimer();
   }
 
+  /** A request has at most one batch of a partition, so each further batch takes another round. */
   #sendDue(): void {
-    const { settings, cluster, transactions } = this.#options;
+    const { settings, cluster } = this.#options;
     const nowMs = cluster.world.clock.monotonicMs();
+    if (cluster.isOld) this.#findLeaders();
+    let candidates: Iterable<PartitionQueue> = this.#listed;
+    for (let round = 0; round < this.#requestsMax; round++) {
+      const byLeader = this.#dueByLeader(candidates, nowMs);
+      if (byLeader.size === 0) break;
+      for (const [leader, queues] of byLeader) this.#sendTo(leader, queues);
+      // Batches behind a retry would probably fail with it, and could then no longer be trimmed or renumbered.
+      candidates = [...byLeader.values()].flat().filter(({ inFlight }) => inFlight[0]?.attempts === 0);
+    }
+    for (const { open, line } of this.#listed) open?.nextSentMs(line.first?.sentMs ?? nowMs, settings.ageStepMs);
+  }
+
+  #dueByLeader(candidates: Iterable<PartitionQueue>, nowMs: number): Map<number, PartitionQueue[]> {
+    const { settings, cluster, transactions } = this.#options;
     const lingerMs = this.#isFlushing ? 0 : settings.lingerMs;
     const byLeader = new Map<number, PartitionQueue[]>();
-    if (cluster.isOld) this.#findLeaders();
-    for (const queue of this.#listed) {
+    for (const queue of candidates) {
       if (!queue.isDue(nowMs, lingerMs) || queue.inFlight.length === settings.batchesPerPartitionMax) continue;
       if (queue.needsIdentity) {
         this.#identify();
@@ -174,8 +188,7 @@ export class ProduceRequestSender {
       if (queues === undefined) byLeader.set(leader, [queue]);
       else queues.push(queue);
     }
-    for (const [leader, queues] of byLeader) this.#sendTo(leader, queues);
-    for (const { open, line } of this.#listed) open?.nextSentMs(line.first?.sentMs ?? nowMs, settings.ageStepMs);
+    return byLeader;
   }
 
   #mayGetMore(leader: number, nowMs: number): boolean {
@@ -192,7 +205,7 @@ export class ProduceRequestSender {
     return pace;
   }
 
-  /** Sends as many requests as the broker may have at a time, each as full as possible. */
+  /** Sends the next batch of each queue, in as few requests as possible. */
   #sendTo(leader: number, queues: readonly PartitionQueue[]): void {
     const { combinedBytesMax } = this.#options.settings;
     let sent: SentBatch[] = [];

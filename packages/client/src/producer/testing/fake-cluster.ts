@@ -82,7 +82,7 @@ export class FakeCluster {
   #metadata({ topics }: MetadataRequest) {
     const names = topics?.map(({ name }) => name ?? "") ?? [...this.topics.keys()];
     return {
-      brokers: this.brokers.map((_, nodeId) => ({ nodeId, host: hostOf(nodeId), port: 9092 })),
+      brokers: this.brokers.map((_, nodeId) => ({ nodeId, host: hostOf(nodeId), port: 9092, rack: `rack-${nodeId}` })),
       controllerId: 0,
       topics: names.map((name) => {
         const partitions = this.topics.get(name);

@@ -8,6 +8,7 @@ import { FakeCluster } from "./fake-cluster.ts";
 export interface ProducerFixture {
   readonly cluster: FakeCluster;
   readonly kafka: Kafka;
+  readonly simulation: Simulation;
   readonly network: Simulation["network"];
   readonly sleep: (ms: number) => Promise<void>;
   /** Returns how many milliseconds the work took. */
@@ -29,7 +30,7 @@ export async function withProducerFixture(
   const playing = async (): Promise<void> => {
     const cluster = await FakeCluster.start(simulation, 2);
     const kafka = new Kafka({ brokers: cluster.bootstrap, world, ...options });
-    await play({ cluster, kafka, network: simulation.network, sleep: (ms) => sleep(clock, ms), timed });
+    await play({ cluster, kafka, simulation, network: simulation.network, sleep: (ms) => sleep(clock, ms), timed });
   };
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }
