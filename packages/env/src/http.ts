@@ -10,6 +10,8 @@ import type { TlsOptions } from "./network.ts";
 /** Requests with the same object share their connections. Further requests wait for a free one. */
 export interface HttpConnectionPool {
   readonly connectionsMax: number;
+  /** Unused connections are closed after this time. By default only the server closes them. */
+  readonly idleMsMax?: number;
 }
 
 export interface HttpStreamRequest {

@@ -9,6 +9,7 @@ export { BoundedMap } from "./common/bounded-map.ts";
 export { splitCommaList } from "./common/comma-list.ts";
 export { ConcurrencyLimit } from "./common/concurrency-limit.ts";
 export { messageOf, toError } from "./common/errors.ts";
+export { mapConcurrently } from "./common/map-concurrently.ts";
 export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";

@@ -336,3 +336,18 @@ test("a reader is warned once if a reference of a reference is replaced by an ol
   await registry.avro("sales");
   assert.equal(warnings.length, 1);
 });
+
+for (const canList of [true, false])
+  test(`a subject's 20 versions are loaded ${canList ? "with one request" : "one by one if the registry cannot list them"}, and their reference once`, async (context) => {
+    const { server, registry } = await start(context);
+    server.add("money", JSON.stringify({ type: "fixed", name: "Money", size: 8 }));
+    const references = [{ name: "Money", subject: "money", version: 1 }];
+    for (let number = 0; number < 20; number++)
+      server.add("orders-value", JSON.stringify({ ...order, doc: `${number}` }), { references });
+    server.add("orders-value-old", '"string"');
+    if (!canList) server.intercept = ({ path }) => (path.startsWith("/schemas?") ? [403, "Forbidden"] : undefined);
+    const type = await registry.avro<{ id: number }>("orders-value", order);
+    assert.equal(server.requests.length, canList ? 4 : 25);
+    assert(server.connectionCount <= (canList ? 1 : 9), `${server.connectionCount} connections`);
+    for (let id = 2; id <= 21; id++) assert.equal(type.decode(Buffer.of(0, 0, 0, 0, id, 14)).id, 7);
+  });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { BoundedMap, backoffMs, checkedRe2Pattern, createRealWorld, messageOf, silentLogger, sleep } from "../index.ts";
+import { mapConcurrently } from "./map-concurrently.ts";
 
 test("messageOf returns the inner errors' messages for an AggregateError without a message", () => {
   assert.equal(messageOf(new AggregateError([new Error("::1 refused"), "timeout"])), "::1 refused, timeout");
@@ -36,4 +37,21 @@ test("checkedRe2Pattern accepts literal brackets and ampersands, and POSIX class
   const brackets = ["[^[]+", "[[](.*)[]]", "\\[([^[\\]]*)]", "[(){}[\\]]", "[a\\[b]]", "\\Q[a[b]]\\E", "[[(]a[\\])]"];
   for (const pattern of [...brackets, "[^[,]*]", "\\[([^[0-9]+)]", "[[:alpha:]_]", "[a]&&[b]", "[&&||]", "[||&&]"])
     assert.equal(checkedRe2Pattern(pattern), pattern);
+});
+
+test("mapConcurrently keeps the order and the limit, and starts no item after a failure", async () => {
+  let [running, runningMax] = [0, 0];
+  const started: number[] = [];
+  const work = async (item: number): Promise<number> => {
+    started.push(item);
+    runningMax = Math.max(runningMax, ++running);
+    for (let turn = item; turn < 5; turn++) await undefined;
+    running--;
+    if (item < 0) throw new Error(`item ${item}`);
+    return item * 2;
+  };
+  assert.deepEqual(await mapConcurrently([1, 2, 3, 4, 5], 3, work), [2, 4, 6, 8, 10]);
+  assert.equal(runningMax, 3);
+  await assert.rejects(mapConcurrently([-9, -1, 7], 2, work), /item -9/);
+  assert.deepEqual([running, started.includes(7)], [0, false]);
 });

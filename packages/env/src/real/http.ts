@@ -64,7 +64,8 @@ function agentOf({ url, pool, tls }: HttpStreamRequest): Agent | false | undefin
   if (pool === undefined || tls?.checksHost === false) return false;
   if (pool === "process") return undefined;
   const agents = url.protocol === "https:" ? encryptedAgents : plainAgents;
-  const agent = agents.get(pool) ?? new (moduleFor(url).Agent)({ keepAlive: true, maxSockets: pool.connectionsMax });
+  const options = { keepAlive: true, maxSockets: pool.connectionsMax, timeout: pool.idleMsMax };
+  const agent = agents.get(pool) ?? new (moduleFor(url).Agent)(options);
   agents.set(pool, agent);
   return agent;
 }

@@ -4,7 +4,15 @@
  */
 
 import { describeTlsError } from "@samsa/client/internals";
-import { Backoff, type HttpResponse, type Logger, messageOf, sleep, type World } from "@samsa/env";
+import {
+  Backoff,
+  type HttpConnectionPool,
+  type HttpResponse,
+  type Logger,
+  messageOf,
+  sleep,
+  type World,
+} from "@samsa/env";
 import { parseRoundedJson } from "@samsa/values";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistryClientSettings } from "./registry-options.ts";
@@ -38,6 +46,8 @@ export class RegistryApi {
   readonly #world: World;
   readonly logger: Logger;
   readonly #settings: RegistryClientSettings;
+  /** Idle connections are closed before a server closes them, which some do after 5 s. */
+  readonly #pool: HttpConnectionPool = { connectionsMax: 64, idleMsMax: 4000 };
   /** The index of the server that responded last. */
   #serverIndex = 0;
   #isWarned = false;
@@ -94,6 +104,7 @@ export class RegistryApi {
         },
         body: body === undefined ? undefined : JSON.stringify(body),
         tls,
+        pool: this.#pool,
         timeoutMs: retry.requestMs ?? defaultRequestMs,
         responseBytesMax,
       });

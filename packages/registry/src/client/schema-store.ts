@@ -2,7 +2,7 @@
  * The schemas that were fetched from the registry. Each is fetched only once, because the schema of an id never
  * changes.
  */
-import { BoundedMap, type Clock } from "@samsa/env";
+import { BoundedMap, type Clock, mapConcurrently } from "@samsa/env";
 import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../records/subject-name.ts";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
 import type { RegistryApi, RetryOptions } from "./registry-api.ts";
@@ -25,16 +25,23 @@ const missingMs = 30_000;
 const missingMax = 1000;
 /** The maximum number of direct and indirect references of one schema. */
 const referencesMax = 500;
+/** Registries limit the rate of requests. */
+const concurrentRequestsMax = 8;
 /** Consumers wait without a time limit. */
 const forever: RetryOptions = { forMs: Number.POSITIVE_INFINITY, isInBackground: true };
 
 interface SchemaResponse {
+  readonly subject?: string;
+  readonly version?: number;
   readonly id?: number;
   readonly guid?: string;
   readonly schema: string;
   readonly schemaType?: SchemaType;
   readonly references?: readonly SchemaReference[];
 }
+
+/** The responses for references by path. They are kept for one call, because a deleted version may be used again. */
+type ReferenceResponses = Map<string, Promise<SchemaResponse>>;
 
 export class SchemaStore {
   readonly #api: RegistryApi;
@@ -46,6 +53,7 @@ export class SchemaStore {
   );
   readonly #inFlight = new Map<SchemaIdOrGuid, Promise<void>>();
   readonly #warnedIds = new Set<number>();
+  #canList = true;
 
   /** Each context has its own ids, and so needs its own store. */
   constructor(api: RegistryApi, clock: Clock, context: string = defaultSchemaContext) {
@@ -96,10 +104,28 @@ export class SchemaStore {
   async versions(subject: string, retry: RetryOptions): Promise<StoredSchema[]> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions`;
     const versions = (await this.#api.request("GET", path, retry)) as readonly number[];
-    const schemas: StoredSchema[] = [];
-    // One after the other: registries limit requests, and old versions are few.
-    for (const version of versions) schemas.push(await this.version(subject, version, retry));
-    return schemas;
+    const listed = versions.length > 2 ? await this.#list(subject, versions.length) : [];
+    const byVersion = new Map(listed.map((response) => [response.version, response]));
+    const { context } = parseQualifiedSubject(subject);
+    const references: ReferenceResponses = new Map();
+    return mapConcurrently(versions, concurrentRequestsMax, async (version) => {
+      const response =
+        byVersion.get(version) ?? ((await this.#api.request("GET", `${path}/${version}`, retry)) as SchemaResponse);
+      return this.#schemaOf(response, response.id ?? 0, retry, context, references);
+    });
+  }
+
+  /** Returns the versions that one request finds. Not every registry has this route, or allows it to every user. */
+  async #list(subject: string, limit: number): Promise<SchemaResponse[]> {
+    if (!this.#canList) return [];
+    try {
+      const path = `/schemas?subjectPrefix=${encodeURIComponent(subject)}&limit=${limit}`;
+      const listed = (await this.#api.request("GET", path, { forMs: 0 })) as readonly SchemaResponse[];
+      return listed.filter((each) => each.subject === subject);
+    } catch (error) {
+      if (RegistryError.is(error)) this.#canList = false;
+      return [];
+    }
   }
 
   async version(subject: string, version: number | "latest", retry: RetryOptions): Promise<StoredSchema> {
@@ -129,13 +155,22 @@ export class SchemaStore {
     references: readonly SchemaReference[],
     retry: RetryOptions,
     context: string = this.#context,
+    responses: ReferenceResponses = new Map(),
   ): Promise<{ readonly dependencies: ReadonlyMap<string, string>; readonly replacedReferences: readonly string[] }> {
     const dependencies = new Map<string, string>();
     const replacedReferences: string[] = [];
     const begun = new Map<string, { readonly subject: string; readonly version: number }>();
+    const addAll = async (siblings: readonly SchemaReference[], from: string): Promise<void> => {
+      // They are requested concurrently, and added in order.
+      const needed = siblings.filter(({ name }) => !begun.has(name)).slice(0, referencesMax);
+      await mapConcurrently(needed, concurrentRequestsMax, (each) =>
+        this.#reference(subjectOf(each, from), each.version, retry, responses),
+      ).catch(() => {});
+      for (const each of siblings) await add(each, from);
+    };
     const add = async (reference: SchemaReference, from: string): Promise<void> => {
-      const { name, subject: given, version } = reference;
-      const subject = given.startsWith(":.") ? given : formatQualifiedSubject({ context: from, subject: given });
+      const { name, version } = reference;
+      const subject = subjectOf(reference, from);
       const used = begun.get(name);
       if (used !== undefined) {
         const isOwn = references.includes(reference);
@@ -150,14 +185,25 @@ export class SchemaStore {
       }
       begun.set(name, { subject, version });
       if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
-      // Old records still need the references of deleted schemas. The version -1 is the latest one that is not deleted.
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${version > 0 ? "?deleted=true" : ""}`;
-      const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
-      for (const each of response.references ?? []) await add(each, parseQualifiedSubject(subject).context);
+      const response = await this.#reference(subject, version, retry, responses);
+      await addAll(response.references ?? [], parseQualifiedSubject(subject).context);
       dependencies.set(name, response.schema);
     };
-    for (const each of references) await add(each, context);
+    await addAll(references, context);
     return { dependencies, replacedReferences };
+  }
+
+  #reference(
+    subject: string,
+    version: number,
+    retry: RetryOptions,
+    responses: ReferenceResponses,
+  ): Promise<SchemaResponse> {
+    // Old records still need the references of deleted schemas. The version -1 is the latest one that is not deleted.
+    const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${version > 0 ? "?deleted=true" : ""}`;
+    const response = responses.get(path) ?? (this.#api.request("GET", path, retry) as Promise<SchemaResponse>);
+    responses.set(path, response);
+    return response;
   }
 
   async #load(key: SchemaIdOrGuid, retry: RetryOptions): Promise<void> {
@@ -175,11 +221,21 @@ export class SchemaStore {
     }
   }
 
-  async #schemaOf(response: SchemaResponse, id: number, retry: RetryOptions, context?: string): Promise<StoredSchema> {
+  async #schemaOf(
+    response: SchemaResponse,
+    id: number,
+    retry: RetryOptions,
+    context?: string,
+    responses?: ReferenceResponses,
+  ): Promise<StoredSchema> {
     const { schema, schemaType = "AVRO", references = [], guid } = response;
-    const { dependencies, replacedReferences } = await this.dependencies(references, retry, context);
+    const { dependencies, replacedReferences } = await this.dependencies(references, retry, context, responses);
     return { id, guid, source: { schemaType, schema, references, dependencies }, replacedReferences };
   }
+}
+
+function subjectOf({ subject }: SchemaReference, context: string): string {
+  return subject.startsWith(":.") ? subject : formatQualifiedSubject({ context, subject });
 }
 
 /** A plain 404 comes from something that is not a registry. */

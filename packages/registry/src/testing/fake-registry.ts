@@ -29,6 +29,9 @@ export class FakeRegistry {
   readonly requests: FakeRegistryRequest[] = [];
   /** If it returns a response, this replaces the registry's own. */
   intercept: (request: FakeRegistryRequest) => FakeResponse | undefined = () => undefined;
+  /** How many connections were accepted. */
+  connectionCount = 0;
+  readonly #connections = new Set<Connection>();
   #listener: Listener | undefined;
 
   async listen(world: World, port = 0): Promise<number> {
@@ -37,6 +40,7 @@ export class FakeRegistry {
   }
 
   async close(): Promise<void> {
+    for (const connection of this.#connections) connection.destroy();
     await this.#listener?.close();
   }
 
@@ -55,12 +59,15 @@ export class FakeRegistry {
     return {
       opened: (connection: Connection) => {
         peer = connection;
+        this.connectionCount++;
+        this.#connections.add(connection);
       },
       buffer: () => buffer,
       received: (length: number) => {
         bytes = Buffer.concat([bytes, buffer.subarray(0, length)]);
         const request = requestIn(bytes);
         if (request === undefined) return;
+        bytes = Buffer.alloc(0);
         this.requests.push(request);
         const [status, body] = this.intercept(request) ?? this.#respond(request);
         const text = typeof body === "string" ? body : JSON.stringify(body);
@@ -74,6 +81,8 @@ export class FakeRegistry {
   #respond({ method, path, body }: FakeRegistryRequest): FakeResponse {
     const parts = path.replace(/\?.*/, "").split("/").slice(1).map(decodeURIComponent);
     const [kind, name = "", , which] = parts;
+    const prefix = new URL(path, "http://registry").searchParams.get("subjectPrefix");
+    if (prefix !== null) return [200, this.versions.filter(({ subject }) => subject.startsWith(prefix))];
     if (kind === "schemas") {
       const found = this.versions.find(
         ({ id, guid }) => String(id) === which || guid === which || String(id) === parts[2] || guid === parts[2],
