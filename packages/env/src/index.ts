@@ -3,6 +3,7 @@
  */
 
 export { createRealFileSystem } from "./real/file-system.ts";
+export { keepHttpConnectionsAlive } from "./real/http-keep-alive.ts";
 export { realNowMs, wallClockUnderFakeTimers } from "./real/timers.ts";
 export { serveWorkerProgram } from "./real/workers/worker-thread.ts";
 export { createRealWorld } from "./real/world.ts";

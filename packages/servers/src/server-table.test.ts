@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
@@ -101,8 +101,17 @@ test("each server beside a node checks login, origin and request size, serves /h
       const address = addressOf(node, name);
       const { status, body } = await send(new URL("/healthz", address), "GET");
       assert.deepEqual([status, body], [200, "ok\n"]);
+      const { headers } = await send(new URL("/healthz", address), "GET", { connection: "keep-alive" });
+      assert.equal(headers["keep-alive"], "timeout=75", "load balancers reuse connections for 60 s");
       await (webSocketPath === undefined ? checkApi(name, address) : checkWebSocket(address));
     });
+  await t.test("a request for a page on a connection that began with /healthz is redirected to a new one", async () => {
+    const { port, host } = new URL(addressOf(node, "console"));
+    const requestOf = (path: string) => `GET ${path} HTTP/1.1\r\nhost: ${host}\r\n\r\n`;
+    const socket = connect(Number(port), "127.0.0.1");
+    socket.write(requestOf("/healthz") + requestOf("/topics/orders?at=a/b"));
+    assert.match(await text(socket), /^HTTP\/1.1 200 .* 307 .*location: \.\/orders\?at=a\/b\r\n/s);
+  });
   await node.stop();
   for (const { name } of serverDefinitions)
     await assert.rejects(send(new URL("/healthz", addressOf(node, name)), "GET"), { code: "ECONNREFUSED" }, name);

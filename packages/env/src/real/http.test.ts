@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "../logger.ts";
+import { keepHttpConnectionsAlive } from "./http-keep-alive.ts";
 import { createRealWorld } from "./world.ts";
 
 const { http } = createRealWorld({ logger: silentLogger });
@@ -79,4 +80,21 @@ test("HTTP requests of a pool share its connections, and other requests get thei
   assert.equal(connections, 1);
   for (const _ of [1, 2]) await http.request(request);
   assert.equal(connections, 3);
+});
+
+test("an HTTP pool closes a connection that was unused for idleMsMax", async (context) => {
+  const { server, request } = await serve(context, (_, response) => response.end());
+  server.keepAliveTimeout = 0;
+  const closed = once(server, "connection").then(([socket]) => once(socket, "close"));
+  await http.request({ ...request, pool: { connectionsMax: 1, idleMsMax: 20 } });
+  await closed;
+});
+
+test("a server keeps idle connections for 75 s, and for 5 s once half of its connections are open", async (context) => {
+  const { server, request } = await serve(context, (_, response) => response.end());
+  keepHttpConnectionsAlive(server).maxConnections = 4;
+  for (const seconds of [75, 75, 5]) {
+    const { headers } = await http.request({ ...request, pool: { connectionsMax: 1 } });
+    assert.equal(headers["keep-alive"], `timeout=${seconds}`);
+  }
 });

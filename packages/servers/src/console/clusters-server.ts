@@ -3,6 +3,7 @@
  * The consoles are independent, as if they were behind a proxy, so a cluster that is down does not delay the others.
  */
 import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
+import { keepHttpConnectionsAlive } from "@samsa/env";
 import type { createConsoleHttpServer } from "./http-server.ts";
 
 type Console = Awaited<ReturnType<typeof createConsoleHttpServer>>;
@@ -48,7 +49,7 @@ export async function createMultiClusterServer(
   server.on("close", () => {
     for (const console of consoles.values()) void console.close();
   });
-  return server;
+  return keepHttpConnectionsAlive(server);
 }
 
 /**

@@ -59,19 +59,31 @@ export function refuseWhileStarting(connection: Socket, head: Buffer): void {
   connection.end(response, () => connection.destroy());
 }
 
+interface MonitoringHandler {
+  take(connection: Socket, head: Buffer): void;
+  close(): void;
+}
+
 /** Serves requests for metrics and health; the code for that is loaded with the first connection. */
-export function createMonitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
+export function createMonitoringHandler(options: MonitoringOptions): MonitoringHandler {
   let server: Promise<import("node:http").Server> | undefined;
-  return (connection, head) => {
-    connection.on("error", () => connection.destroy());
-    server ??= import("../watching/monitoring-server.ts").then(({ createMonitoringServer }) =>
-      createMonitoringServer(options),
-    );
-    void server.then((http) => {
-      if (connection.destroyed) return;
-      connection.unshift(head);
-      http.emit("connection", connection);
-      connection.resume();
-    });
+  const connections = new Set<Socket>();
+  return {
+    take(connection, head) {
+      connections.add(connection);
+      connection.on("error", () => connection.destroy()).on("close", () => connections.delete(connection));
+      server ??= import("../watching/monitoring-server.ts").then(({ createMonitoringServer }) =>
+        createMonitoringServer(options),
+      );
+      void server.then((http) => {
+        if (connection.destroyed) return;
+        connection.unshift(head);
+        http.emit("connection", connection);
+        connection.resume();
+      });
+    },
+    close() {
+      for (const connection of connections) connection.destroy();
+    },
   };
 }

@@ -9,7 +9,7 @@ import {
   type IdentityProviderSettings,
   type SharedConsoleContext,
 } from "@samsa/console/server";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, keepHttpConnectionsAlive, silentLogger } from "@samsa/env";
 import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
 import { createHttpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
@@ -74,8 +74,11 @@ export async function createConsoleHttpServer(
     ...registries,
     ...sqlServers,
   };
+  // Fastify's own server, for HTTP, keeps idle connections for 72 s.
   const createServer =
-    certificate && ((handler: Parameters<typeof createHttpsServer>[1]) => createHttpsServer(certificate, handler));
+    certificate &&
+    ((handler: Parameters<typeof createHttpsServer>[1]) =>
+      keepHttpConnectionsAlive(createHttpsServer(certificate, handler)));
   const page = { pagesDirectory, allowedHosts, createServer };
   if (typeof login === "function") {
     const sessions = new UserSessions({ clock, logIn: login });

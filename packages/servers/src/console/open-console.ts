@@ -21,14 +21,15 @@ export async function openConsole(attached: SidecarHookContext<unknown>): Promis
   const { host, hosts } = address;
   const { isHttps } = attached.access();
   const { token } = metricsSettingsOf(config.layers.fixed);
-  const watch = createMonitoringHandler({
+  const monitoring = createMonitoringHandler({
     node: watched,
+    isPortShared: true,
     access: { token, isSecured: metricsRequireToken(config, host), names: hosts },
   });
   const connections = new ConsoleConnections(attached);
   const server = createServer(protocolSniffingServerOptions, (connection) =>
     peekConnectionFirstBytes(connection, (head) => {
-      if (isMonitoringRequest(head)) watch(connection, head);
+      if (isMonitoringRequest(head)) monitoring.take(connection, head);
       else if (attached.node.listeners.length === 0) refuseWhileStarting(connection, head);
       else if (isHttps && !isTlsHandshake(head)) redirectToHttps(connection, head);
       else connections.take(connection, head);
@@ -48,6 +49,7 @@ export async function openConsole(attached: SidecarHookContext<unknown>): Promis
     ended: () => connections.ended(),
     close() {
       server.close();
+      monitoring.close();
       connections.close();
     },
   };

@@ -6,6 +6,7 @@
 import { isUtf8 } from "node:buffer";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AuditedChange } from "@samsa/broker/audit-event";
+import { keepHttpConnectionsAlive } from "@samsa/env";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import type { ServerAudit } from "../audit/server-audit.ts";
 import { crossOriginError } from "./cross-origin.ts";
@@ -82,7 +83,7 @@ export function createApiServer<Session extends Disposable & { readonly userName
         (certificate ? createHttpsServer(certificate, listener) : createServer(listener));
       http.maxConnections = limits.connectionsMax;
       http.requestTimeout = limits.requestMsMax ?? 0;
-      return http;
+      return keepHttpConnectionsAlive(http);
     },
   });
   const sessions = new WeakMap<FastifyRequest, Session>();

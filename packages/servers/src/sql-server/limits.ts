@@ -18,6 +18,8 @@ export interface SqlServerLimits {
   readonly unreadAcknowledgementsBytesMax: number;
   /** A query is ended if its client reads nothing for this time. Until then the query is paused. */
   readonly slowClientMs: number;
+  /** A streamed response gets a heartbeat after this time without data, because load balancers close it after 60 s. */
+  readonly heartbeatMs: number;
   /** How long a new connection may stay silent. */
   readonly firstBytesMs: number;
   /** How long a request waits for the execution of the earlier statement that it refers to. */
@@ -38,6 +40,7 @@ export const defaultSqlServerLimits: SqlServerLimits = {
   insertsInFlightMax: 1000,
   unreadAcknowledgementsBytesMax: 16 * 1024 * 1024,
   slowClientMs: 60_000,
+  heartbeatMs: 45_000,
   firstBytesMs: 60_000,
   catchUpMs: 5000,
   healthMs: 5000,

@@ -7,6 +7,7 @@ export const printTopicResponseFormat: StreamingResponseFormat<string> = {
   mediaType: delimitedMediaType,
   begin: "",
   item: (line) => `${line}\n`,
+  heartbeat: "\n",
   end: () => "",
   failure: (error) => `${JSON.stringify(toKsqlErrorBody(error))}\n`,
 };

@@ -7,6 +7,8 @@ export interface StreamingResponseFormat<Item> {
   readonly mediaType: string;
   readonly begin: string;
   readonly item: (item: Item) => string;
+  /** Whitespace that may stand between two items. */
+  readonly heartbeat: string;
   readonly end: () => string;
   /** Replaces the end of the response after an error. */
   readonly failure: (error: unknown) => string;
@@ -50,7 +52,7 @@ export async function streamResponseItems<Item>(
   { items, form, trailers }: Items<Item>,
 ): Promise<void> {
   const { signal } = response;
-  response.begin(reply, form.mediaType);
+  response.begin(reply, form.mediaType, form.heartbeat);
   let last: string;
   try {
     await response.send(form.begin);

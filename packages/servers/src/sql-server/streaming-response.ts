@@ -3,7 +3,9 @@
  * next one is produced, because some clients treat each chunk as one row. So a slow client slows its query down, and
  * nothing is buffered. The signal is aborted when nobody needs more.
  */
+import { Http2ServerResponse } from "node:http2";
 import type { FastifyReply } from "fastify";
+import type { SqlServerLimits } from "./limits.ts";
 
 type Response = FastifyReply["raw"];
 
@@ -12,15 +14,18 @@ export class StreamingResponse {
   readonly ended: Promise<void>;
   readonly #response: Response;
   readonly #slowClientMs: number;
+  readonly #heartbeatMs: number;
+  #heartbeat: NodeJS.Timeout | undefined;
   readonly #abandoned = new AbortController();
   #unsentBytes = 0;
   /** Set while `send` waits for the client. */
   #goOn: (() => void) | undefined;
 
   /** The response is ended if the client reads nothing for `slowClientMs`. */
-  constructor(response: Response, slowClientMs: number) {
+  constructor(response: Response, { slowClientMs, heartbeatMs }: SqlServerLimits) {
     this.#response = response;
     this.#slowClientMs = slowClientMs;
+    this.#heartbeatMs = heartbeatMs;
     this.ended = new Promise((resolve) => response.once("close", resolve));
     void this.ended.then(() => this.stop("The client has disconnected."));
   }
@@ -35,16 +40,29 @@ export class StreamingResponse {
     this.#goOn?.();
   }
 
-  /** Takes over the response: nothing else may write to it from now on. */
-  begin(reply: FastifyReply, mediaType: string): void {
+  /**
+   * Takes over the response: nothing else may write to it from now on. `heartbeat` is whitespace that the format allows
+   * between two pieces.
+   */
+  begin(reply: FastifyReply, mediaType: string, heartbeat: string): void {
     reply.hijack();
     this.#response.writeHead(200, { "content-type": mediaType });
     this.#response.flushHeaders();
+    this.#heartbeat = setInterval(() => this.#sendHeartbeat(heartbeat), this.#heartbeatMs);
+    void this.ended.then(() => clearInterval(this.#heartbeat));
+  }
+
+  /** HTTP/2 gets a PING frame, because its clients are those that parse each chunk as a row. */
+  #sendHeartbeat(whitespace: string): void {
+    if (this.#unsentBytes > 0) return;
+    if (!(this.#response instanceof Http2ServerResponse)) void this.send(whitespace, Number.POSITIVE_INFINITY);
+    else if (this.#response.stream.session?.destroyed === false) this.#response.stream.session.ping(() => {});
   }
 
   /** Resolves when at most `unsentBytesMax` are left to send, or when the response has been stopped. */
   async send(piece: string, unsentBytesMax = 0): Promise<void> {
     if (piece === "" || this.signal.aborted) return;
+    this.#heartbeat?.refresh();
     this.#unsentBytes += piece.length;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#response.write(piece, () => {
@@ -63,6 +81,7 @@ export class StreamingResponse {
   }
 
   end(last: string, trailers?: Readonly<Record<string, string>>): void {
+    clearInterval(this.#heartbeat);
     if (this.#response.destroyed) return;
     if (trailers !== undefined) this.#response.addTrailers(trailers);
     // After an empty string, HTTP/2 in Node 26.10 sends freed memory instead of the data that is still buffered.

@@ -16,13 +16,13 @@ export class StreamingResponses {
 
   /** Throws a 429 if there are too many. */
   open({ raw }: FastifyRequest, reply: FastifyReply): StreamingResponse {
-    const { runningMax, runningPerConnectionMax, slowClientMs } = this.#limits;
+    const { runningMax, runningPerConnectionMax } = this.#limits;
     const connection = connectionOf(raw);
     const open = this.#perConnection.get(connection) ?? 0;
     if (open >= runningPerConnectionMax) throw tooMany(`This connection has ${open}`);
     if (this.#running.size >= runningMax) throw tooMany(`This server has ${runningMax}`);
     this.#perConnection.set(connection, open + 1);
-    const response = new StreamingResponse(reply.raw, slowClientMs);
+    const response = new StreamingResponse(reply.raw, this.#limits);
     this.#running.add(response);
     void response.ended.then(() => {
       this.#running.delete(response);

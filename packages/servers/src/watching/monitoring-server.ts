@@ -10,6 +10,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { KafkaNode } from "@samsa/broker";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
+import { keepHttpConnectionsAlive } from "@samsa/env";
 import { monitoringPaths } from "./monitoring-paths.ts";
 import { ProcessMonitor } from "./process-monitor.ts";
 
@@ -26,6 +27,8 @@ export interface MonitoringAccess {
 }
 
 export interface MonitoringOptions {
+  /** Whether the console serves the other paths of the port. */
+  readonly isPortShared?: boolean;
   readonly node: Pick<KafkaNode, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
   readonly access: MonitoringAccess;
 }
@@ -36,7 +39,7 @@ interface TestResponse {
   readonly reasons: readonly string[];
 }
 
-export function createMonitoringServer({ node, access }: MonitoringOptions): Server {
+export function createMonitoringServer({ node, access, isPortShared }: MonitoringOptions): Server {
   const metrics = new ProcessMonitor();
   let looks = 0;
 
@@ -66,11 +69,15 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
     looks--;
   }
 
-  return createServer((request, response) => {
+  const server = createServer((request, response) => {
     const [path = "", query] = (request.url ?? "").split("?");
     response.setHeader("cache-control", "no-store");
     response.setHeader("x-content-type-options", "nosniff");
-    if (findDisallowedHost(request.headers, access.names) !== undefined)
+    // A load balancer reuses the connection for the console's pages. The redirect leads to another connection.
+    if (isPortShared && !monitoringPaths.includes(path)) {
+      const location = `.${request.url?.slice(Math.max(0, path.lastIndexOf("/")))}`;
+      response.writeHead(307, { location, connection: "close" }).end();
+    } else if (findDisallowedHost(request.headers, access.names) !== undefined)
       send(request, response, {
         status: 403,
         reasons: ["The host name in the request is not allowed. Use the node's address."],
@@ -87,6 +94,7 @@ export function createMonitoringServer({ node, access }: MonitoringOptions): Ser
     } else
       send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });
   });
+  return keepHttpConnectionsAlive(server);
 }
 
 function send({ headers }: IncomingMessage, response: ServerResponse, { status, reasons }: TestResponse): void {

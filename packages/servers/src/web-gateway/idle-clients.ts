@@ -6,10 +6,12 @@ import type { Socket } from "node:net";
 import type { Clock, Timer } from "@samsa/env";
 import type { WebSocket } from "ws";
 
+const silentChecksMax = 2;
+
 interface Seen {
   readonly socket: Socket;
   bytesRead: number;
-  isPinged: boolean;
+  silentChecks: number;
 }
 
 export class IdleClientReaper {
@@ -25,7 +27,7 @@ export class IdleClientReaper {
 
   /** Until the browser client is disconnected. */
   watch(client: WebSocket, socket: Socket): void {
-    this.#clients.set(client, { socket, bytesRead: 0, isPinged: false });
+    this.#clients.set(client, { socket, bytesRead: 0, silentChecks: 0 });
     client.once("close", () => this.#clients.delete(client));
     this.#timer ??= this.#clock.setTimer(this.#silentMsMax, () => this.#look(), { background: true });
   }
@@ -40,13 +42,11 @@ export class IdleClientReaper {
       const { bytesRead } = seen.socket;
       if (bytesRead !== seen.bytesRead) {
         seen.bytesRead = bytesRead;
-        seen.isPinged = false;
-      } else if (seen.isPinged) {
-        socket.terminate();
-      } else {
-        seen.isPinged = true;
-        socket.ping();
-      }
+        seen.silentChecks = 0;
+      } else seen.silentChecks++;
+      // All clients get a ping, so that a load balancer never sees two intervals without traffic.
+      if (seen.silentChecks < silentChecksMax) socket.ping();
+      else socket.terminate();
     }
     if (this.#clients.size > 0)
       this.#timer = this.#clock.setTimer(this.#silentMsMax, () => this.#look(), { background: true });

@@ -11,11 +11,7 @@ export interface GatewayLimits {
   readonly unreadByBrokerBytesMax: number;
   /** The time for connecting to a broker. */
   readonly connectMsMax: number;
-  /**
-   * How often silent browser clients are looked for. The first time a browser client gets a ping, and the next time it
-   * is disconnected. The
-   * client requests records more often than this, so only idle connections need a ping.
-   */
+  /** The interval of pings. A browser client that is silent for two intervals is disconnected. */
   readonly silentMsMax: number;
 }
 

@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { type AddressInfo, isIP, type Socket } from "node:net";
 import { type NodeCredential, signForwardedFor, usernameBeforeLogin } from "@samsa/client/connections";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
-import { messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
+import { keepHttpConnectionsAlive, messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
 import { isOriginAllowed } from "../http-security/allowed-origins.ts";
 import { createHttpsServer } from "../http-security/https-server.ts";
@@ -98,6 +98,7 @@ export class WebGateway implements AsyncDisposable {
     this.#sockets = new WebSocketServer(sockets);
     this.#server = certificate === undefined ? createServer(response) : createHttpsServer(certificate, response);
     if (certificate !== undefined) throttleHandshakes(this.#server);
+    keepHttpConnectionsAlive(this.#server);
     this.#server.headersTimeout = headersMsMax;
     this.#server.maxConnections = this.#limits.connectionsMax + otherConnectionsMax;
     this.#server.on("drop", () => this.#refusals.add("limit", this.#fullness));

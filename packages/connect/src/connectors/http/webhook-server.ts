@@ -6,6 +6,7 @@
 // biome-ignore-start lint/style/noRestrictedImports: connectors reach other systems by sockets of their own
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { keepHttpConnectionsAlive } from "@samsa/env";
 // biome-ignore-end lint/style/noRestrictedImports: as above
 import type { ListenAddress } from "../../connector/index.ts";
 import {
@@ -52,6 +53,7 @@ export class WebhookServer {
       this.#receive(request, response).catch(() => response.destroy());
     });
     this.#server.maxConnections = connectionsMax;
+    keepHttpConnectionsAlive(this.#server);
   }
 
   /** Rejects with the platform's error, such as EADDRINUSE. */

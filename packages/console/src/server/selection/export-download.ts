@@ -2,7 +2,6 @@
  * `GET /export?input=<JSON>`: the chosen records as a file, the oldest first. It is streamed while the records are read,
  * so it may have any length. If reading fails, the download is aborted, which the browser reports.
  */
-import { Readable } from "node:stream";
 import type { FastifyInstance } from "fastify";
 import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
@@ -13,7 +12,8 @@ import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { EventLoopYielder } from "../records/time-slicer.ts";
 import type { ConsoleContextResolver } from "../sign-in/access.ts";
-import { type ExportFormat, exportContentTypes, exportHeaderLine, formatExportLine } from "./export-format.ts";
+import { type ExportFormat, exportContentTypes, formatExportLine } from "./export-format.ts";
+import { heartbeatMs, streamLines } from "./export-stream.ts";
 import { openSelectedRecords, recordSelectionSchema } from "./selected-records.ts";
 
 const exportInput = Type.Object({
@@ -24,9 +24,6 @@ const exportInput = Type.Object({
 });
 export type ExportInput = Static<typeof exportInput>;
 
-/** Records are sent in chunks of about this length. */
-const pieceLength = 64 * 1024;
-
 export function registerExportRoutes(server: FastifyInstance, contextOf: ConsoleContextResolver): void {
   server.get<{ Querystring: { input?: string } }>("/export", async (request, reply) => {
     const input = inputOf(request.query.input);
@@ -36,14 +33,19 @@ export function registerExportRoutes(server: FastifyInstance, contextOf: Console
     const ending = new AbortController();
     reply.raw.once("close", () => ending.abort());
     try {
-      const { sources } = await openSelectedRecords(context, input, ending.signal);
       // A missing permission only shows in the first fetch, and the status cannot change once the download is sent.
-      await findSourceWithNextRecord(sources, "newer");
+      const opening = openSelectedRecords(context, input, ending.signal).then(async ({ sources }) => {
+        await findSourceWithNextRecord(sources, "newer");
+        return sources;
+      });
+      const { promise: isSlow, resolve } = Promise.withResolvers<void>();
+      const timer = context.clock.setTimer(heartbeatMs, resolve);
+      await Promise.race([opening, isSlow]).finally(() => timer.cancel());
       const name = topic.replaceAll(/[^\w.-]/g, "_");
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
         .type(`${exportContentTypes[format]}; charset=utf-8`)
-        .send(Readable.from(piecesOf(format, sources, limit, context), { objectMode: false }));
+        .send(streamLines(linesOf(format, opening, limit, context), format, context.clock));
     } catch (error) {
       return reply.code(httpStatusForError(error)).type("text/plain").send(toErrorDto(error).message);
     }
@@ -59,24 +61,20 @@ function inputOf(text: string | undefined): ExportInput | undefined {
   }
 }
 
-async function* piecesOf(
+async function* linesOf(
   format: ExportFormat,
-  sources: readonly RecordSource[],
+  opening: Promise<readonly RecordSource[]>,
   limit: number,
   context: ConsoleContext,
 ): AsyncGenerator<string> {
   const turns = new EventLoopYielder(context.clock);
-  let piece = exportHeaderLine(format);
+  const sources = await opening;
   for (let count = 0; count < limit; count++) {
     const source = await findSourceWithNextRecord(sources, "newer");
     if (source?.head === undefined) break;
     await prefetchRecordSchemas(context, [source.head]);
-    piece += formatExportLine(format, { partition: source.partition, record: source.head }, context.schemas);
+    yield formatExportLine(format, { partition: source.partition, record: source.head }, context.schemas);
     source.take();
     if (turns.isOver) await turns.next();
-    if (piece.length < pieceLength) continue;
-    yield piece;
-    piece = "";
   }
-  if (piece !== "") yield piece;
 }

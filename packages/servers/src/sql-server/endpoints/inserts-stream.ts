@@ -26,7 +26,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
       const target = requireStringField(parseJsonObject(first, "The first line"), "target");
       const inserter = await inserterInto(target, callerOf(request).engine);
       const response = responses.open(request, reply);
-      response.begin(reply, mediaType);
+      response.begin(reply, mediaType, " ");
       const acknowledgements = new Acknowledgements(response, mediaType, limits.unreadAcknowledgementsBytesMax);
       try {
         for await (const line of lines) {

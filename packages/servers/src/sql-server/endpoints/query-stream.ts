@@ -41,6 +41,8 @@ function rowsInLines(result: QueryResult): RowsResponseFormat {
     begin: `${headerOf(result)}\n`,
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowToJson(columns, types)}\n`),
     message: (object) => `${object}\n`,
+    // Clients fail on an empty line.
+    heartbeat: " ",
     end: () => "",
     failure: (error) => `${JSON.stringify(toKsqlErrorBody(error))}\n`,
   };
@@ -53,6 +55,7 @@ function rowsInArray(result: QueryResult): RowsResponseFormat {
     begin: `[${headerOf(result)}`,
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowToJson(columns, types)}`),
     message: (object) => `,\n${object}`,
+    heartbeat: " ",
     end: () => "]\n",
     failure: (error) => `,\n${JSON.stringify(toKsqlErrorBody(error))}]\n`,
   };

@@ -33,6 +33,7 @@ function rowsAlone(result: QueryResult, mediaType: string): RowsResponseFormat {
     begin: `[${headerOf(result)}`,
     item: (row) => `,\n${itemOf(row)}`,
     message: (object) => `,\n${object}`,
+    heartbeat: " ",
     end: () => "]\n",
     failure: (error) => `,\n${JSON.stringify({ errorMessage: toKsqlErrorBody(error) })}]\n`,
   };
@@ -51,6 +52,8 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFo
       return `${itemOf(row)},\n`;
     },
     message: (object) => `${object},\n`,
+    // As in ksqlDB.
+    heartbeat: "\n",
     end: () => `${JSON.stringify({ finalMessage: count < limit ? "Query Completed" : "Limit Reached" })}]\n`,
     failure: (error) => `${JSON.stringify({ errorMessage: toKsqlErrorBody(error) })}]\n`,
   };

@@ -1,0 +1,46 @@
+/** Load balancers close a response that is silent, so idle streams get heartbeats. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:http2";
+import { test } from "node:test";
+import { startTestSqlServer } from "./testing/test-sql-server.ts";
+
+const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
+const sql = "SELECT * FROM orders EMIT CHANGES LIMIT 1;";
+const parseLines = (text: string): unknown[] =>
+  text
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+
+for (const [path, accept, parse, items] of [
+  ["/query-stream", "application/vnd.ksqlapi.delimited.v1", parseLines, 2],
+  ["/query-stream", "application/json", JSON.parse, 2],
+  ["/query", "application/json", JSON.parse, 3],
+] as const)
+  test(`an idle query at ${path} sends whitespace, and its response stays valid ${accept}`, async () => {
+    await using server = await startTestSqlServer({ heartbeatMs: 5 });
+    await server.engine.execute(createOrders);
+    const request = { method: "POST", headers: { accept }, body: JSON.stringify({ sql, ksql: sql }) };
+    let text = "";
+    let isInserted = false;
+    for await (const chunk of (await fetch(`${server.address}${path}`, request)).body ?? []) {
+      text += Buffer.from(chunk).toString();
+      if (isInserted || !/\s{3}$/.test(text)) continue;
+      isInserted = true;
+      await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
+    }
+    assert.equal(parse(text).length, items);
+  });
+
+test("an idle query over HTTP/2 sends PING frames, and each chunk stays one item", async () => {
+  await using server = await startTestSqlServer({ heartbeatMs: 5 });
+  await server.engine.execute(createOrders);
+  const session = connect(server.address);
+  const request = session.request({ ":method": "POST", ":path": "/query-stream" }).setEncoding("utf8");
+  const chunks = request.end(JSON.stringify({ sql })).toArray();
+  for (const _ of [1, 2]) await once(session, "ping");
+  await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
+  assert.deepEqual((await chunks).slice(1), ['[1,"Oslo"]\n']);
+  session.destroy();
+});
