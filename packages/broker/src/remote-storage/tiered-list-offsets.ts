@@ -1,6 +1,6 @@
 /** ListOffsets for both parts of a tiered log. */
 import type { OffsetForTimestampResult, PartitionLog, SpecialTimestamp } from "@samsa/log";
-import { errorCode, type Int64 } from "@samsa/protocol";
+import { decodeOffsetFromTimestamp, errorCode, type Int64 } from "@samsa/protocol";
 import type { RemotePartition, RemoteReader } from "@samsa/tiered";
 
 export function findLocalOffsetByTimestamp(
@@ -19,6 +19,8 @@ export async function findOffsetByTimestamp(
   // The files come first: a segment that leaves them in between is then found in the store.
   const local = await findLocalOffsetByTimestamp(partition.log, timestamp);
   if (local.error !== errorCode.NONE) return local;
+  // The client fetches a record that is only in the store.
+  if (timestamp !== "maxTimestamp" && decodeOffsetFromTimestamp(timestamp) !== undefined) return local;
   const remote =
     timestamp === "maxTimestamp"
       ? await reader.findMaxTimestamp(partition, local.timestamp < 0 ? 0 : local.timestamp)

@@ -102,29 +102,29 @@ export class ConfigsAdmin {
     { keys, documentation = false, ...options }: DescribeConfigsOptions = {},
   ): Promise<Outcome<ConfigResource, { readonly configs: readonly ConfigEntry[] }>[]> {
     const deadline = this.#requests.deadline(options);
-    return this.#ofEach(resources, async (resource) => {
+    const action = "describing the configuration of";
+    return sendInBatches(resources, async (batch) => {
       const { results } = await this.#requests.send({
-        what: `describing the configuration of ${titleOf(resource)}`,
-        target: targetOf(resource, "any"),
+        what: `${action} ${titleOfBatch(batch)}`,
+        target: targetOf(batch[0], "any"),
         api: describeApi,
         deadline,
         message: (version) => ({
-          resources: [{ ...addressOf(resource), configurationKeys: keys ?? null }],
+          resources: batch.map((resource) => ({ ...addressOf(resource), configurationKeys: keys ?? null })),
           includeSynonyms: true,
           ...(version >= documentationVersion ? { includeDocumentation: documentation } : {}),
         }),
       });
-      const [returned = missingResponseItemError] = results;
-      const what = `describing the configuration of ${titleOf(resource)}`;
-      return errorCodeToOutcome(
-        resource,
-        returned,
-        what,
-        () => ({
-          configs: (results[0]?.configs ?? []).map(entryOf),
-        }),
-        "DESCRIBE_CONFIGS",
-      );
+      return batch.map((resource) => {
+        const result = resultOf(resource, batch, results);
+        return errorCodeToOutcome(
+          resource,
+          result ?? missingResponseItemError,
+          `${action} ${titleOf(resource)}`,
+          () => ({ configs: (result?.configs ?? []).map(entryOf) }),
+          "DESCRIBE_CONFIGS",
+        );
+      });
     });
   }
 
@@ -134,21 +134,26 @@ export class ConfigsAdmin {
     { validateOnly = false, ...options }: ChangeOptions = {},
   ): Promise<Outcome<ConfigResource>[]> {
     const deadline = this.#requests.deadline(options);
-    return this.#ofEach(changes, async (change) => {
-      const what = `changing the configuration of ${titleOf(change)}`;
+    const action = "changing the configuration of";
+    return sendInBatches(changes, async (batch) => {
       const { responses } = await this.#requests.send({
-        what,
-        target: targetOf(change, "controller"),
+        what: `${action} ${titleOfBatch(batch)}`,
+        target: targetOf(batch[0], "controller"),
         api: alterApi,
         deadline,
-        message: () => ({ resources: [{ ...addressOf(change), configs: operationsOf(change) }], validateOnly }),
+        message: () => ({
+          resources: batch.map((change) => ({ ...addressOf(change), configs: operationsOf(change) })),
+          validateOnly,
+        }),
       });
-      return errorCodeToOutcome(
-        { type: change.type, name: change.name },
-        responses[0] ?? missingResponseItemError,
-        what,
-        () => ({}),
-        "ALTER_CONFIGS",
+      return batch.map((change) =>
+        errorCodeToOutcome(
+          { type: change.type, name: change.name },
+          resultOf(change, batch, responses) ?? missingResponseItemError,
+          `${action} ${titleOf(change)}`,
+          () => ({}),
+          "ALTER_CONFIGS",
+        ),
       );
     });
   }
@@ -166,24 +171,54 @@ export class ConfigsAdmin {
     });
     return configResources.map(({ resourceName }) => resourceName).toSorted();
   }
+}
 
-  /**
-   * Sends one request for each resource, all at once. Brokers respond only for themselves, and a failed one does not
-   * affect the others.
-   */
-  #ofEach<Resource extends ConfigResource, Result extends object>(
-    resources: readonly Resource[],
-    send: (resource: Resource) => Promise<Outcome<ConfigResource, Result>>,
-  ): Promise<Outcome<ConfigResource, Result>[]> {
-    return Promise.all(
-      resources.map((resource) =>
-        send(resource).catch((error: unknown) => {
-          if (!KafkaError.is(error)) throw error;
-          return { type: resource.type, name: resource.name, error };
-        }),
-      ),
-    );
+type Batch<Resource> = readonly [Resource, ...Resource[]];
+
+/** Far below the 10,000 records that controllers write for one request. */
+const resourcesPerRequest = 100;
+
+/**
+ * Sends all requests at once. Topics and groups share them, unless one is named twice, which brokers refuse. Brokers
+ * respond only for themselves, and a failed one does not affect the others.
+ */
+async function sendInBatches<Resource extends ConfigResource, Result extends object>(
+  resources: readonly Resource[],
+  send: (batch: Batch<Resource>) => Promise<Outcome<ConfigResource, Result>[]>,
+): Promise<Outcome<ConfigResource, Result>[]> {
+  const isDistinct = new Set(resources.map(titleOf)).size === resources.length;
+  const isShared = ({ type }: Resource): boolean => isDistinct && (type === "topic" || type === "group");
+  const batches: [Resource, ...Resource[]][] = [];
+  for (const resource of resources) {
+    const last = batches.at(-1);
+    if (last !== undefined && last.length < resourcesPerRequest && isShared(last[0]) && isShared(resource))
+      last.push(resource);
+    else batches.push([resource]);
   }
+  const sendBatch = (batch: Batch<Resource>): Promise<Outcome<ConfigResource, Result>[]> =>
+    send(batch).catch(async (error: unknown) => {
+      if (!KafkaError.is(error)) throw error;
+      if (batch.length === 1 || error.code === "TIMED_OUT")
+        return batch.map(({ type, name }) => ({ type, name, error }));
+      // One invalid resource fails the whole request.
+      return (await Promise.all(batch.map((resource) => sendBatch([resource])))).flat();
+    });
+  return (await Promise.all(batches.map(sendBatch))).flat();
+}
+
+function resultOf<Result extends { readonly resourceType: number; readonly resourceName: string }>(
+  { type, name }: ConfigResource,
+  batch: Batch<ConfigResource>,
+  results: readonly Result[],
+): Result | undefined {
+  if (batch.length === 1) return results[0];
+  return results.find(
+    ({ resourceType, resourceName }) => resourceType === configResourceType[type] && resourceName === name,
+  );
+}
+
+function titleOfBatch(batch: Batch<ConfigResource>): string {
+  return titleOf(batch[0]) + (batch.length > 1 ? ` and ${batch.length - 1} more` : "");
 }
 
 function titleOf({ type, name }: ConfigResource): string {

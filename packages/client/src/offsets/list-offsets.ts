@@ -28,7 +28,8 @@ export async function listOffsetsForTimestamp(
   { isReadCommitted, deadline }: ListOffsetsOptions,
 ): Promise<(TopicPartitionOffset & LogPosition)[]> {
   return cluster.persist("listing offsets", deadline, async () => {
-    for (const { topic } of partitions) await cluster.topic(topic, deadline);
+    const topics = new Set(partitions.map(({ topic }) => topic));
+    await Promise.all(Array.from(topics, (topic) => cluster.topic(topic, deadline)));
     // The partition may have had no leader when the metadata was last refreshed.
     if (cluster.isOld) await cluster.refresh(deadline);
     const byLeader = Map.groupBy(partitions, ({ topic, partition }) =>

@@ -4,10 +4,11 @@
  * Invariant: only what the file marks as absent is deleted.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type Admin, KafkaError } from "@samsa/client";
+import { type Admin, KafkaError, type Outcome } from "@samsa/client";
 import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
+import { type ChangeRequest, canBeValidated, sendBatch, splitIntoBatches } from "./change-requests.ts";
 import { type ClusterSpecFile, type DeclaredTopic, formatAcl, formatQuotaEntity } from "./cluster-file.ts";
 import type { YamlLineError } from "./yaml-reader.ts";
 
@@ -19,15 +20,12 @@ export interface PlannedChange {
   readonly details: readonly string[];
   /** What is lost or changes for clients. */
   readonly warnings: readonly string[];
-  /** Undefined for deletions and ACLs, whose requests cannot be validated alone. */
-  readonly validate?: () => Promise<Outcomes>;
-  readonly execute: () => Promise<Outcomes>;
+  readonly request: ChangeRequest;
 }
 
-type Outcomes = readonly { readonly error?: KafkaError | undefined }[];
 type Fail = (line: number, message: string) => [];
 
-/** The changes are in the order of their execution. ACLs come last, because they may lock out the caller. */
+/** Deletions of topics come after their other changes. ACLs come last, because they may lock out the caller. */
 export async function planClusterChanges(
   admin: Admin,
   file: ClusterSpecFile,
@@ -42,54 +40,62 @@ export async function planClusterChanges(
     ...(await quotaChanges(admin, file.quotas, fail)),
     ...(await aclChanges(admin, file.acls, fail)),
   ];
-  for (const { line, validate } of changes)
-    for (const { error } of (await validate?.()) ?? []) if (error !== undefined) fail(line, error.message);
+  for (const batch of splitIntoBatches(changes.filter(canBeValidated)))
+    for (const { change, error } of await sendBatch(admin, batch, { validateOnly: true }))
+      fail(change.line, error.message);
   return { changes, errors };
-}
-
-function validated(send: (options: { validateOnly: boolean }) => Promise<Outcomes>) {
-  return { validate: () => send({ validateOnly: true }), execute: () => send({ validateOnly: false }) };
 }
 
 async function topicChanges(admin: Admin, topics: ClusterSpecFile["topics"], fail: Fail): Promise<PlannedChange[]> {
   const found = topics.length === 0 ? [] : await admin.topics.describe(topics.map(({ name }) => name));
-  const changes = topics.map(async (topic, index): Promise<PlannedChange[]> => {
+  const existing = topics.filter((_, index) => found[index]?.error === undefined);
+  const configured = existing.filter(({ isAbsent, configs }) => !isAbsent && configs.size > 0);
+  const [configs, deletable] = await Promise.all([
+    admin.configs.describe(configured.map(({ name }) => ({ type: "topic", name }))),
+    deletableTopics(
+      admin,
+      existing.flatMap(({ name, isAbsent }) => (isAbsent ? [name] : [])),
+    ),
+  ]);
+  const configsOf = new Map(configs.map((described) => [described.name, described]));
+  const changes = topics.flatMap((topic, index): PlannedChange[] => {
     const { name, line, isAbsent } = topic;
     const current = found[index];
     if (current === undefined || current.error?.code === "UNKNOWN_TOPIC_OR_PARTITION")
-      return isAbsent ? [] : [creationOf(admin, topic)];
+      return isAbsent ? [] : [creationOf(topic)];
     if (current.error !== undefined) return fail(line, current.error.message);
-    if (!isAbsent) return alterationsOf(admin, topic, current, fail);
+    if (!isAbsent) return alterationsOf(topic, current, configsOf.get(name), fail);
     if (current.isInternal) return fail(line, `${name} is internal, and cannot be deleted`);
-    const execute = () => admin.topics.delete([name]);
-    return [{ action: "delete", type: "topic", name, line, details: [], warnings: ["LOSS: all its records"], execute }];
+    const request = { kind: "deleteTopic", item: name, endsBatch: !deletable.has(name) } as const;
+    return [{ action: "delete", type: "topic", name, line, details: [], warnings: ["LOSS: all its records"], request }];
   });
-  return (await Promise.all(changes))
-    .flat()
-    .toSorted((a, b) => Number(a.action === "delete") - Number(b.action === "delete"));
+  return changes.toSorted((a, b) => Number(a.action === "delete") - Number(b.action === "delete"));
 }
 
-function creationOf(
-  admin: Admin,
-  { name, line, partitions, replicationFactor, configs }: DeclaredTopic,
-): PlannedChange {
+/** Brokers before Kafka 2.3 do not report them. */
+async function deletableTopics(admin: Admin, names: readonly string[]): Promise<ReadonlySet<string>> {
+  const found = await resultOrKafkaError(admin.acls.authorizedOperations(names));
+  return new Set(
+    KafkaError.is(found) ? [] : found.flatMap(({ name, operations }) => (operations?.has("DELETE") ? [name] : [])),
+  );
+}
+
+function creationOf({ name, line, partitions, replicationFactor, configs }: DeclaredTopic): PlannedChange {
   const counts = { ...(partitions && { partitions }), ...(replicationFactor && { replicationFactor }) };
   const set = [...configs].flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
   const details = [["partitions", partitions], ["replication-factor", replicationFactor], ...set]
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}: ${value}`);
-  const send = validated((options) =>
-    admin.topics.create([{ name, ...counts, configs: Object.fromEntries(set) }], options),
-  );
-  return { action: "create", type: "topic", name, line, details, warnings: [], ...send };
+  const request = { kind: "createTopic", item: { name, ...counts, configs: Object.fromEntries(set) } } as const;
+  return { action: "create", type: "topic", name, line, details, warnings: [], request };
 }
 
-async function alterationsOf(
-  admin: Admin,
+function alterationsOf(
   topic: DeclaredTopic,
   current: TopicInfo,
+  described: Outcome<object, { readonly configs: readonly ConfigEntry[] }> | undefined,
   fail: Fail,
-): Promise<PlannedChange[]> {
+): PlannedChange[] {
   const { name, line, partitions = current.partitions.length, replicationFactor } = topic;
   const common = { action: "change", type: "topic", name, line } as const;
   const changes: PlannedChange[] = [];
@@ -104,10 +110,9 @@ async function alterationsOf(
       ...common,
       details: [`partitions: ${replicas.length} -> ${partitions}`],
       warnings: ["keys move to other partitions, so their order is not kept"],
-      ...validated((options) => admin.topics.addPartitions([{ name, partitions }], options)),
+      request: { kind: "addPartitions", item: { name, partitions } },
     });
   if (topic.configs.size === 0) return changes;
-  const [described] = await admin.configs.describe([{ type: "topic", name }]);
   if (described?.error !== undefined) return fail(line, described.error.message);
   const settings = [...topic.configs]
     .map(([key, value]) => ({ key, value, entry: described?.configs.find((each) => each.name === key) }))
@@ -124,7 +129,7 @@ async function alterationsOf(
     warnings: settings.flatMap(({ key, value, entry }) =>
       lossOf(key, entry?.value ?? "", value ?? inheritedValue(key, entry)),
     ),
-    ...validated((options) => admin.configs.alter([{ type: "topic", name, set, remove }], options)),
+    request: { kind: "alterConfig", item: { type: "topic", name, set, remove } },
   });
   return changes;
 }
@@ -173,8 +178,8 @@ async function quotaChanges(admin: Admin, quotas: ClusterSpecFile["quotas"], fai
     const remove = changed.filter(([, value]) => value === null).map(([key]) => key);
     const details = changed.map(([key, value]) => `${key}: ${current[key] ?? "absent"} -> ${value ?? "absent"}`);
     const action = isAbsent ? "delete" : existing.has(name) ? "change" : "create";
-    const send = validated((options) => admin.quotas.alter([{ entity, set, remove }], options));
-    return [{ action, type: "quota", name, line, details, warnings: [], ...send }];
+    const request = { kind: "alterQuota", item: { entity, set, remove } } as const;
+    return [{ action, type: "quota", name, line, details, warnings: [], request }];
   });
 }
 
@@ -192,6 +197,6 @@ async function aclChanges(admin: Admin, acls: ClusterSpecFile["acls"], fail: Fai
       warnings: [],
       type: "acl",
       action: isAbsent ? "delete" : "create",
-      execute: () => (isAbsent ? admin.acls.delete([acl]) : admin.acls.create([acl])),
+      request: isAbsent ? { kind: "deleteAcl", item: acl } : { kind: "createAcl", item: acl },
     }));
 }

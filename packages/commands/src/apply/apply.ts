@@ -1,5 +1,6 @@
 /** `samsa apply`: makes topics, ACLs and quotas match a file, after showing the plan. `--export` writes the file. */
 import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { type Admin, KafkaError } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -7,10 +8,11 @@ import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { printResult, resultOrKafkaError } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type PlannedChange, planClusterChanges } from "./apply-plan.ts";
+import { sendBatch, splitIntoBatches } from "./change-requests.ts";
 import { parseClusterSpecFile } from "./cluster-file.ts";
 import { exportCluster } from "./export-cluster.ts";
 import type { YamlLineError } from "./yaml-reader.ts";
@@ -44,7 +46,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       const { changes, errors } = await planClusterChanges(kafka.admin(), file);
       isReported = true;
       if (errors.length > 0) return reportErrors(terminal, path, errors, options);
-      await apply(terminal, changes, options);
+      await apply(terminal, kafka.admin(), changes, options);
     }).catch((error: unknown) => {
       // The file's own errors can be corrected without a cluster.
       if (!isReported && file.errors.length > 0) reportErrors(terminal, path, file.errors, options);
@@ -73,7 +75,12 @@ function reportErrors(terminal: Terminal, path: string, errors: readonly YamlLin
   terminal.writeError("Nothing was changed.");
 }
 
-async function apply(terminal: Terminal, changes: readonly PlannedChange[], options: ApplyOptions): Promise<void> {
+async function apply(
+  terminal: Terminal,
+  admin: Admin,
+  changes: readonly PlannedChange[],
+  options: ApplyOptions,
+): Promise<void> {
   const plan = changes.flatMap(({ action, type, name, details, warnings }) =>
     [`${signs[action]} ${type} ${name}`, ...[...details, ...warnings].map((line) => `    ${line}`)].map(
       escapeControlCharacters,
@@ -86,22 +93,27 @@ async function apply(terminal: Terminal, changes: readonly PlannedChange[], opti
   if (changes.length > 0 && !options.dryRun) {
     const isConfirmed = options.yes ?? (await promptForConfirmation(terminal, "Apply these changes?"));
     if (!isConfirmed) terminal.writeError(`Nothing was changed.${terminal.isTyped ? "" : " --yes applies the plan."}`);
-    for (const { line, execute } of isConfirmed ? changes : []) {
-      const outcomes = await resultOrKafkaError(execute());
-      const error = "code" in outcomes ? outcomes : outcomes.find((each) => each.error !== undefined)?.error;
-      if (error !== undefined) {
-        errors.push({ line, message: error.message });
-        terminal.writeError(
-          `Line ${line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`,
-        );
-        break;
-      }
-      appliedCount++;
+    for (const batch of isConfirmed ? splitIntoBatches(changes) : []) {
+      const refusals = await sendBatch(admin, batch, { validateOnly: false }).catch((error: unknown) => {
+        if (!KafkaError.is(error)) throw error;
+        return batch.map((change) => ({ change, error }));
+      });
+      appliedCount += batch.length - refusals.length;
+      if (refusals[0] === undefined) continue;
+      const { change, error } = refusals[0];
+      errors.push({ line: change.line, message: error.message });
+      terminal.writeError(
+        `Line ${change.line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`,
+      );
+      break;
     }
   }
   const isDone = appliedCount > 0 && errors.length === 0;
-  printResult(terminal, options, { changes, appliedCount, errors }, () =>
-    isDone ? `Changes applied: ${appliedCount}.\n` : "",
+  printResult(
+    terminal,
+    options,
+    { changes: changes.map(({ request: _, ...shown }) => shown), appliedCount, errors },
+    () => (isDone ? `Changes applied: ${appliedCount}.\n` : ""),
   );
 }
 

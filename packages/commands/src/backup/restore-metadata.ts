@@ -32,6 +32,7 @@ export async function restoreSettings(
   warn: Warn,
 ): Promise<void> {
   const { admin } = client;
+  const changes: (Pick<BackupManifest["settings"][number], "type" | "name"> & { set: Record<string, string> })[] = [];
   for (const { type, name, configs } of settings) {
     const title = type === "broker" && name === "" ? "all brokers" : `${type} ${name}`;
     const keys = Object.keys(configs);
@@ -56,9 +57,11 @@ export async function restoreSettings(
         `These settings could delete records of the cluster's other topics, and are not restored: ${formatTruncatedList(harmful)}.`,
       );
     const missing = Object.entries(configs).filter(([key]) => !Object.hasOwn(present, key) && !harmful.includes(key));
-    if (missing.length === 0) continue;
-    const [all] = await admin.configs.alter([{ type, name, set: Object.fromEntries(missing) }]);
-    for (const [key, value] of all?.error === undefined ? [] : missing) {
+    if (missing.length > 0) changes.push({ type, name, set: Object.fromEntries(missing) });
+  }
+  const outcomes = await admin.configs.alter(changes);
+  for (const { type, name, set } of changes.filter((_, index) => outcomes[index]?.error !== undefined)) {
+    for (const [key, value] of Object.entries(set)) {
       const [one] = await admin.configs.alter([{ type, name, set: { [key]: value } }]);
       if (one?.error?.retriable) throw one.error;
       if (one?.error !== undefined) warn(`${key} is not restored: ${one.error.message}`);

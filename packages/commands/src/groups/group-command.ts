@@ -158,13 +158,15 @@ async function chooseGroups(
     return all;
   }
   const otherKind = isShare ? "not a share group: use samsa groups" : "a share group: use samsa share-groups";
-  for (const name of requested.filter((each) => !all.includes(each))) {
+  const unlisted = requested.filter((each) => !all.includes(each));
+  // A list omits the groups that the user may not see.
+  const described =
+    missing.length > 0 ? [] : await admin.groups.describe(unlisted, { timeoutMs: refusalMsMax }).catch(() => []);
+  for (const [index, name] of unlisted.entries()) {
     if (listed.some(({ groupId }) => groupId === name)) throw new StartError(`${name} is ${otherKind}.`);
     // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (missing.length > 0) continue;
-    // A list omits the groups that the user may not see.
-    const [described] = await admin.groups.describe([name], { timeoutMs: refusalMsMax }).catch(() => []);
-    if (described?.error?.code === "GROUP_AUTHORIZATION_FAILED")
+    if (described[index]?.error?.code === "GROUP_AUTHORIZATION_FAILED")
       throw new StartError(`The user has no permission to DESCRIBE the group ${name}.`);
     const nearest = findMostSimilarName(name, all);
     const unknown = `${isShare ? "Share group" : "Group"} ${name} does not exist`;

@@ -5,6 +5,8 @@
 
 import { readFileSync } from "node:fs";
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
+import { formatTopicPartition } from "@samsa/client/internals";
+import { mapConcurrently } from "@samsa/env";
 import type { Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -54,6 +56,13 @@ interface GroupGoal {
   readonly goal: OffsetResetTarget;
 }
 
+type Plan = Awaited<ReturnType<MovedGroups["planOffsets"]>>;
+/** Returns the partitions of `--topic`. */
+type NamedPartitions = () => Promise<readonly TopicPartition[]>;
+
+/** A commit is for one group only. Brokers handle these in turn, within the timeout of each. */
+const concurrentGroupsMax = 250;
+
 const goals = [
   "toEarliest",
   "toLatest",
@@ -77,20 +86,36 @@ export async function resetOffsets(
     throw new StartError(
       "Specify exactly one of --to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration and --from-file.",
     );
-  const rows: (NewOffset & { readonly group: string })[] = [];
   const targets = groups.map((group) => ({ group, goal: goalOf(options, group) }));
-  for (const target of targets) await refuseOtherTopics(admin, target, options);
-  for (const { group, goal } of targets) {
-    await refuseActive(admin, group);
-    const offsets = await offsetsToSet(terminal, admin, { group, goal }, options);
-    const done =
-      options.execute === true
-        ? successfulOutcomes(terminal, await admin.groups.alterOffsets(group, offsets))
-        : offsets;
-    const isDone = ({ topic, partition }: TopicPartition) =>
-      done.some((each) => each.topic === topic && each.partition === partition);
-    rows.push(...offsets.filter(isDone).map((each) => ({ group, ...each })));
-  }
+  let resolving: Promise<readonly TopicPartition[]> | undefined;
+  const named: NamedPartitions = () => {
+    resolving ??= resolvePartitionArguments(admin, options.topic ?? []);
+    return resolving;
+  };
+  await mapConcurrently(targets, concurrentGroupsMax, (target) => refuseOtherTopics(admin, target, options, named));
+  const plans = new Map<GroupGoal, Plan>();
+  const planning = mapConcurrently(targets, concurrentGroupsMax, async (target) => {
+    await refuseActive(admin, target.group);
+    plans.set(target, await planOffsets(admin, target, options, named));
+  });
+  // The groups before a refused one are still reset, and those after it are not.
+  await planning.catch(() => {});
+  const refusedAt = targets.findIndex((target) => !plans.has(target));
+  const accepted = refusedAt < 0 ? targets : targets.slice(0, refusedAt);
+  const results = await mapConcurrently(accepted, concurrentGroupsMax, async (target) => {
+    const plan = plans.get(target) ?? [];
+    const offsets = plan.flatMap(({ topic, partition, offset }) =>
+      offset === undefined ? [] : [{ topic, partition, offset }],
+    );
+    const done = options.execute === true ? await admin.groups.alterOffsets(target.group, offsets) : offsets;
+    return { group: target.group, plan, offsets, done };
+  });
+  const rows = results.flatMap(({ group, plan, offsets, done }) => {
+    reportPlan(terminal, plan);
+    const succeeded = new Set(successfulOutcomes<Outcome<TopicPartition>>(terminal, done).map(formatTopicPartition));
+    return offsets.filter((each) => succeeded.has(formatTopicPartition(each))).map((each) => ({ group, ...each }));
+  });
+  await planning;
   const csv = () =>
     rows
       .map(
@@ -121,9 +146,10 @@ async function refuseOtherTopics(
   admin: ResetAdmin,
   { group, goal }: GroupGoal,
   options: ResetOffsetsOptions,
+  namedPartitions: NamedPartitions,
 ): Promise<void> {
   if (options.topic === undefined || (options.fromFile ?? options.allTopics) === undefined) return;
-  const named = await resolvePartitionArguments(admin, options.topic);
+  const named = await namedPartitions();
   const other = (await admin.groups.planOffsets(group, goal)).find(
     ({ topic, partition }) => !named.some((each) => each.topic === topic && each.partition === partition),
   );
@@ -145,29 +171,27 @@ async function refuseActive(admin: ResetAdmin, group: string): Promise<void> {
     );
 }
 
-async function offsetsToSet(
-  terminal: Terminal,
+async function planOffsets(
   admin: ResetAdmin,
   { group, goal }: GroupGoal,
   options: ResetOffsetsOptions,
-): Promise<NewOffset[]> {
+  namedPartitions: NamedPartitions,
+): Promise<Plan> {
   if (!("offsets" in goal) && options.allTopics !== true && options.topic === undefined)
     throw new StartError("Missing --topic or --all-topics.");
-  const partitions =
-    "offsets" in goal || options.allTopics === true
-      ? undefined
-      : await resolvePartitionArguments(admin, options.topic ?? []);
-  const planned = successfulOutcomes(
+  const partitions = "offsets" in goal || options.allTopics === true ? undefined : await namedPartitions();
+  return admin.groups.planOffsets(group, goal, partitions && { partitions });
+}
+
+function reportPlan(terminal: Terminal, plan: Plan): void {
+  for (const { topic, partition, offset, requestedOffset, startOffset, endOffset } of successfulOutcomes(
     terminal,
-    await admin.groups.planOffsets(group, goal, partitions && { partitions }),
-  );
-  return planned.map(({ topic, partition, offset, requestedOffset, startOffset, endOffset }) => {
+    plan,
+  ))
     if (offset !== requestedOffset)
       terminal.writeMessage(
         `${topic}-${partition} has offsets ${startOffset} to ${endOffset}: using ${offset} instead of ${requestedOffset}.`,
       );
-    return { topic, partition, offset };
-  });
 }
 
 function goalOf(options: ResetOffsetsOptions, group: string): OffsetResetTarget {

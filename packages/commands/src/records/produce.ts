@@ -45,9 +45,11 @@ const producerSettingKeys = [
   "batch.size",
   "buffer.memory",
   "client.id",
+  "client.rack",
   "compression.type",
   "linger.ms",
   "max.request.size",
+  "partitioner.rack.aware",
 ];
 /** After each this many lines, reading waits for an acknowledgement, which bounds the records in flight. */
 const linesAtOnce = 10_000;
@@ -168,6 +170,8 @@ function producerOptions(
     batchBytes: options.batchSize ?? settings.fromPairs("batch.size", numberParser),
     bufferBytes: options.maxMemoryBytes ?? settings.fromPairs("buffer.memory", numberParser),
     requestBytesMax: settings.fromPairs("max.request.size", numberParser),
+    rack: settings.ofPairs.get("client.rack") || undefined,
+    rackAware: settings.fromPairs("partitioner.rack.aware", createChoiceParser(["true", "false"])) === "true",
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }

@@ -1,9 +1,14 @@
 /** ListOffsets for a partition: by timestamp, or by one of the special timestamps. */
-import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
+import { decodeOffsetFromTimestamp, errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import { asFileSystemError, formatErrorWithStack, isClosedFileError } from "../files/storage-error.ts";
 import type { OffsetForTimestampResult, SpecialTimestamp } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from "./timestamp-search.ts";
+import {
+  findOffsetByTimestamp,
+  findOffsetOfMaxTimestamp,
+  findRecordAtOffset,
+  type TimestampedOffset,
+} from "./timestamp-search.ts";
 
 /** Never rejects; errors are returned as error codes. */
 export function offsetForTimestamp(
@@ -37,9 +42,7 @@ async function search(
   }
   const { truncations } = state;
   try {
-    const match =
-      timestamp === "maxTimestamp" ? findOffsetOfMaxTimestamp(state) : findOffsetByTimestamp(state, timestamp);
-    const result = found(await match);
+    const result = found(await findRecord(state, timestamp));
     return state.isClosed ? notFound(errorCode.KAFKA_STORAGE_ERROR) : result;
   } catch (error) {
     // The search has read files that are no longer part of the log.
@@ -51,6 +54,15 @@ async function search(
     state.fail(failure);
     return notFound(errorCode.KAFKA_STORAGE_ERROR);
   }
+}
+
+function findRecord(
+  state: PartitionLogState,
+  timestamp: Int64 | "maxTimestamp",
+): Promise<TimestampedOffset | undefined> {
+  if (timestamp === "maxTimestamp") return findOffsetOfMaxTimestamp(state);
+  const offset = decodeOffsetFromTimestamp(timestamp);
+  return offset === undefined ? findOffsetByTimestamp(state, timestamp) : findRecordAtOffset(state, offset);
 }
 
 function found(match: TimestampedOffset | undefined): OffsetForTimestampResult {

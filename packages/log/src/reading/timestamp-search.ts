@@ -73,7 +73,7 @@ export async function findOffsetByTimestamp(
   if (segment === undefined) return undefined;
   const fromOffset = state.logStartOffset;
   const entry = await segment.timeIndex.find(() => segment.timeIndex.lookup(timestamp));
-  return firstIn(state, segment, entry !== undefined && entry.offset >= fromOffset ? entry : undefined, {
+  return firstIn(state, segment, entry !== undefined && entry.offset >= fromOffset ? entry : fromOffset, {
     mayHold: (b, at) => batchMaxTimestamp(b, at) >= timestamp,
     matches: (offset, recordTimestamp) => recordTimestamp >= timestamp && offset >= fromOffset,
   });
@@ -99,6 +99,24 @@ export async function findTimestampInBatch(
   return search.found;
 }
 
+/**
+ * Finds the first record at or after the offset in the offset's segment, except for control records. Rejects with
+ * `FileSystemError`.
+ */
+export async function findRecordAtOffset(
+  state: PartitionLogState,
+  offset: number,
+): Promise<TimestampedOffset | undefined> {
+  const fromOffset = Math.max(offset, state.logStartOffset);
+  const segment = state.segments.all[state.segments.floorIndex(fromOffset)];
+  if (segment === undefined) return undefined;
+  return firstIn(state, segment, fromOffset, {
+    mayHold: (b, at) =>
+      batchLastOffset(b, at) >= fromOffset && !(recordBatch.magic(b, at) === 2 && recordBatch.isControl(b, at)),
+    matches: (recordOffset) => recordOffset >= fromOffset,
+  });
+}
+
 /** Finds the first record with the largest timestamp. Rejects with `FileSystemError`. */
 export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promise<TimestampedOffset | undefined> {
   await loadMaxTimestamps(state, Number.POSITIVE_INFINITY);
@@ -120,12 +138,13 @@ export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promis
 async function startPosition(
   state: PartitionLogState,
   segment: LogSegment,
-  entry: TimeIndexEntry | undefined,
+  entry: TimeIndexEntry | number,
 ): Promise<number> {
-  const { context, logStartOffset, truncations } = state;
+  const { context, truncations } = state;
+  const offset = typeof entry === "number" ? entry : entry.offset;
   // The scans then find the pages in the cache.
-  await segment.offsetIndex.find(() => segment.offsetIndex.lookup(entry?.offset ?? logStartOffset));
-  if (entry === undefined) return positionOfOffset(context, segment, logStartOffset);
+  await segment.offsetIndex.find(() => segment.offsetIndex.lookup(offset));
+  if (typeof entry === "number") return positionOfOffset(context, segment, offset);
   let isValid = false;
   const { position } = await scanFromOffset(context, segment, entry.offset, (b, at) => {
     const timestamp = batchMaxTimestamp(b, at);
@@ -144,13 +163,13 @@ interface SearchTarget {
 }
 
 /**
- * Finds the first match in the segment, starting at `entry`. A batch that would block the event loop is copied and
- * searched in steps; then the scan continues after it.
+ * Finds the first match in the segment, starting at `entry` or an offset. A batch that would block the event loop is
+ * copied and searched in steps; then the scan continues after it.
  */
 async function firstIn(
   state: PartitionLogState,
   segment: LogSegment,
-  entry: TimeIndexEntry | undefined,
+  entry: TimeIndexEntry | number,
   target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {
   const { context } = state;

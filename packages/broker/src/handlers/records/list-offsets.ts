@@ -4,9 +4,10 @@
  *
  * 2: isolation level; 4: leader epochs; 6: flexible; 10: timeout (for remote storage, where the limit is 30 seconds). A
  * special timestamp that the version does not have gets UNSUPPORTED_VERSION, and a duplicate partition INVALID_REQUEST.
+ * Samsa also finds the timestamp at an offset (`decodeOffsetFromTimestamp`), which needs READ like a fetch.
  */
 import type { SpecialTimestamp } from "@samsa/log";
-import { errorCode, type Int64 } from "@samsa/protocol";
+import { decodeOffsetFromTimestamp, errorCode, type Int64 } from "@samsa/protocol";
 import {
   type ListOffsetsRequest,
   type ListOffsetsRequestListOffsetsPartition,
@@ -55,7 +56,8 @@ export const listOffsetsHandler = defineHandler({
     exchange.respond({
       topics: await Promise.all(
         topics.map(async ({ name, partitions }) => {
-          if (!exchange.connection.allows("DESCRIBE", { type: "TOPIC", name })) {
+          const isRead = partitions.some(({ timestamp }) => decodeOffsetFromTimestamp(timestamp) !== undefined);
+          if (!exchange.connection.allows(isRead ? "READ" : "DESCRIBE", { type: "TOPIC", name })) {
             const { errorCode: error } = authorizationErrors.TOPIC;
             return { name, partitions: partitions.map(({ partitionIndex }) => failed(partitionIndex, error)) };
           }
@@ -89,7 +91,8 @@ class OffsetLookup {
     if (this.#twice.has(`${topic}-${partitionIndex}`)) return failed(partitionIndex, errorCode.INVALID_REQUEST);
     const special = specialTimestamps.get(timestamp);
     const unknown = timestamp < 0 && (special === undefined || special.since > this.#version);
-    if (unknown) return failed(partitionIndex, errorCode.UNSUPPORTED_VERSION);
+    if (unknown && decodeOffsetFromTimestamp(timestamp) === undefined)
+      return failed(partitionIndex, errorCode.UNSUPPORTED_VERSION);
     const partition = this.#services.partitions.get(topic, partitionIndex);
     const error =
       partition === undefined

@@ -1,18 +1,13 @@
 /** The committed offsets of a group: reads them with their lag in records and in time, changes and deletes them. */
-import { errorCode } from "@samsa/protocol";
-import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
-import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
 import { offsetDeleteRequest } from "@samsa/protocol/messages/offset-delete-request";
 import { offsetDeleteResponse } from "@samsa/protocol/messages/offset-delete-response";
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
-import { loadCodecs } from "@samsa/protocol/records";
 import { coordinatorErrorCodes } from "../../cluster/coordinator-errors.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { FetchedRecords } from "../../consumer/fetched-records.ts";
-import { importClientModule } from "../../import-client-module.ts";
+import { KafkaError } from "../../kafka-error.ts";
 import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import {
   formatTopicPartition,
@@ -31,6 +26,7 @@ import {
 } from "../requests/requests.ts";
 import { sendToLeaders } from "../requests/send-to-leaders.ts";
 import { committedOffsetsInResponse, fetchOffsetsOfGroups } from "./offsets-of-groups.ts";
+import { formatPosition, RecordTimestamps } from "./record-timestamps.ts";
 
 export interface CommittedOffset extends TopicPartition {
   /** The offset of the next record that the group will read. */
@@ -64,9 +60,7 @@ const fetchOffsetsApi = {
 };
 const commitApi = { request: offsetCommitRequest, response: offsetCommitResponse, highestVersion: 9 };
 const deleteApi = { request: offsetDeleteRequest, response: offsetDeleteResponse };
-const fetchApi = { request: fetchRequest, response: fetchResponse, lowestVersion: 4, highestVersion: 12 };
 const severalGroupsVersion = 8;
-const sessionless = -1;
 
 export class GroupOffsets {
   readonly #requests: AdminRequestSender;
@@ -119,29 +113,28 @@ export class GroupOffsets {
     );
   }
 
-  /**
-   * Sends one request for each partition. In a request for several, a broker returns a batch above the size limit only
-   * for the first one.
-   */
   async waitingMs(
     offsets: readonly TopicPartitionOffset[],
     deadline: Deadline,
   ): Promise<Outcome<TopicPartitionOffset, { readonly waitingMs: number }>[]> {
-    return sendToLeaders(
-      this.#requests,
+    const requests = this.#requests;
+    const send = async (broker: number, led: readonly TopicPartitionOffset[]) => {
+      const timestamps = await new RecordTimestamps(requests, broker, deadline).find(led);
+      const nowMs = requests.cluster.world.clock.nowMs();
+      return led.map(({ topic, partition, offset }) => {
+        const position = { topic, partition, offset };
+        const timestamp = timestamps.get(formatPosition(position)) ?? nowMs;
+        return KafkaError.is(timestamp)
+          ? { ...position, error: timestamp }
+          : { ...position, waitingMs: Math.max(0, nowMs - timestamp) };
+      });
+    };
+    return sendToLeaders<TopicPartitionOffset, { readonly waitingMs: number }>(
+      requests,
       offsets,
       deadline,
-      (broker, led) =>
-        Promise.all(
-          led.map(({ topic, partition, offset }) =>
-            runAndCaptureOutcome({ topic, partition, offset }, async () => {
-              const timestamp = await this.#timestampAt(broker, { topic, partition, offset }, deadline);
-              const waitingMs = timestamp === undefined ? 0 : this.#requests.cluster.world.clock.nowMs() - timestamp;
-              return { waitingMs: Math.max(0, waitingMs) };
-            }),
-          ),
-        ),
-      offsetName,
+      send,
+      formatPosition,
     );
   }
 
@@ -214,42 +207,7 @@ export class GroupOffsets {
     });
     return committedOffsetsInResponse((response.groups[0] ?? response).topics);
   }
-
-  /** Returns the time of the first record from the offset on; undefined when there is none. */
-  async #timestampAt(
-    broker: number,
-    { topic, partition, offset }: TopicPartitionOffset,
-    deadline: Deadline,
-  ): Promise<number | undefined> {
-    const response = await this.#requests.sendOnce({
-      target: { broker },
-      api: fetchApi,
-      deadline,
-      message: () => ({
-        maxWaitMs: 0,
-        minBytes: 0,
-        maxBytes: 1,
-        sessionEpoch: sessionless,
-        topics: [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1 }] }],
-      }),
-    });
-    await importClientModule(async () => loadCodecs(response));
-    const returned = response.responses[0]?.partitions[0];
-    if (returned?.errorCode === errorCode.OFFSET_OUT_OF_RANGE) {
-      // Retention has deleted the record, so the oldest remaining one has waited longest.
-      const [start] = await this.#records.offsets([{ topic, partition }], "earliest", deadline.remaining);
-      if (start?.offset !== undefined && start.offset > offset)
-        return this.#timestampAt(broker, { topic, partition, offset: start.offset }, deadline);
-    }
-    throwOnErrorCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`, null, "READ");
-    const records = returned?.records ?? Buffer.alloc(0);
-    return new FetchedRecords(`${topic}-${partition}`, records, offset).take()[0]?.timestamp;
-  }
 }
-
-/** Several groups may be at different offsets of a partition. */
-const offsetName = (topicPartition: TopicPartition & { readonly offset?: number }): string =>
-  `${formatTopicPartition(topicPartition)}@${topicPartition.offset}`;
 
 function partitionOutcome(
   topic: string,

@@ -22,6 +22,7 @@ import {
   runAndCaptureOutcome,
   throwOnErrorCode,
 } from "../requests/requests.ts";
+import { sendToCoordinators } from "../requests/send-to-coordinators.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
 import { type CommittedOffset, GroupOffsets, type GroupOffsetsWithLag, type OffsetWithLag } from "./group-offsets.ts";
 import { GroupWaiter, type PartitionBehind } from "./group-waiter.ts";
@@ -124,9 +125,17 @@ export class GroupsAdmin {
   /** Deletes groups. They must not have members. */
   async delete(groupIds: readonly string[], options: CallOptions = {}): Promise<Outcome<GroupId>[]> {
     const deadline = this.#requests.deadline(options);
+    const deleted = new Set<string>();
+    if (groupIds.length > 1)
+      await sendToCoordinators(this.#requests, [...new Set(groupIds)], deadline, async (broker, groupsNames) => {
+        const request = { target: { broker }, api: deleteApi, deadline, message: () => ({ groupsNames }) };
+        const { results } = await this.#requests.sendOnce(request);
+        for (const result of results) if (result.errorCode === errorCode.NONE) deleted.add(result.groupId);
+      });
     return Promise.all(
       groupIds.map((groupId) =>
         runAndCaptureOutcome({ groupId }, async () => {
+          if (deleted.delete(groupId)) return {};
           const what = `deleting group ${groupId}`;
           await this.#requests.send({
             what,

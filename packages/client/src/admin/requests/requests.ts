@@ -1,4 +1,6 @@
 /** Sends the requests of the admin client, within the caller's timeout, and builds an outcome for each item. */
+import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
+import { exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
 import type { Cluster, RequestTarget } from "../../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { defaultConnectionPurpose } from "../../cluster/default-connection-purpose.ts";
@@ -38,6 +40,7 @@ export interface AdminRequestSenderOptions {
  */
 export type OnMissing = (reason: KafkaError) => void;
 
+const exportApi = { request: exportMetadataRequest, response: exportMetadataResponse };
 /** If the controller does not respond within this time, another broker is tried. */
 const controllerMsMax = 2000;
 
@@ -101,6 +104,12 @@ export class AdminRequestSender {
       if (target === "controller") return "any";
       throw error.of(nameOf(target));
     }
+  }
+
+  /** Only Samsa's brokers offer its own APIs. Throws like `sendOnce`. */
+  async isSamsa(target: { readonly broker: number }, deadline: Deadline): Promise<boolean> {
+    await this.#reached(target, "requests", deadline);
+    return (await this.cluster.connection(target, deadline, "requests")).offers(exportApi);
   }
 
   /** Returns the ids of the current brokers. */

@@ -5,10 +5,11 @@
  */
 import type { Acl, Quota } from "@samsa/client/internals";
 import { planClusterChanges } from "../../apply/apply-plan.ts";
+import { sendBatch, splitIntoBatches } from "../../apply/change-requests.ts";
 import { type ClusterSpecFile, formatAcl, formatQuotaEntity } from "../../apply/cluster-file.ts";
 import { type ExportedClusterMetadata, exportApi, requireAllSucceeded } from "../../backup/backup-client.ts";
 import type { ScramCredential } from "../../backup/manifest.ts";
-import { addCredentials, restoreSettings } from "../../backup/restore-metadata.ts";
+import { addCredentials, restoreSettings, splitIntoChunks } from "../../backup/restore-metadata.ts";
 import { formatTruncatedList } from "../../backup/restore-plan.ts";
 import { isRefusal, type Link, problemOf } from "../link.ts";
 import { MovedClients } from "./moved-clients.ts";
@@ -72,10 +73,11 @@ export class AccessCopier {
     const moved = await this.#movedClients(await standby.acls());
     const outdated = differing.filter((own) => this.#salts.has(saltOf(own)) && !moved.has(`User:${own.name}`));
     // One request may change a user only once.
-    for (const { name, mechanism } of outdated)
-      requireAllSucceeded(
-        await standby.admin.users.delete([{ name, mechanism: mechanism === 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512" }]),
-      );
+    for (const [code, credentials] of Map.groupBy(outdated, ({ mechanism }) => mechanism)) {
+      const mechanism = code === 1 ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
+      for (const some of splitIntoChunks(credentials))
+        requireAllSucceeded(await standby.admin.users.delete(some.map(({ name }) => ({ name, mechanism }))));
+    }
     const kept = new Set(differing.filter((own) => !outdated.includes(own)).map(({ name }) => name));
     if (kept.size > 0)
       warnOnce(
@@ -171,10 +173,10 @@ export class AccessCopier {
       ...part,
     });
     for (const { message } of errors) warnOnce(`In the standby: ${message}`);
-    for (const { execute } of changes)
-      for (const { error } of await execute()) {
-        if (error?.retriable) throw error;
-        if (error !== undefined) warnOnce(`In the standby: ${error.message}`);
+    for (const batch of splitIntoBatches(changes))
+      for (const { error } of await sendBatch(standby.admin, batch, { validateOnly: false })) {
+        if (error.retriable) throw error;
+        warnOnce(`In the standby: ${error.message}`);
       }
   }
 }

@@ -1,5 +1,6 @@
 /** The lag of a group: in records as Kafka's tools count it, and the partition with the most. */
 import { type Admin, type KafkaError as ClientError, KafkaError, type TopicPartition } from "@samsa/client";
+import { mapConcurrently } from "@samsa/env";
 import { errorMessageOf } from "../failure.ts";
 import { isShareGroupNotFoundError } from "./describe-any-group.ts";
 
@@ -24,13 +25,26 @@ interface PartitionLag extends TopicPartition {
   readonly error?: ClientError | undefined;
 }
 
-export async function fetchGroupLag(admin: Admin, name: string): Promise<GroupLag> {
-  try {
-    const offsets = await admin.groups.offsets(name);
-    return sumPartitionLags(name, offsets.length > 0 ? offsets : await shareOffsets(admin, name));
-  } catch (error) {
+/** Limits the requests for groups without committed offsets, which each need their own. */
+const concurrentGroupsMax = 100;
+
+export async function fetchGroupLags(admin: Admin, names: readonly string[]): Promise<GroupLag[]> {
+  const unknown = (name: string, error: unknown): GroupLag => {
     if (!KafkaError.is(error)) throw error;
     return { name, lag: null, worst: null, trouble: errorMessageOf(error) };
+  };
+  try {
+    return await mapConcurrently(await admin.groups.offsetsOf(names), concurrentGroupsMax, async (group) => {
+      const { groupId: name } = group;
+      if (group.error !== undefined) return unknown(name, group.error);
+      if (group.offsets.length > 0) return sumPartitionLags(name, group.offsets);
+      return shareOffsets(admin, name).then(
+        (offsets) => sumPartitionLags(name, offsets),
+        (error: unknown) => unknown(name, error),
+      );
+    });
+  } catch (error) {
+    return names.map((name) => unknown(name, error));
   }
 }
 

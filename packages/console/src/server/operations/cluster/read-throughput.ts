@@ -30,8 +30,7 @@ export const readThroughput = defineApiOperation({
     const endMs = Math.floor(clock.nowMs() / stepMs) * stepMs;
     const times = Array.from({ length: steps + 1 }, (_, index) => endMs - (steps - index) * stepMs);
     const ends = await offsetsOf(admin, partitions, "latest");
-    const positions: (readonly (number | undefined)[])[] = [];
-    for (const timeMs of times) positions.push(await offsetsOf(admin, partitions, timeMs));
+    const positions = await Promise.all(times.map((timeMs) => offsetsOf(admin, partitions, timeMs)));
     const written = times.slice(0, -1).map((fromMs, step): ThroughputSample => {
       const [from, to] = [positions[step] ?? [], positions[step + 1] ?? []];
       const records = partitions.reduce((sum, _, index) => {

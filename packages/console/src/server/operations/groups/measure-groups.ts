@@ -1,7 +1,7 @@
 /** The members and the lag of the groups that are visible on the page. */
 import { Type } from "typebox";
 import { describeGroupOfAnyType } from "../../groups/describe-any-group.ts";
-import { fetchGroupLag, type GroupLag } from "../../groups/group-lag.ts";
+import { fetchGroupLags, type GroupLag } from "../../groups/group-lag.ts";
 import { defineApiOperation } from "../../operation.ts";
 
 /** No screen shows more rows. */
@@ -16,17 +16,13 @@ export const measureGroups = defineApiOperation({
   access: "read",
   input: Type.Object({ groups: Type.Array(Type.String(), { maxItems: groupsMax }) }),
   async handle({ admin }, { groups }): Promise<GroupMetrics[]> {
-    return Promise.all(
-      groups.map(async (name) => {
-        const [members, lag] = await Promise.all([
-          describeGroupOfAnyType(admin, name).then(
-            (group) => group.members.length,
-            () => null,
-          ),
-          fetchGroupLag(admin, name),
-        ]);
-        return { ...lag, members };
-      }),
+    const counting = groups.map((name) =>
+      describeGroupOfAnyType(admin, name).then(
+        (group) => group.members.length,
+        () => null,
+      ),
     );
+    const [members, lags] = await Promise.all([Promise.all(counting), fetchGroupLags(admin, groups)]);
+    return lags.map((lag, index) => ({ ...lag, members: members[index] ?? null }));
   },
 });

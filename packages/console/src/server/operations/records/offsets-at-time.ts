@@ -29,17 +29,16 @@ export const offsetsAtTime = defineApiOperation({
     const led = described.partitions.filter(({ leader }) => leader >= 0);
     const deadline = new Deadline(clock, responseMsMax);
     const ends = await listOffsets(kafka.cluster, led, { topic, timestamp: latestTimestamp }, deadline);
-    const responses: OffsetsAtTime[] = [];
-    // Sequentially, so that opening a page does not burden the brokers.
-    for (const time of times) {
+    // A request may name a partition only once. They share a connection, so each broker handles one at a time.
+    const finding = times.map(async (time): Promise<OffsetsAtTime> => {
       const found = await listOffsets(kafka.cluster, led, { topic, timestamp: time }, deadline);
       const offsets = led.flatMap(({ partition }) => {
         const [at, end] = [found.get(partition), ends.get(partition)];
         if (at === undefined || end === undefined || KafkaError.is(at) || KafkaError.is(end)) return [];
         return [{ partition, offset: at.offset < 0 ? end.offset : at.offset }];
       });
-      responses.push({ time, offsets });
-    }
-    return responses;
+      return { time, offsets };
+    });
+    return Promise.all(finding);
   },
 });
