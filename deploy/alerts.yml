@@ -77,6 +77,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses producers, because {{ $labels.directory }} is full."
           action: "samsa health"
+      - alert: SamsaClientStateFull
+        expr: increase(samsa_client_state_refused_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has refused new {{ $labels.kind }}, because they fill their share of the heap."
+          action: "samsa health"
       - alert: SamsaCertificateExpires
         expr: samsa_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -2,6 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
+import { checkClientState } from "./checks/client-state.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkLinks } from "./checks/links.ts";
@@ -25,6 +26,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkBrokerSettingsMatch,
   checkTablesLocation,
   checkReassignments,
+  checkClientState,
   checkHangingTransactions,
   checkLastBackup,
   checkStandby,

@@ -25,6 +25,7 @@ export type * from "./partition-log-api.ts";
 export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";
 export { advanceProducerSnapshot } from "./producers/advance-snapshot.ts";
 export { encodeOpenTransactionsSnapshot, openTransactionsInSnapshot } from "./producers/open-transactions.ts";
+export { ProducerBudget } from "./producers/producer-budget.ts";
 export { defaultReplayBytesMax } from "./recovery/replay-budget.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";

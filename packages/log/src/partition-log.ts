@@ -35,6 +35,7 @@ import type {
   SpecialTimestamp,
 } from "./partition-log-api.ts";
 import type { PartitionLogState } from "./partition-state.ts";
+import type { ProducerTable } from "./producers/producer-table.ts";
 import { abortedTransactionsInRange } from "./reading/aborted-transactions.ts";
 import { offsetForTimestamp } from "./reading/offset-for-timestamp.ts";
 import { PartitionLogReader } from "./reading/partition-reads.ts";
@@ -210,6 +211,15 @@ export class PartitionLog {
   /** The producers with an open transaction. The cost does not depend on the number of other producers. */
   get openTransactions(): ActiveProducer[] {
     return this.selectProducers({ onlyOpenTransactions: true });
+  }
+
+  hasProducer(producerId: number): boolean {
+    return this.#state.producers.has(producerId);
+  }
+
+  /** For the store's `ProducerBudget`. */
+  get producerTable(): ProducerTable {
+    return this.#state.producers.committed;
   }
 
   selectProducers(selection: ProducerSelection): ActiveProducer[] {

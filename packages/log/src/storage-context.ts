@@ -13,6 +13,7 @@ import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import type { Disk } from "./pacing/disk.ts";
 import type { PacedFileRemover } from "./pacing/paced-removal.ts";
 import type { SteadyWriteback } from "./pacing/writeback.ts";
+import type { ProducerBudget } from "./producers/producer-budget.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { ReplayBudget } from "./recovery/replay-budget.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
@@ -34,6 +35,7 @@ export interface StorageContext {
   readonly inflationBudget: DecompressionBudget;
   readonly batchThreads: BatchThreads;
   readonly writeTurns: AppendCoalescer<QueuedAppend>;
+  readonly producerBudget?: ProducerBudget | undefined;
   /** `producer.id.expiration.ms`. The store may change it while partitions are open. */
   producerIdExpirationMs: number;
   /** True for a copy that is being made. A full disk never takes it offline. */

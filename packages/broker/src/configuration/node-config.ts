@@ -80,6 +80,8 @@ export interface NodeConfig {
   /** `metadata.log.dir`, else the first of `log.dirs`. */
   readonly metadataLogDirectory: string;
   readonly metadataLog: MetadataLogConfig;
+  /** The heap that producer entries, transactional ids and groups share. They have no limits without it. */
+  readonly heapBytesMax?: number;
   readonly logs: LogStoreConfig;
   readonly network: NetworkConfig;
   readonly fetch: FetchConfig;

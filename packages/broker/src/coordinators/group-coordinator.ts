@@ -15,6 +15,7 @@ import type { World } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { compression } from "@samsa/protocol/records";
+import { ClientStateLimit, totalClientStateSize } from "../client-state/client-state-limit.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
@@ -36,6 +37,7 @@ export interface GroupCoordinatorOptions {
 
 export class GroupCoordinator {
   readonly topic: CoordinatorTopic;
+  readonly limit: ClientStateLimit;
   readonly #runtime: CoordinatorRuntime<GroupCoordinatorState, GroupRecord>;
 
   constructor({ world, config, configuration, controller, partitions, brokerEpoch }: GroupCoordinatorOptions) {
@@ -53,6 +55,7 @@ export class GroupCoordinator {
       needsCommittedLog: false,
       createState: (services) => new GroupCoordinatorState(services, settings),
     });
+    this.limit = new ClientStateLimit("groups", { world, config }, () => totalClientStateSize(this.states()));
     this.topic = new CoordinatorTopic({
       topic: offsetsTopic,
       logger,
@@ -88,7 +91,11 @@ export class GroupCoordinator {
     request: Request,
     context: RequestContext,
   ): Promise<Response> {
-    return this.#runtime.run(this.topic.partitionOf(groupId), operation, request, context);
+    const partition = this.topic.partitionOf(groupId);
+    const isNew = operation.createsGroup && this.#runtime.stateOf(partition)?.groups.has(groupId) === false;
+    if (isNew && !this.limit.admit(context))
+      return Promise.resolve(operation.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, context));
+    return this.#runtime.run(partition, operation, request, context);
   }
 
   /**

@@ -3,11 +3,13 @@
 import type { BrokerHealth } from "@samsa/client/connections";
 import type { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
+import type { ProducerBudget } from "@samsa/log";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import type { RaftClient } from "@samsa/raft";
 import type { TopicRecoveryService } from "@samsa/tiered";
 import type { AuditTrail } from "../audit/audit-trail.ts";
 import type { Authorizer } from "../authorization/authorizer.ts";
+import type { ClientStateLimit } from "../client-state/client-state-limit.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
@@ -56,6 +58,8 @@ export interface NodeServices {
   /** Metrics that clients push. */
   readonly clientMetrics: ClientMetrics;
   readonly producerIds: ProducerIdAllocator;
+  readonly producerBudget: ProducerBudget;
+  readonly producerLimit: ClientStateLimit;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   /** Coordinates some share partitions; its `states` reaches those of all. */

@@ -160,7 +160,12 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     remoteStorage: remoteStorage?.health ?? null,
     journalProblem: world.journal?.problem,
   });
-  const services = createNodeServices(startup, { ...joined, health, recoveries: remoteStorage?.recoveries });
+  const services = createNodeServices(startup, {
+    ...joined,
+    health,
+    producerBudget: logs.producerBudget,
+    recoveries: remoteStorage?.recoveries,
+  });
   opened.whenVisible((image) => services.backupHolds.update(image));
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.

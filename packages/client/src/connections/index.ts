@@ -19,6 +19,8 @@ export { type ForwardedSaslRequest, saslAuthenticateCodec } from "./sasl/sasl-au
 export {
   type BrokerHealth,
   type BrokerServersReport,
+  type ClientStateKind,
+  type ClientStateUsage,
   type DiskHealth,
   describeServersRequest,
   describeServersResponse,

@@ -41,6 +41,23 @@ export interface FailedLink {
   readonly durationMs: number;
 }
 
+export type ClientStateKind = "producers" | "transactional-ids" | "groups";
+
+/** State that clients leave on a broker, and its share of the heap. */
+export interface ClientStateUsage {
+  readonly kind: ClientStateKind;
+  readonly entries: number;
+  /** An estimate. */
+  readonly heapBytes: number;
+  readonly limitBytes: number | null;
+  /** The number of refusals since the start. */
+  readonly refused: number;
+  /** Whether a new entry was refused within the last minute. */
+  readonly isRefusing: boolean;
+  /** The client with the largest share of the recent entries. It is only known above half of the limit. */
+  readonly topClient: { readonly clientId: string; readonly address: string; readonly share: number } | null;
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
@@ -58,6 +75,8 @@ export interface BrokerHealth {
   } | null;
   /** Why a diskless broker refuses appends; undefined if it does not. */
   readonly journalProblem?: string | undefined;
+  /** Undefined before 0.8. */
+  readonly clientState?: readonly ClientStateUsage[];
 }
 
 export interface BrokerServersReport {

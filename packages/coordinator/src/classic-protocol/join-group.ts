@@ -32,6 +32,7 @@ const pendingJoinsMax = 10_000;
 const newMemberJoinTimeoutMs = 5 * 60_000;
 
 export const joinGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, JoinGroupRequest, JoinResponse> = {
+  createsGroup: true,
   handle(state, request, context) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);

@@ -30,6 +30,7 @@ export const consumerGroupHeartbeat: CoordinatorOperation<
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse
 > = {
+  createsGroup: true,
   handle(state, request, context) {
     const error =
       validateHeartbeat(request, context.apiVersion) ??

@@ -30,6 +30,9 @@ const parts: readonly GroupStateHandlers[] = [
   shareGroupHandlers,
 ];
 
+/** The measured size of a group without members and offsets: 700 to 1,600 bytes, by its type. */
+const groupBytes = 1000;
+
 type Replay = (state: GroupCoordinatorState, record: GroupRecord, context: ReplayContext) => void;
 
 // The cast is safe because each part's table is typed to pair every record type with its own record.
@@ -45,6 +48,12 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   constructor(services: CoordinatorServices<GroupRecord>, settings: () => GroupSettings) {
     this.services = services;
     this.settings = settings;
+  }
+
+  /** The groups, and an estimate of their size with their offsets. */
+  get size(): { readonly entries: number; readonly heapBytes: number } {
+    const entries = this.groups.size;
+    return { entries, heapBytes: entries * groupBytes + this.offsets.stable.heapBytes };
   }
 
   replay(record: GroupRecord, context: ReplayContext): void {

@@ -34,6 +34,7 @@ export const offsetCommit: CoordinatorOperation<
   OffsetsToCommit,
   OffsetCommitTopicResponse[]
 > = {
+  createsGroup: true,
   handle(state, request, context) {
     const { groupId, topics, retentionTimeMs, memberId } = request;
     const error = checkCommit(state, request, context);

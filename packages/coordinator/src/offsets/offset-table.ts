@@ -19,8 +19,19 @@ export type OffsetsByTopic = ReadonlyMap<string, OffsetsByPartition>;
 
 const none: OffsetsByTopic = new Map();
 
+/** Measured sizes in the heap, without the characters of ids and metadata. */
+const groupBytes = 230;
+const topicBytes = 200;
+const offsetBytes = 150;
+
 export class CommittedOffsetTable {
   readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
+  #heapBytes = 0;
+
+  /** An estimate. */
+  get heapBytes(): number {
+    return this.#heapBytes;
+  }
 
   get groupIds(): Iterable<string> {
     return this.#groups.keys();
@@ -37,6 +48,9 @@ export class CommittedOffsetTable {
   set(groupId: string, topic: string, partition: number, committed: CommittedOffset): void {
     const topics = this.#groups.get(groupId) ?? new Map<string, Map<number, CommittedOffset>>();
     const partitions = topics.get(topic) ?? new Map<number, CommittedOffset>();
+    if (topics.size === 0) this.#heapBytes += groupBytes + groupId.length;
+    if (partitions.size === 0) this.#heapBytes += topicBytes;
+    this.#heapBytes += bytesOf(committed) - bytesOf(partitions.get(partition));
     this.#groups.set(groupId, topics.set(topic, partitions.set(partition, committed)));
   }
 
@@ -44,8 +58,17 @@ export class CommittedOffsetTable {
     const topics = this.#groups.get(groupId);
     const partitions = topics?.get(topic);
     if (topics === undefined || partitions === undefined) return;
+    this.#heapBytes -= bytesOf(partitions.get(partition));
     partitions.delete(partition);
-    if (partitions.size === 0) topics.delete(topic);
-    if (topics.size === 0) this.#groups.delete(groupId);
+    if (partitions.size > 0) return;
+    topics.delete(topic);
+    this.#heapBytes -= topicBytes;
+    if (topics.size > 0) return;
+    this.#groups.delete(groupId);
+    this.#heapBytes -= groupBytes + groupId.length;
   }
+}
+
+function bytesOf(committed: CommittedOffset | undefined): number {
+  return committed === undefined ? 0 : offsetBytes + committed.metadata.length;
 }

@@ -29,6 +29,7 @@ export const txnOffsetCommit: CoordinatorOperation<
   TransactionalOffsetsToCommit,
   OffsetCommitTopicResponse[]
 > = {
+  createsGroup: true,
   handle(state, request, context) {
     const { groupId, topics, producerId, producerEpoch } = request;
     const error = checkCommit(state, request, context);

@@ -38,6 +38,8 @@ export interface RequestContext {
 export interface CoordinatorOperation<State, Record, Request, Response> {
   /** The operation only reads. It gets its response even while the newest records are not committed. */
   readonly isReport?: true;
+  /** The operation may create its group, so it is refused for an unknown one if the node has too many. */
+  readonly createsGroup?: true;
   handle(state: State, request: Request, context: RequestContext): CoordinatorResult<Record, Response>;
   /** The response if the whole request is refused. */
   refuse(request: Request, error: number, context: RequestContext): Response;

@@ -88,6 +88,11 @@ export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> 
     return Promise.all(Array.from(this.#shards.values(), (shard) => shard.run(operation, request, context)));
   }
 
+  /** Undefined unless this broker leads the partition and has loaded it. */
+  stateOf(partition: number | undefined): State | undefined {
+    return partition === undefined ? undefined : this.#shards.get(partition)?.state;
+  }
+
   /** The states of all loaded partitions that this broker leads. */
   *states(): IterableIterator<State> {
     for (const { state } of this.#shards.values()) if (state !== undefined) yield state;

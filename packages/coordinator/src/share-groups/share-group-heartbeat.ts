@@ -37,6 +37,7 @@ export const shareGroupHeartbeat: CoordinatorOperation<
   ShareGroupHeartbeatRequest,
   ShareHeartbeatResponse
 > = {
+  createsGroup: true,
   handle(state, request, context) {
     const change = new PendingGroupChange();
     const isLeaving = request.memberEpoch === specialMemberEpoch.leaving;

@@ -47,6 +47,7 @@ export const streamsGroupHeartbeat: CoordinatorOperation<
   StreamsGroupHeartbeatRequest,
   StreamsHeartbeatResponse
 > = {
+  createsGroup: true,
   handle(state, request, context) {
     const error = validateHeartbeat(request);
     if (error !== undefined) return { records: [], response: refused(error) };

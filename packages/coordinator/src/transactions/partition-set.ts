@@ -18,7 +18,7 @@ export function toPartitionSet(
     set.set(name, known);
     for (const partition of partitions) known.add(partition);
   }
-  return set;
+  return set.size === 0 ? emptyPartitionSet : set;
 }
 
 export function partitionSetUnion(left: PartitionSet, right: PartitionSet): PartitionSet {

@@ -13,12 +13,15 @@ import { type TransactionRecord, transactionFromRecord, transactionToRecord } fr
 import type { TransactionServices } from "./transaction-services.ts";
 
 const transactionVersionFeature = "transaction.version";
+/** The measured size of an idle transactional id, without its characters. */
+const transactionBytes = 220;
 
 export class TransactionCoordinatorState implements CoordinatorState<TransactionRecord> {
   readonly services: CoordinatorServices<TransactionRecord>;
   readonly outside: TransactionServices;
   readonly #transactions = new Map<string, TransactionMetadata>();
   readonly #markers: TransactionMarkerWriter;
+  #heapBytes = 0;
 
   constructor(services: CoordinatorServices<TransactionRecord>, outside: TransactionServices) {
     this.services = services;
@@ -34,6 +37,11 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
 
   all(): IterableIterator<TransactionMetadata> {
     return this.#transactions.values();
+  }
+
+  /** The transactional ids, and an estimate of their size. */
+  get size(): { readonly entries: number; readonly heapBytes: number } {
+    return { entries: this.#transactions.size, heapBytes: this.#heapBytes };
   }
 
   /** The finalized level in the cluster. Clients may use an older version. */
@@ -61,8 +69,10 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   }
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {
+    const before = this.#transactions.size;
     if (value === null) this.#transactions.delete(transactionalId);
     else this.#transactions.set(transactionalId, transactionFromRecord(transactionalId, value));
+    this.#heapBytes += (this.#transactions.size - before) * (transactionBytes + transactionalId.length);
   }
 
   /** This topic has no transactional records. */

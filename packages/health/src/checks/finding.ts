@@ -27,6 +27,8 @@ const clusterFindingReleases = {
   "disk-low": "0.5",
   "disk-full": "0.5",
   "disk-slow": "0.7",
+  "client-state-high": "0.8",
+  "client-state-full": "0.8",
   "certificate-expiring": "0.5",
   "certificate-expired": "0.5",
   "settings-differ": "0.5",

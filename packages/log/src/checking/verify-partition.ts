@@ -20,7 +20,7 @@ import {
   transactionIndexSuffix,
 } from "../files/file-names.ts";
 import { parsePartitionMetadata } from "../files/partition-metadata.ts";
-import { decodeProducerSnapshot } from "../producers/producer-snapshot.ts";
+import { iterateProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { type LogVerificationContext, type LogVerificationFinding, LogVerificationReport } from "./verification.ts";
 import { verifyMetadataSnapshot } from "./verify-metadata-snapshot.ts";
 import { type SegmentVerificationResult, verifySegment } from "./verify-segment.ts";
@@ -184,7 +184,7 @@ export async function verifyMetadataFile(
 function contentCheckOf(name: string): ((content: Buffer) => string | undefined) | undefined {
   if (parseOffsetFileName(name, snapshotSuffix) !== undefined)
     return (content) =>
-      decodeProducerSnapshot(content) === undefined ? "the producer snapshot is corrupt" : undefined;
+      iterateProducerSnapshot(content) === undefined ? "the producer snapshot is corrupt" : undefined;
   if (name === leaderEpochCheckpointFileName) return epochsProblem;
   if (name === partitionMetadataFileName)
     return (content) => (parsePartitionMetadata(content.toString("utf8")) === undefined ? "not a topic id" : undefined);

@@ -10,8 +10,9 @@ import { stopScanSignal } from "../batches/batch-scanner.ts";
 import { scanFromOffset } from "../batches/stored-batch-scans.ts";
 import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
-import type { ProducerEntry, ProducerStateUpdate } from "./producer-entry.ts";
+import type { ProducerStateUpdate } from "./producer-entry.ts";
 import { readProducerStateUpdate } from "./producer-state.ts";
+import type { ProducerTable } from "./producer-table.ts";
 
 /** Longer than the default `delivery.timeout.ms` of Kafka's producers. */
 const recentMs = 300_000;
@@ -24,17 +25,14 @@ const earlierBatchesMax = 4;
 /** `endOffset` must be that of the snapshot that contains the entries. Rejects with `FileSystemError`. */
 export async function restoreProducerBatchHistory(
   { context, segments }: { readonly context: StorageContext; readonly segments: LogSegments },
-  entries: readonly ProducerEntry[],
+  producers: ProducerTable,
   endOffset: number,
 ): Promise<void> {
   const nowMs = context.world.clock.nowMs();
-  const recent = new Map(
-    entries
-      .filter(({ lastTimestamp }) => nowMs - Number(lastTimestamp) < recentMs)
-      .map((entry) => [entry.producerId, entry]),
-  );
+  const isRecent = (timestamp: number): boolean => nowMs - timestamp < recentMs;
+  const hasRecent = producers.withTimestamp(isRecent).next().done !== true;
   const segment = segments.at(segments.floorIndex(endOffset - 1));
-  if (recent.size === 0 || segment === undefined || endOffset <= segment.baseOffset) return;
+  if (!hasRecent || segment === undefined || endOffset <= segment.baseOffset) return;
   let from = 0;
   for (let back = offsetsBack; back > 0; back = back >> 2) {
     from = endOffset - back;
@@ -43,12 +41,13 @@ export async function restoreProducerBatchHistory(
   const earlier = new Map<number, ProducerStateUpdate[]>();
   const visit = (b: Buffer, at: number): string | undefined => {
     if (batchLastOffset(b, at) >= endOffset) return stopScanSignal;
-    const entry = hasProducerId(b, at) ? recent.get(recordBatch.producerId(b, at)) : undefined;
-    const change = entry === undefined ? undefined : readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
-    if (change?.kind !== "data" || change.epoch !== entry?.epoch) return undefined;
+    const entry = hasProducerId(b, at) ? producers.get(recordBatch.producerId(b, at)) : undefined;
+    if (entry === undefined || !isRecent(Number(entry.lastTimestamp))) return undefined;
+    const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
+    if (change?.kind !== "data" || change.epoch !== entry.epoch) return undefined;
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []).slice(-earlierBatchesMax), change]);
     return undefined;
   };
   await scanFromOffset(context, segment, from, visit);
-  for (const [producerId, changes] of earlier) recent.get(producerId)?.recall(changes);
+  for (const [producerId, changes] of earlier) producers.use(producerId)?.recall(changes);
 }

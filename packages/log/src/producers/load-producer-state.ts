@@ -18,7 +18,7 @@ import type { StorageContext } from "../storage-context.ts";
 import { restoreProducerBatchHistory } from "./earlier-batches.ts";
 import type { ProducerEntry } from "./producer-entry.ts";
 import { ProducerReplay } from "./producer-replay.ts";
-import { decodeProducerSnapshot } from "./producer-snapshot.ts";
+import { iterateProducerSnapshot } from "./producer-snapshot.ts";
 import { isProducerExpired, type ProducerState } from "./producer-state.ts";
 import { mergeEarlierBatches } from "./snapshot-history.ts";
 
@@ -71,18 +71,16 @@ function snapshotPath(directory: string, offset: number): string {
 /** Loads the newest valid snapshot and returns its offset. */
 async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | undefined> {
   const { context, options, snapshots, producers } = load;
-  const nowMs = context.world.clock.nowMs();
   for (const offset of [...snapshots].sort((left, right) => right - left)) {
     const path = snapshotPath(options.directory, offset);
-    const entries = decodeProducerSnapshot(await readWithLatencyGuard(context, path));
+    const entries = iterateProducerSnapshot(await readWithLatencyGuard(context, path));
     if (entries !== undefined) {
       let hasHistory = false;
       const merged = mergeEarlierBatches(entries, () => {
         hasHistory = true;
       });
-      const alive = [...merged].filter((entry) => isAlive(load, offset, entry, nowMs));
-      if (!hasHistory) await restoreProducerBatchHistory(load, alive, offset);
-      producers.load(alive, offset);
+      producers.load(aliveOf(load, offset, merged), offset);
+      if (!hasHistory) await restoreProducerBatchHistory(load, producers.committed, offset);
       return offset;
     }
     context.world.logger.warn("corrupt producer snapshot removed", { file: path });
@@ -92,15 +90,15 @@ async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | un
 }
 
 /** A producer of records with old timestamps may be retrying, if it was alive at a recent replay point. */
-function isAlive(
+function* aliveOf(
   { context, replayPoint }: ProducerStateLoadInput,
   offset: number,
-  entry: ProducerEntry,
-  nowMs: number,
-): boolean {
+  entries: Iterable<ProducerEntry>,
+): Iterable<ProducerEntry> {
+  const nowMs = context.world.clock.nowMs();
   const expirationMs = context.producerIdExpirationMs;
-  if (offset === replayPoint?.offset && nowMs - replayPoint.snapshotModifiedMs < expirationMs) return true;
-  return !isProducerExpired(entry, nowMs, expirationMs);
+  const keepsAll = offset === replayPoint?.offset && nowMs - replayPoint.snapshotModifiedMs < expirationMs;
+  for (const entry of entries) if (keepsAll || !isProducerExpired(entry, nowMs, expirationMs)) yield entry;
 }
 
 async function replay(

@@ -5,9 +5,8 @@
  * Invariants: there are at most five batches, oldest first, all of `epoch`; `transactionFirstOffset` is -1 if no
  * transaction is open.
  *
- * A node has one entry per producer and partition that it wrote to, for a day. Therefore the batches are stored as
- * numbers in one array: one object per batch would need twice the memory, and would be moved by the next garbage
- * collections.
+ * The batches are stored as numbers in one array: one object per batch would need twice the memory, and would be moved
+ * by the next garbage collections.
  */
 import type { Int64 } from "@samsa/protocol";
 
@@ -55,6 +54,8 @@ export class ProducerEntry {
   coordinatorEpoch = -1;
   lastTimestamp: Int64 = -1;
   transactionFirstOffset = -1;
+  /** Whether the entry was used since its table last packed the unused ones. */
+  wasUsed = false;
   #kept: number[] = [];
 
   constructor(producerId: number) {
@@ -82,15 +83,19 @@ export class ProducerEntry {
 
   /** Oldest first. */
   get batches(): ProducerBatch[] {
-    return Array.from({ length: this.#kept.length / numbersPerBatch }, (_, at) => this.#batchAt(at * numbersPerBatch));
+    const batches: ProducerBatch[] = [];
+    for (let at = 0; at < this.#kept.length; at += numbersPerBatch) batches.push(this.#batchAt(at));
+    return batches;
   }
 
   #batchAt(at: number): ProducerBatch {
-    const [lastSequence = -1, lastOffset = -1, offsetDelta = 0, timestamp = -1] = this.#kept.slice(
-      at,
-      at + numbersPerBatch,
-    );
-    return { lastSequence, lastOffset, offsetDelta, timestamp };
+    const kept = this.#kept;
+    return {
+      lastSequence: kept[at] ?? -1,
+      lastOffset: kept[at + 1] ?? -1,
+      offsetDelta: kept[at + 2] ?? 0,
+      timestamp: kept[at + 3] ?? -1,
+    };
   }
 
   /** Returns the stored batch of this epoch with exactly these sequence numbers. */
@@ -110,7 +115,8 @@ export class ProducerEntry {
     const last = kept.length - numbersPerBatch;
     if (kept.length < batchesKeptMax * numbersPerBatch) {
       // `concat` allocates exactly the needed length; `push` would reserve space for sixteen more.
-      this.#kept = kept.concat([lastSequence, lastOffset, offsetDelta, timestamp]);
+      const added = [lastSequence, lastOffset, offsetDelta, timestamp];
+      this.#kept = kept.length === 0 ? added : kept.concat(added);
       return;
     }
     for (let at = 0; at < last; at++) kept[at] = kept[at + numbersPerBatch] as number;

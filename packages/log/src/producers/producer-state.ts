@@ -16,6 +16,7 @@ import { recordBatch } from "@samsa/protocol/records";
 import { readEndTransactionMarker } from "../batches/control-batch.ts";
 import type { AppendRequest, ProducerSelection } from "../partition-log-api.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
+import type { ProducerBudget } from "./producer-budget.ts";
 import {
   computeBaseSequence,
   isEarlierSequence,
@@ -24,6 +25,7 @@ import {
   ProducerEntry,
   type ProducerStateUpdate,
 } from "./producer-entry.ts";
+import { ProducerTable } from "./producer-table.ts";
 
 /** The most new producers whose refused first batches are remembered; beyond it, the oldest is dropped. */
 const refusedMax = 1000;
@@ -61,7 +63,7 @@ function ownMap<V>(map: Map<number, V>): Map<number, V> {
 }
 
 export class ProducerState {
-  #committed: Map<number, ProducerEntry> = nothing;
+  readonly committed: ProducerTable;
   /**
    * The queued change if there is only one, which is the common case. It is applied to a copy of the producer's entry
    * only when that is needed.
@@ -82,13 +84,17 @@ export class ProducerState {
   #unreplicated: Transaction[] | undefined;
   endOffset = 0;
 
+  constructor(budget?: ProducerBudget) {
+    this.committed = new ProducerTable(budget);
+  }
+
   get entries(): IterableIterator<ProducerEntry> {
-    return this.#committed.values();
+    return this.committed.values();
   }
 
   *select({ onlyOpenTransactions, producerIds }: ProducerSelection): Iterable<ProducerEntry> {
-    const committed = this.#committed;
-    let candidates: Iterable<number> = committed.keys();
+    const { committed } = this;
+    let candidates: Iterable<number> = committed.ids();
     if (onlyOpenTransactions) candidates = new Set(Array.from(this.#ongoing.values(), ({ producerId }) => producerId));
     else if (producerIds !== undefined && producerIds.size < committed.size) candidates = producerIds;
     for (const producerId of candidates) {
@@ -98,12 +104,11 @@ export class ProducerState {
   }
 
   /** Replaces the state by a snapshot's entries. */
-  load(entries: readonly ProducerEntry[], endOffset: number): void {
+  load(entries: Iterable<ProducerEntry>, endOffset: number): void {
     this.clear(endOffset);
-    if (entries.length > 0) this.#committed = ownMap(this.#committed);
     const open: Transaction[] = [];
     for (const entry of entries) {
-      this.#committed.set(entry.producerId, entry);
+      this.committed.add(entry);
       const firstOffset = entry.transactionFirstOffset;
       if (firstOffset >= 0) open.push({ producerId: entry.producerId, firstOffset, lastOffset: -1 });
     }
@@ -113,7 +118,7 @@ export class ProducerState {
   }
 
   clear(endOffset: number): void {
-    this.#committed.clear();
+    this.committed.clear();
     this.dropQueued();
     this.#refused.clear();
     this.#ongoing.clear();
@@ -147,9 +152,14 @@ export class ProducerState {
     return entry !== undefined && entry.epoch === epoch && entry.transactionFirstOffset >= 0;
   }
 
+  /** Includes queued batches. */
+  has(producerId: number): boolean {
+    return this.committed.has(producerId) || this.#queued.has(producerId) || this.#lone?.producerId === producerId;
+  }
+
   #newest(producerId: number): ProducerEntry | undefined {
     if (this.#lone?.producerId === producerId) this.#queueLone(this.#lone);
-    return this.#queued.get(producerId)?.entry ?? this.#committed.get(producerId);
+    return this.#queued.get(producerId)?.entry ?? this.committed.use(producerId);
   }
 
   /** Returns why the first batch of an unknown producer is rejected, or undefined. */
@@ -175,8 +185,7 @@ export class ProducerState {
 
   /** Records that a batch was refused with a retriable error, so its producer will send it again. */
   refuse(producerId: number, epoch: number, firstSequence: number): void {
-    const isKnown = this.#committed.has(producerId) || this.#queued.has(producerId);
-    if (isKnown || this.#lone?.producerId === producerId) return;
+    if (this.has(producerId)) return;
     const known = this.#refused.get(producerId);
     if (known?.epoch === epoch && !isEarlierSequence(firstSequence, known.sequence)) return;
     this.#refused = ownMap(this.#refused);
@@ -208,7 +217,7 @@ export class ProducerState {
   #queue(change: ProducerStateUpdate): void {
     let queued = this.#queued.get(change.producerId);
     if (queued === undefined) {
-      const committed = this.#committed.get(change.producerId);
+      const committed = this.committed.use(change.producerId);
       queued = { entry: committed?.copy() ?? new ProducerEntry(change.producerId), pending: 0 };
       this.#queued = ownMap(this.#queued);
       this.#queued.set(change.producerId, queued);
@@ -246,11 +255,11 @@ export class ProducerState {
    * transaction index.
    */
   commit(change: ProducerStateUpdate): AbortedTransactionEntry | undefined {
-    let entry = this.#committed.get(change.producerId);
+    let entry = this.committed.use(change.producerId);
     if (entry === undefined) {
       entry = new ProducerEntry(change.producerId);
-      this.#committed = ownMap(this.#committed);
-      this.#committed.set(change.producerId, entry);
+      entry.wasUsed = true;
+      this.committed.add(entry);
       this.#refused.delete(change.producerId);
     }
     const openedAt = entry.transactionFirstOffset;
@@ -308,16 +317,16 @@ export class ProducerState {
   }
 
   get size(): number {
-    return this.#committed.size;
+    return this.committed.size;
   }
 
   /** Keeps the producers that have a batch at or above `keptFromOffset`, and returns how many of them have expired. */
   removeExpired(nowMs: number, expirationMs: number, keptFromOffset = Number.POSITIVE_INFINITY): number {
     let kept = 0;
-    for (const [producerId, entry] of this.#committed) {
+    for (const entry of this.committed.withTimestamp((timestamp) => nowMs - timestamp >= expirationMs)) {
       if (!isProducerExpired(entry, nowMs, expirationMs)) continue;
       if ((entry.lastBatch?.lastOffset ?? -1) >= keptFromOffset) kept++;
-      else this.#committed.delete(producerId);
+      else this.committed.delete(entry.producerId);
     }
     return kept;
   }

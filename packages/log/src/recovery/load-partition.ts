@@ -89,7 +89,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
   const epochs = new LeaderEpochCache(await readEpochs(context, directory, names));
   const segments = await openSegments(context, options, names);
   const snapshots = snapshotsOf(names);
-  const producers = new ProducerState();
+  const producers = new ProducerState(context.producerBudget);
   const storedEpochs = formatEpochEntries(epochs.entries);
   const replay = new ProducerReplay(context, producers, options.highWatermark);
   const load: PartitionLoadContext = {

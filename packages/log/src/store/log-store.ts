@@ -32,6 +32,7 @@ import { ReplicaMover } from "../moving/replica-moves.ts";
 import { DiskLatencyMonitor, latencyCheckIntervalMs } from "../pacing/latency-monitor.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionLogState } from "../partition-state.ts";
+import { type ProducerBudget, producerSweepIntervalMs } from "../producers/producer-budget.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
@@ -138,6 +139,8 @@ export interface LogStoreOptions {
   /** Returns the configuration for loading a topic's partitions; `PartitionLog.updateConfig` changes it later. */
   readonly configFor: (topic: string) => LogConfig;
   readonly pool: BufferPool;
+  /** Limits the producer entries of all partitions. */
+  readonly producerBudget?: ProducerBudget;
   readonly limits?: Partial<LogStoreLimits>;
   /** A directory went offline, so all its partitions have failed. */
   readonly directoryFailed?: (directory: LogDirectory, error: FileSystemError) => void;
@@ -238,6 +241,7 @@ export class LogStore {
    */
   static async open(world: World, options: LogStoreOptions): Promise<LogStore> {
     const limits = { ...defaultLogStoreLimits, ...options.limits };
+    const { producerBudget } = options;
     const shared: SharedStorageContext = {
       world,
       pool: options.pool,
@@ -247,6 +251,7 @@ export class LogStore {
       inflationBudget: new DecompressionBudget(world.clock),
       batchThreads: new BatchThreads(world),
       writeTurns: new AppendCoalescer(world.clock),
+      producerBudget,
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
     world.threads.shares.addLogDirectories(options.directories);
@@ -282,6 +287,8 @@ export class LogStore {
       throw error;
     }
     const store = new LogStore(shared, limits, directories, options.damageFound ?? (() => {}));
+    producerBudget?.loaded();
+    if (producerBudget !== undefined) store.#sweepProducers(producerBudget);
     for (const [{ state }, disk] of store.#disks) if (state === "online") await disk.measure();
     return store;
   }
@@ -619,8 +626,19 @@ export class LogStore {
   }
 
   async #expireProducers(directory: LogDirectory): Promise<void> {
-    const nowMs = this.#world.clock.nowMs();
-    for (const log of directory.partitions.values()) log.removeExpiredProducers(nowMs);
+    const { clock } = this.#world;
+    const slice = new EventLoopTimeSlice(clock);
+    for (const log of directory.partitions.values()) {
+      log.removeExpiredProducers(clock.nowMs());
+      if (slice.isOver) await slice.pause();
+    }
+  }
+
+  #sweepProducers(budget: ProducerBudget): void {
+    this.#after(producerSweepIntervalMs, async () => {
+      await budget.sweep(this.partitions.map((log) => log.producerTable));
+      if (!this.#closed) this.#sweepProducers(budget);
+    });
   }
 
   #every(intervalMs: number, run: (directory: LogDirectory) => Promise<void>): void {

@@ -22,6 +22,7 @@ import {
 import { tablesLocationKey } from "@samsa/servers";
 import { isWildcardAddress } from "@samsa/servers/machine-name";
 import { readJwks } from "../logins/token-keys.ts";
+import { heapBytesMaxForNode } from "../process/heap-limit.ts";
 import { openFilesMaxForNode } from "../process/open-files.ts";
 import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import {
@@ -73,6 +74,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
     requestTimeoutMs: config.number("request.timeout.ms"),
     properties,
     ...quorumSettings(config),
+    heapBytesMax: heapBytesMaxForNode(),
     ...logSettings(config),
     ...servingSettings(config),
   };

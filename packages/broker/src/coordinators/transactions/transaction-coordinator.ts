@@ -17,6 +17,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { compression } from "@samsa/protocol/records";
+import { ClientStateLimit, totalClientStateSize } from "../../client-state/client-state-limit.ts";
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
@@ -48,6 +49,7 @@ export class TransactionCoordinator {
   readonly topic: CoordinatorTopic;
   readonly markers: TransactionMarkerAppender;
   readonly admission: TransactionVerifier;
+  readonly limit: ClientStateLimit;
   readonly #brokers: InterBrokerClient;
   readonly #sender: TransactionMarkerSender;
   readonly #runtime: CoordinatorRuntime<TransactionCoordinatorState, TransactionRecord>;
@@ -69,6 +71,7 @@ export class TransactionCoordinator {
       needsCommittedLog: true,
       createState: (services, partition) => new TransactionCoordinatorState(services, this.#servicesOf(partition)),
     });
+    this.limit = new ClientStateLimit("transactional-ids", options, () => totalClientStateSize(this.#runtime.states()));
     this.topic = new CoordinatorTopic({
       topic: transactionsTopic,
       logger,
@@ -148,6 +151,10 @@ export class TransactionCoordinator {
   /** A new transactional id may need a producer id, and the coordinator's state machine cannot wait for one. */
   async initProducerId(transactionalId: string, request: InitProducerIdRequest, context: RequestContext) {
     await this.#options.producerIds.ready();
+    const state = this.#runtime.stateOf(this.topic.partitionOf(transactionalId));
+    const isNew = state !== undefined && state.get(transactionalId) === undefined;
+    if (isNew && !this.limit.admit(context))
+      return initTransactionalProducerId.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, context);
     return this.run(transactionalId, initTransactionalProducerId, request, context);
   }
 

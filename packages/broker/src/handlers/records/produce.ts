@@ -17,6 +17,8 @@ import {
   produceRequest,
 } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
+import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isLeaderMoving } from "../../partitions/leader-move.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import { isRemoteLogMetadataBatch, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
@@ -214,7 +216,17 @@ class ProduceOperation {
     const leaderError = partition.checkLeader(-1) || partition.checkRestored();
     if (leaderError !== errorCode.NONE) return leaderError;
     const isRefused = this.#needsCommit(partition) && partition.underMinInSyncReplicas;
-    return isRefused ? errorCode.NOT_ENOUGH_REPLICAS : errorCode.NONE;
+    if (isRefused) return errorCode.NOT_ENOUGH_REPLICAS;
+    // As for a full append queue: every client retries this error.
+    return this.#exceedsProducerLimit(partition, data.records) ? errorCode.REQUEST_TIMED_OUT : errorCode.NONE;
+  }
+
+  #exceedsProducerLimit({ log }: HostedPartition, records: Buffer | null): boolean {
+    const { producerLimit } = this.#services;
+    if (!producerLimit.isWatched || records === null || records.length < recordBatchHeaderBytes) return false;
+    const producerId = recordBatch.producerId(records, 0);
+    const isNew = producerId >= 0 && !log.hasProducer(producerId);
+    return isNew && !producerLimit.admit(coordinatorRequestContext(this.#exchange));
   }
 
   #missing(topic: string, partition: number): number {
@@ -299,6 +311,7 @@ const passing: ReadonlySet<number> = new Set([
   errorCode.NOT_LEADER_OR_FOLLOWER,
   errorCode.CONCURRENT_TRANSACTIONS,
   errorCode.REPLICA_NOT_AVAILABLE,
+  errorCode.REQUEST_TIMED_OUT,
 ]);
 
 function noteRefused(partition: HostedPartition | undefined, records: Buffer | null, error: number): void {

@@ -1,6 +1,6 @@
-/** What ends a node's work unless somebody acts in time: disks, certificates, and voters that fall behind. */
+/** What ends a node's work unless somebody acts in time: disks, client state, certificates, and voters that fall behind. */
 
-import type { DiskHealth } from "@samsa/client/connections";
+import type { ClientStateUsage, DiskHealth } from "@samsa/client/connections";
 import type { DiskLatency } from "@samsa/env";
 import {
   completeMsOfAll,
@@ -12,6 +12,7 @@ import {
 import { configResourceType } from "@samsa/protocol";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import {
+  defineCounter,
   defineGauge,
   formatMetricLabels,
   type IncrementalMetricsWrite,
@@ -37,6 +38,21 @@ const ofLatency: readonly MetricFamily<DiskLatency>[] = [
   defineGauge("samsa_disk_sync_seconds", "Duration of a recent sync of a small file", (disk) => disk.syncMs / 1000),
   defineGauge("samsa_disk_unsynced_bytes", "Bytes that wait for a background flush", (disk) => disk.unsyncedBytes),
   defineGauge("samsa_disk_slow", "1 while the disk counts as slow", ({ slowMs }) => slowMs !== null),
+];
+
+const ofClientState: readonly MetricFamily<ClientStateUsage>[] = [
+  defineGauge("samsa_client_state_entries", "Producer entries, transactional ids or groups", (of) => of.entries),
+  defineGauge("samsa_client_state_bytes", "Their estimated size in the heap", (of) => of.heapBytes),
+  defineGauge(
+    "samsa_client_state_limit_bytes",
+    "The size from which new ones are refused",
+    (of) => of.limitBytes ?? undefined,
+  ),
+  defineCounter("samsa_client_state_refused_total", "Refusals of new ones", (of) => of.refused),
+];
+
+const ofEvictions: readonly MetricFamily<number>[] = [
+  defineCounter("samsa_producers_evicted_total", "Idle producer entries that were evicted near the limit", (n) => n),
 ];
 
 const ofCertificate: readonly MetricFamily<number>[] = [
@@ -78,9 +94,14 @@ const ofVoter: readonly MetricFamily<{ readonly records: number; readonly second
 
 export function* writeHealthMetrics(
   text: PrometheusTextWriter,
-  { health, raft, world, partitions }: NodeServices,
+  { health, raft, world, partitions, producerBudget }: NodeServices,
 ): IncrementalMetricsWrite {
-  const { disks, diskLatencies = [], certificates } = health();
+  const { disks, diskLatencies = [], certificates, clientState = [] } = health();
+  yield* text.write(
+    ofClientState,
+    clientState.map((subject) => ({ labels: formatMetricLabels({ kind: subject.kind }), subject })),
+  );
+  yield* text.write(ofEvictions, [{ labels: "", subject: producerBudget.evicted }]);
   yield* text.write(
     ofLatency,
     diskLatencies.map((subject) => ({ labels: formatMetricLabels({ directory: subject.path }), subject })),

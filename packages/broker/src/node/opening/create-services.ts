@@ -8,6 +8,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { TopicRecoveryService } from "@samsa/tiered";
 import { AuditTrail } from "../../audit/audit-trail.ts";
+import { ClientStateLimit } from "../../client-state/client-state-limit.ts";
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
@@ -42,6 +43,7 @@ export interface NodeServiceDependencies {
   readonly replication: ReplicationService;
   readonly brokerEpoch: () => number;
   readonly recoveries: TopicRecoveryService | undefined;
+  readonly producerBudget: NodeServices["producerBudget"];
   readonly health: NodeServices["health"];
 }
 
@@ -55,6 +57,15 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
   const groups = new GroupCoordinator(coordinated);
   const shareCoordinator = new ShareCoordinator({ ...coordinated, security: interNodeSecurity.atBrokers });
   const producerIds = new ProducerIdAllocator({ controller, brokerId: config.nodeId, brokerEpoch });
+  const transactions = new TransactionCoordinator({
+    ...coordinated,
+    groups,
+    producerIds,
+    security: interNodeSecurity.atBrokers,
+  });
+  const { producerBudget } = parts;
+  const producerLimit = new ClientStateLimit("producers", coordinated, () => producerBudget);
+  const limits = [producerLimit, transactions.limit, groups.limit];
   const backupHolds = new BackupRetentionHolds(clock, partitions);
   startup.closeWith(async () => backupHolds.close());
   const audit = new AuditTrail(config.properties, {
@@ -81,14 +92,11 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     replication,
     recoveries,
     backupHolds,
-    health: parts.health,
+    health: () => ({ ...parts.health(), clientState: limits.map(({ usage }) => usage) }),
     groups,
-    transactions: new TransactionCoordinator({
-      ...coordinated,
-      groups,
-      producerIds,
-      security: interNodeSecurity.atBrokers,
-    }),
+    transactions,
+    producerBudget,
+    producerLimit,
     shareCoordinator,
     shareGroups: openShareGroups(startup, {
       world,

@@ -1,9 +1,10 @@
 /** Locks and loads a node's log directories, and stops the node if a directory fails that it cannot do without. */
 import assert from "node:assert";
-import { type LogDirectory, LogStore, lockDirectory, readMetaProperties } from "@samsa/log";
+import { type LogDirectory, LogStore, lockDirectory, ProducerBudget, readMetaProperties } from "@samsa/log";
 import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
 import { emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
+import { clientStateLimitBytes } from "../../client-state/client-state-limit.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import { publishCorruptBatchEvent } from "../../connections/diagnostics-channels.ts";
@@ -18,6 +19,7 @@ import type { NodeStartupContext } from "./node-startup.ts";
  */
 export class LogStoreLoader {
   readonly loaded: Promise<LogStore>;
+  readonly producerBudget: ProducerBudget;
   /** Called when a write of a partition failed because its disk is full. */
   foundNoRoom: (partition: string, isOnlyForProducers?: boolean) => void = () => {};
   /** The loading cannot continue before the metadata shows which topics are tiered. */
@@ -33,6 +35,10 @@ export class LogStoreLoader {
     lifecycle: { readonly current: BrokerLifecycle | undefined },
   ) {
     this.#opening = startup;
+    this.producerBudget = new ProducerBudget(
+      startup.world.clock,
+      clientStateLimitBytes("producers", startup.options.config),
+    );
     this.loaded = this.#load(logConfigs, lifecycle);
     this.#locked.promise.catch(() => {});
     this.loaded.catch((error: unknown) => this.#locked.reject(error));
@@ -105,6 +111,7 @@ export class LogStoreLoader {
       hasRemoteStorage: config.remoteStorage !== undefined,
       configFor: (topic) => logConfigs.for(topic, emptyMetadataImage),
       pool,
+      producerBudget: this.producerBudget,
       limits: {
         ...config.logs,
         diskReserveBytes: config.diskReserveBytes,

@@ -31,6 +31,7 @@ export const alterShareOffsets: CoordinatorOperation<
   AlterShareGroupOffsetsRequest,
   AlterShareOffsetsResult
 > = {
+  createsGroup: true,
   handle(state, { groupId, topics }) {
     const group = findShareGroupOrError(state, groupId) ?? new ShareGroup(groupId);
     if (isApiError(group)) return { records: [], response: refused(group) };
