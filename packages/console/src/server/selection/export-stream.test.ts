@@ -1,3 +1,4 @@
+/** Heartbeats keep a slow export open, and do not change its lines. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
