@@ -18,7 +18,7 @@ export function callKind(name: string, path: string, exists: (path: string) => b
   if (path.includes(metadataLog) && path.includes(".checkpoint")) return "metadata snapshot";
   if (path.includes("quorum-state")) return "quorum state";
   if (/leader-epoch-checkpoint(\.tmp)?$/.test(path)) return "leader epochs";
-  if (/-checkpoint(\.tmp)?$/.test(path)) return "checkpoint";
+  if (/(-checkpoint|_replay_points)(\.tmp)?$/.test(path)) return "checkpoint";
   if (path.endsWith(".snapshot")) return isSync ? "flush" : `${roomOf(path)}producer snapshot`;
   if (/\.(index|timeindex|txnindex)$/.test(path)) return isSync ? "flush" : `${roomOf(path)}index`;
   if (path.endsWith(".log")) return `${roomOf(path)}${isSync ? "flush" : isCut ? "cut" : "append"}`;

@@ -53,6 +53,7 @@ const topics: readonly TopicToCreate[] = [
 
 /** Every operation that a kill should interrupt occurs every few milliseconds. */
 const busyProperties: Readonly<Record<string, string>> = {
+  "samsa.log.replay.max.bytes": "500000",
   "log.flush.offset.checkpoint.interval.ms": "25",
   "log.flush.start.offset.checkpoint.interval.ms": "40",
   "replica.high.watermark.checkpoint.interval.ms": "30",

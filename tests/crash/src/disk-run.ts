@@ -148,6 +148,7 @@ class DiskRun implements DiskRunContext {
       highWatermarkCheckpointIntervalMs: 20,
       logStartOffsetCheckpointIntervalMs: 40,
       producerIdExpirationMs: Number.POSITIVE_INFINITY,
+      replayBytesMax: 4000,
     };
     const options = { directories, clusterId, nodeId: 1, configFor: () => this.#config, pool: this.#pool, limits };
     this.#store = await this.settle(LogStore.open(this.#world, options));

@@ -104,8 +104,8 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/recovery/recover-segment.ts`,
-        from: "if (!hasProducerId(b, at)) return undefined;",
-        to: "if (hasProducerId(b, at) || at >= 0) return undefined;",
+        from: "return load.replay.apply(b, at);",
+        to: "return undefined;",
       },
     ],
     caughtBy: "duplicates of a producer's last five batches are detected, also after a kill",
@@ -126,8 +126,8 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/compaction/cleaned-segment.ts`,
-        from: "await this.write(throttle);\n    await this.#segment.finish();",
-        to: "await this.#segment.finish();",
+        from: "await this.write(throttle);\n",
+        to: "",
       },
     ],
     caughtBy: "compaction removes only superseded records and keeps transaction outcomes",

@@ -37,7 +37,8 @@ const histories: Readonly<Record<string, TestLogSettings>> = {
 for (const [history, logs] of Object.entries(histories)) {
   for (const seed of seeds) {
     test(`all replicas have the committed records and no aborted ones, while ${history} (seed ${seed})`, async () => {
-      const cluster = new ReplicationTestCluster(seed, { "replica.lag.time.max.ms": "2000" }, logs);
+      const limits = { ...logs.limits, replayBytesMax: 500 };
+      const cluster = new ReplicationTestCluster(seed, { "replica.lag.time.max.ms": "2000" }, { ...logs, limits });
       for (const id of ids) await cluster.start(id);
       cluster.createTopic([1, 2, 3]);
       const writers = new TestProducers(cluster, history === "the log is compacted" ? 12 : 1000);

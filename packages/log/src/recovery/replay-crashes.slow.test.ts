@@ -142,6 +142,12 @@ function append(log: PartitionLog, records: Buffer, leaderEpoch: number): Promis
   });
 }
 
+/** Returns the last five batches of each producer. A scan of a compacted log may also find older ones. */
+function retriable(written: readonly Written[]): Written[] {
+  const byProducer = Map.groupBy(written, ({ records }) => recordBatch.producerId(records, 0));
+  return [...byProducer.values()].flatMap((batches) => batches.slice(-5));
+}
+
 /** Returns what clients can see of the log. */
 async function observe(log: PartitionLog, nowMs: number): Promise<unknown> {
   const { logStartOffset, logEndOffset, latestEpoch } = log;
@@ -182,7 +188,7 @@ async function compareStarts(seed: number, lives: readonly Life[]): Promise<{ is
     const isUsed = log.replayPoint !== undefined;
     const seen = [await t.settle(observe(log, nowMs)), hasDeletion || observeState(log)];
     const duplicates: number[] = [];
-    for (const { records, offset } of hasDeletion ? [] : history.written) {
+    for (const { records, offset } of hasDeletion ? [] : retriable(history.written)) {
       const { baseOffset } = await t.settle(append(log, records, log.latestEpoch));
       if (baseOffset === offset) duplicates.push(offset);
     }
@@ -255,5 +261,5 @@ test("after random histories, also with an earlier release in between, a start f
   const property = fc.asyncProperty(fc.integer({ min: 1, max: 2 ** 30 }), histories, async (seed, lives) => {
     await compareStarts(seed, lives);
   });
-  await fc.assert(property, { numRuns: Number(process.env.RUNS ?? 100) });
+  await fc.assert(property, { numRuns: Number(process.env.SAMSA_SEEDS ?? 100) });
 });
