@@ -114,6 +114,16 @@ scenario("a dead connection to another broker shortens the wait of an idempotent
   assert((await scene.timeoutOf(scene.produce())) < 4000);
 });
 
+scenario("a dead connection to another broker ends the long wait of a fetch", async (scene) => {
+  await scene.addBroker("other").listen();
+  const other = await scene.connect("requests", "other");
+  const waiting = scene.timeoutOf(scene.fetch(25_000));
+  await scene.sleep(100);
+  scene.forget();
+  await scene.timeoutOf(other.ping());
+  assert((await waiting) < 5000);
+});
+
 scenario("an idempotent write on the only connection fails within ten seconds", async (scene) => {
   await scene.produce();
   scene.forget();

@@ -22,6 +22,8 @@ const checkIntervalMs = 1000;
 const pingMs = 500;
 /** Old connections get as long as the new one has taken, within these bounds. */
 const graceMs = { min: 250, max: 2000 };
+/** A broker that was paused reads a fetch only after the pause, and then waits for records. */
+const fetchGraceMsMax = 1000;
 /** A broker that is slow for every fetch still completes most of them. */
 const replacementDespiteWitnessIntervalMs = 300_000;
 
@@ -102,8 +104,16 @@ export class DeadConnectionDetector {
     for (const connection of this.#connections.keys()) {
       if (connection.inFlight === 0) continue;
       this.watch();
-      if (!connection.isRetired && connection.overdueMs() >= checkAfterMs) this.#checkSoon(connection.address);
+      if (connection.isRetired) continue;
+      if (connection.overdueMs() >= checkAfterMs || this.#mayHaveDiedToo(connection))
+        this.#checkSoon(connection.address);
     }
+  }
+
+  /** Whether it has been silent since another one was found dead. Then a fetch's long wait is no excuse. */
+  #mayHaveDiedToo(connection: BrokerConnection): boolean {
+    const silentMs = connection.overdueMs() + (connection.oldestRequest?.waitMs ?? 0);
+    return silentMs >= checkAfterMs && connection.progressMs() < this.#foundDeadMs;
   }
 
   #checkSoon(address: BrokerAddress): void {
@@ -145,9 +155,8 @@ export class DeadConnectionDetector {
     const fresh = await pool.probe(broker.address).catch(() => undefined);
     if (fresh === undefined) return;
     await this.#sleep(Math.min(Math.max(clock.monotonicMs() - probedMs, graceMs.min), graceMs.max));
-    // A broker that was paused reads a fetch only now, and then waits for records.
-    if (!pinged.some((each) => isSilent(each, check)))
-      await this.#sleep(Math.max(...suspects.map((each) => each.oldestRequest?.waitMs ?? 0)));
+    const waitMs = Math.max(...suspects.map((each) => each.oldestRequest?.waitMs ?? 0));
+    if (!pinged.some((each) => isSilent(each, check))) await this.#sleep(Math.min(waitMs, fetchGraceMsMax));
     const dead = this.#findDead(check).filter((each) => suspects.includes(each));
     if (dead.length > 0) this.#replace(check, dead, pool.logger);
     // Otherwise it stays, as the witness of the next check.
@@ -170,7 +179,7 @@ export class DeadConnectionDetector {
       if (each.oldestRequest === undefined) return false;
       const { alone, withWitness } = overdueMsMax[each.oldestRequest.kind];
       if (hasWitness(each, check)) return mayOverruleWitness && each.overdueMs() >= withWitness;
-      return each.overdueMs() >= (each.progressMs() < this.#foundDeadMs ? checkAfterMs : alone);
+      return each.overdueMs() >= alone || this.#mayHaveDiedToo(each);
     });
     // The connections to one host die together.
     return dead.length === 0 ? dead : silent.filter((each) => dead.includes(each) || !hasWitness(each, check));

@@ -12,6 +12,7 @@ import { Builder, run } from "@samsa/streams";
 import { chosenSeeds } from "../chosen-seeds.ts";
 import { shuffled } from "./node-faults.ts";
 
+const eventsMax = 20_000_000;
 const partitions = 3;
 const intervalMs = 200;
 const clusterPauseMsMax = 8000;
@@ -156,7 +157,7 @@ class Scene {
 function play(seed: number, playing: (scene: Scene) => Promise<void>): Promise<void> {
   const scene = new Scene(seed);
   const whole = playing(scene).then(() => scene.finish());
-  return scene.simulation.settle(whole, { eventsMax: 20_000_000 });
+  return scene.simulation.settle(whole, { eventsMax });
 }
 
 for (const seed of chosenSeeds([1])) {
@@ -198,6 +199,28 @@ for (const seed of chosenSeeds([1])) {
       await scene.untilCurrent(60_000);
     }));
 }
+
+test("an idle queue worker continues within seconds after its connections are forgotten", () => {
+  const scene = new Scene(1);
+  const playing = async (): Promise<void> => {
+    await scene.cluster.start();
+    const queue = scene.connect("producer").queue<number>("jobs");
+    const done = new Set<number>();
+    void scene
+      .connect("worker")
+      .queue<number>("jobs")
+      .work(({ value }) => void done.add(value));
+    // Its fetches wait long by now.
+    await scene.sleep(20_000);
+    scene.simulation.network.forgetConnections("worker");
+    await scene.sleep(clientPauseMsMax - 2000);
+    await Promise.all(Array.from({ length: 30 }, (_, number) => queue.add(number)));
+    await scene.sleep(2000);
+    assert.equal(done.size, 30);
+    await scene.finish();
+  };
+  return scene.simulation.settle(playing(), { eventsMax });
+});
 
 test("a healthy cluster whose links are saturated replaces no connection and no leader", () =>
   play(1, async (scene) => {
