@@ -15,6 +15,7 @@
  *   npm run bench -- table            the CPU and memory for loading a table; [quick]
  *   npm run bench -- cluster          three nodes beside three of Apache Kafka; [quick]
  *   npm run bench -- zones            three nodes 2 and 30 ms apart, with network faults; [broker=samsa] [ms=30]
+ *   npm run bench -- aged             starts, a failover and the memory of an old node with 1 TB; [gb=20] [broker=samsa]
  *   npm run bench -- security         records over TLS beside Apache Kafka; [quick]
  *   npm run bench -- client           what a record costs a program, by client; [quick]
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
@@ -58,6 +59,12 @@ switch (name) {
     const { runZonesBench } = await import("./zones/zones.ts");
     useTemporaryDirectory();
     await runZonesBench(words);
+    break;
+  }
+  case "aged": {
+    const { runAgedBench } = await import("./aged/aged.ts");
+    useTemporaryDirectory();
+    await runAgedBench(words);
     break;
   }
   case "codec": {
@@ -190,7 +197,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are steady, zones, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle], table [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are steady, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle], table [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }
