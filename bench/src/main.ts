@@ -15,7 +15,7 @@
  *   npm run bench -- table            the CPU and memory for loading a table; [quick]
  *   npm run bench -- cluster          three nodes beside three of Apache Kafka; [quick]
  *   npm run bench -- zones            three nodes 2 and 30 ms apart, with network faults; [broker=samsa] [ms=30]
- *   npm run bench -- aged             starts, a failover and the memory of an old node with 1 TB; [gb=20] [broker=samsa]
+ *   npm run bench -- aged             starts, a failover and the memory of an old node with 1 TB; [gb=5] [broker=samsa]
  *   npm run bench -- security         records over TLS beside Apache Kafka; [quick]
  *   npm run bench -- client           what a record costs a program, by client; [quick]
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
