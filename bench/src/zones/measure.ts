@@ -13,7 +13,7 @@ import type { ZoneFigures } from "./figures.ts";
 import { ZoneNetwork } from "./zone-network.ts";
 
 const recordBytes = 1024;
-const latencyRecords = { warmUp: 10, measured: 20 };
+const latencyRecords = { warmUp: 5, measured: 15 };
 /** Longer than `replica.fetch.wait.max.ms`, because the next record would bring the high watermark. */
 const latencyIntervalMs = 600;
 const writeIntervalMs = 20;
@@ -33,7 +33,7 @@ const properties = {
 
 async function measureThroughput(cluster: NodeCluster, roundTripMs: number): Promise<number> {
   await cluster.createSpreadTopic("bulk", 1);
-  const bytes = roundTripMs < 10 ? 1e9 : 300e6;
+  const bytes = roundTripMs < 10 ? 600e6 : 240e6;
   const produce = (total: number) => runLoad<TransferResult>("produce", cluster.bootstrap, "bulk", total, recordBytes);
   await produce(bytes / 2);
   const result = await produce(bytes);
