@@ -29,6 +29,7 @@ const labelsByPrefix: Readonly<Record<string, readonly string[]>> = {
   kafka_topic_partition_: ["topic", "partition"],
   kafka_topic_partitions: ["topic"],
   samsa_certificate_: ["listener"],
+  samsa_client_state_: ["kind"],
   samsa_connect_: ["connector", "task"],
   samsa_disk_: ["directory"],
   samsa_fetch_: ["path"],

@@ -42,13 +42,17 @@ const ofLatency: readonly MetricFamily<DiskLatency>[] = [
 
 const ofClientState: readonly MetricFamily<ClientStateUsage>[] = [
   defineGauge("samsa_client_state_entries", "Producer entries, transactional ids or groups", (of) => of.entries),
-  defineGauge("samsa_client_state_bytes", "Their estimated size in the heap", (of) => of.heapBytes),
+  defineGauge(
+    "samsa_client_state_bytes",
+    "Estimated heap size of producer entries, transactional ids or groups",
+    (of) => of.heapBytes,
+  ),
   defineGauge(
     "samsa_client_state_limit_bytes",
-    "The size from which new ones are refused",
+    "Heap size from which new entries are refused",
     (of) => of.limitBytes ?? undefined,
   ),
-  defineCounter("samsa_client_state_refused_total", "Refusals of new ones", (of) => of.refused),
+  defineCounter("samsa_client_state_refused_total", "Refusals of new entries at the limit", (of) => of.refused),
 ];
 
 const ofEvictions: readonly MetricFamily<number>[] = [
