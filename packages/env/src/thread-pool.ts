@@ -23,11 +23,11 @@ export interface ThreadPoolTask<T> {
 }
 
 export interface ThreadPool {
-  /** The file system's asynchronous calls use the same threads. */
+  /** @internal The file system's asynchronous calls use the same threads. */
   readonly shares: ThreadShares;
-  /** The program that embeds the node can occupy all threads, for any time. */
+  /** @internal The program that embeds the node can occupy all threads, for any time. */
   readonly isBorrowed?: boolean;
-  /** Calls back when a thread was free. It bypasses all shares, and so shows how long a call waits in the pool. */
+  /** @internal Calls back when a thread was free. It bypasses all shares, so it shows how long a call waits in the pool. */
   ping(done: () => void): void;
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void;
   /** Starts no thread yet. */
