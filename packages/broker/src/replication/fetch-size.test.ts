@@ -1,3 +1,4 @@
+/** When a follower's fetches grow and shrink. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nextPartitionFetchBytes } from "./fetch-size.ts";

@@ -1,3 +1,4 @@
+/** At most the allowed number of tasks run at a time, in order. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";

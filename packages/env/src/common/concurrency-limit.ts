@@ -1,3 +1,4 @@
+/** A limit on concurrent tasks, with callbacks or with promises. */
 type Start = (leave: () => void) => void;
 
 /** The number of started entries at the front of the queue after which they are removed. */

@@ -1,3 +1,4 @@
+/** Computations in libuv's pool. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { createRealThreadPool } from "./thread-pool.ts";

@@ -1,3 +1,4 @@
+/** The severity of a finding for a script that asks for an earlier release. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compatibilityKey, type Release } from "@samsa/env";

@@ -114,7 +114,13 @@ test("a search finds each entry while the index grows and its pages are evicted"
     add(index, value);
     if (value % 97 !== 0) continue;
     for (const sought of [0, value >> 1, value, value + 1]) {
-      assert.strictEqual(await simulation.settle(index.find(() => below(index, sought)), { eventsMax: 1000 }), sought);
+      assert.strictEqual(
+        await simulation.settle(
+          index.find(() => below(index, sought)),
+          { eventsMax: 1000 },
+        ),
+        sought,
+      );
       assert.strictEqual(below(index, sought >> 1), sought >> 1);
     }
   }

@@ -1,3 +1,4 @@
+/** The errors for invalid settings of a client metrics subscription. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";

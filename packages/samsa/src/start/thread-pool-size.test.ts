@@ -1,3 +1,4 @@
+/** Where the log directories are counted before the settings are loaded. */
 import assert from "node:assert/strict";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+/** The transitions of a partition's fetch state. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ConsumedPartitionState } from "./partition-state.ts";
