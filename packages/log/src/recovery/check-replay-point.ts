@@ -10,9 +10,9 @@ export async function checkReplayPoint(load: PartitionLoadContext): Promise<Repl
   if (stored === undefined || stored.offset > options.recoveryPoint) return undefined;
   const segment = segments.at(segments.floorIndex(stored.baseOffset));
   if (segment?.baseOffset !== stored.baseOffset || !load.snapshots.has(stored.offset)) return undefined;
-  // The epochs of deleted records are removed before the new log start offset is checkpointed.
-  const isDeleted = stored.offset <= Math.max(options.logStartOffset, epochs.entries[0]?.startOffset ?? 0);
-  if (!isDeleted && epochs.epochOfOffset(stored.offset - 1) !== stored.leaderEpoch) return undefined;
+  // A crash can bring back deleted records without their epochs, which only a scan restores.
+  const hasEpoch = stored.leaderEpoch >= 0 && epochs.epochOfOffset(stored.offset - 1) === stored.leaderEpoch;
+  if (!hasEpoch && stored.offset > options.logStartOffset) return undefined;
   const found = await readReplayPoint(context, segment, stored);
   const isSame = found?.checksum === stored.checksum && found.snapshotModifiedMs === stored.snapshotModifiedMs;
   return isSame ? stored : undefined;
