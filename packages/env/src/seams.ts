@@ -8,6 +8,7 @@ export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
 export { BoundedMap } from "./common/bounded-map.ts";
 export { splitCommaList } from "./common/comma-list.ts";
 export { ConcurrencyLimit } from "./common/concurrency-limit.ts";
+export { foregroundSliceMs, TimeSlice } from "./common/time-slice.ts";
 export { messageOf, toError } from "./common/errors.ts";
 export { mapConcurrently } from "./common/map-concurrently.ts";
 export { checkedRe2Pattern } from "./common/re2-pattern.ts";

@@ -17,7 +17,6 @@ export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
 export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";
-export { EventLoopTimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
 export { defaultUnsyncedBytesMax } from "./pacing/writeback.ts";
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";

@@ -2,8 +2,8 @@
  * `__remote_log_metadata`: creates the topic when it is first needed, replays the partitions that this node needs, from
  * its own log or from their leaders, and writes to them.
  */
-import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
-import { EventLoopTimeSlice, type ReadResult } from "@samsa/log";
+import { type Clock, type Logger, messageOf, sleep, TimeSlice } from "@samsa/env";
+import { type ReadResult } from "@samsa/log";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -194,7 +194,7 @@ export class RemoteLogMetadataTopic {
 
   async #follow(index: number, progress: RemoteMetadataReadProgress): Promise<void> {
     const { clock, logger, partitions } = this.#options;
-    const slice = new EventLoopTimeSlice(clock);
+    const slice = new TimeSlice(clock);
     let failures = 0;
     while (!this.#isClosed && this.#progress.get(index) === progress) {
       try {
@@ -239,7 +239,7 @@ export class RemoteLogMetadataTopic {
 async function followHere(
   partition: HostedPartition,
   progress: RemoteMetadataReadProgress,
-  slice: EventLoopTimeSlice,
+  slice: TimeSlice,
 ): Promise<void> {
   const { log } = partition;
   progress.nextOffset = Math.min(Math.max(progress.nextOffset, log.logStartOffset), log.logEndOffset);

@@ -3,8 +3,8 @@
  *
  * Invariant: a segment is copied after the schemas of its records, unless they have been unavailable for a long time.
  */
-import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { CoalescedTask, EventLoopTimeSlice } from "@samsa/log";
+import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError, TimeSlice } from "@samsa/env";
+import { CoalescedTask } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
 import { type SchemasBackupContent, writeSchemasBackup } from "@samsa/tiered";
@@ -79,7 +79,7 @@ export class SchemasBackup {
     const source = await this.#source(topicId);
     if (this.#saved?.topicId === topicId && this.#saved.endOffset === source.to) return;
     const saved = { topicId, endOffset: source.to };
-    const records = await latestRecords(source, new EventLoopTimeSlice(this.#options.clock));
+    const records = await latestRecords(source, new TimeSlice(this.#options.clock));
     await writeSchemasBackup(this.#options, this.#options.nodeId, { ...saved, records });
     this.#saved = saved;
   }
@@ -109,7 +109,7 @@ async function readHere(partition: HostedPartition, offset: number): Promise<Buf
 /** Returns what compaction would keep. */
 async function latestRecords(
   { from, to, read }: Source,
-  slice: EventLoopTimeSlice,
+  slice: TimeSlice,
 ): Promise<SchemasBackupContent["records"]> {
   const latest = new Map<string, string>();
   let sizeInBytes = 0;

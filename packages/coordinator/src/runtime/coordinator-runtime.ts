@@ -4,7 +4,7 @@
  * Invariants: a partition has a state machine exactly from `begin` to `end`; nothing here depends on the number of
  * brokers.
  */
-import type { Clock, Logger, Random } from "@samsa/env";
+import { type Clock, type Logger, type Random, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import type { Compression } from "@samsa/protocol/records";
@@ -12,7 +12,6 @@ import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, RequestContext } from "./coordinator-operation.ts";
 import { CoordinatorShard } from "./coordinator-shard.ts";
 import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
-import { LoadTimeSlices } from "./load-time-slices.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 export interface CoordinatorRuntimeOptions<State, Record> {
@@ -37,11 +36,11 @@ export interface CoordinatorRuntimeOptions<State, Record> {
 export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> {
   readonly #options: CoordinatorRuntimeOptions<State, Record>;
   readonly #shards = new Map<number, CoordinatorShard<State, Record>>();
-  readonly #slices: LoadTimeSlices;
+  readonly #slices: TimeSlice;
 
   constructor(options: CoordinatorRuntimeOptions<State, Record>) {
     this.#options = options;
-    this.#slices = new LoadTimeSlices(options.clock);
+    this.#slices = new TimeSlice(options.clock, foregroundSliceMs);
   }
 
   /** Called when this broker becomes the leader of the partition. */

@@ -6,7 +6,7 @@
  * sent when the last append before it is committed; each request gets exactly one response; records that the log would
  * refuse are refused before anything changes; if a write fails after that, the partition is loaded again from its log.
  */
-import type { Clock, Logger, Random, Timer } from "@samsa/env";
+import type { Clock, Logger, Random, Timer, TimeSlice } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, type Compression } from "@samsa/protocol/records";
@@ -14,7 +14,6 @@ import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
 import { appendErrorToCoordinatorError, replayCoordinatorLog } from "./load-log.ts";
-import type { LoadTimeSlices } from "./load-time-slices.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 export interface CoordinatorShardOptions<State, Record> {
@@ -23,7 +22,7 @@ export interface CoordinatorShardOptions<State, Record> {
   readonly logger: Logger;
   readonly log: CoordinatorLog;
   readonly serde: RecordSerde<Record>;
-  readonly slices: LoadTimeSlices;
+  readonly slices: TimeSlice;
   readonly image: () => MetadataImage;
   readonly compression: () => Compression;
   /** The longest time that a response waits for records to be committed. */

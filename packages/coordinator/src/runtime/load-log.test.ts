@@ -1,7 +1,7 @@
 /** Loads of coordinators: what they skip, what they cost, and how they share the event loop. */
 import assert from "node:assert";
 import { test } from "node:test";
-import type { Clock } from "@samsa/env";
+import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { assertGrowth, createSimulation, SeededPrng } from "@samsa/env/simulated";
 import { zeroUuid } from "@samsa/protocol";
 import { buildControlBatch, buildRecordBatch, compression } from "@samsa/protocol/records";
@@ -11,7 +11,6 @@ import { newTransaction } from "../transactions/transaction.ts";
 import { transactionRecordSerde, transactionToRecord } from "../transactions/transaction-record.ts";
 import type { CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
 import { replayCoordinatorLog } from "./load-log.ts";
-import { LoadTimeSlices } from "./load-time-slices.ts";
 import type { RecordSerde } from "./record-serde.ts";
 import { MemoryCoordinatorLog } from "./test-bed.ts";
 
@@ -47,7 +46,7 @@ async function load<Record>(
   state: CoordinatorState<Record>,
 ): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
-  const slices = new LoadTimeSlices(simulation.world("broker").clock);
+  const slices = new TimeSlice(simulation.world("broker").clock, foregroundSliceMs);
   const loading = replayCoordinatorLog(log, state, { serde, slices, isOver: () => false });
   assert.equal(await simulation.settle(loading, { eventsMax: 1000 }), log.endOffset);
 }
@@ -117,7 +116,7 @@ test("a turn of the event loop takes no longer for ten times the partitions with
     let nowMs = 0;
     const deferred: (() => void)[] = [];
     const clock = { monotonicMs: () => nowMs, defer: (task: () => void) => void deferred.push(task) } as Clock;
-    const options = { serde: groupRecordSerde, slices: new LoadTimeSlices(clock), isOver: () => false };
+    const options = { serde: groupRecordSerde, slices: new TimeSlice(clock, foregroundSliceMs), isOver: () => false };
     const log = emptyLog();
     const records = Array.from({ length: 20 * size }, (_, partition) => commit(partition, 0));
     log.add(batchOf(groupRecordSerde, records));

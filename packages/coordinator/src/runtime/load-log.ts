@@ -7,11 +7,11 @@
  *
  * Invariant: a record is skipped only if a later, committed record has its key, and its own transaction has ended.
  */
+import type { TimeSlice } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { decodeControlRecord, findBatchEndPosition, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorState, ProducerIdAndEpoch, ReplayContext } from "./coordinator-state.ts";
-import type { LoadTimeSlices } from "./load-time-slices.ts";
 import { RecordKeySet } from "./record-key-set.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
@@ -20,7 +20,7 @@ const readOptions = { decompressedBytesMax: 64 * 1024 * 1024 };
 
 export interface ReplayOptions<Record> {
   readonly serde: RecordSerde<Record>;
-  readonly slices: LoadTimeSlices;
+  readonly slices: TimeSlice;
   readonly isOver: () => boolean;
 }
 
@@ -52,7 +52,7 @@ export async function replayCoordinatorLog<Record>(
   while (offset < log.endOffset) {
     const { endOffset } = log;
     const batches = await log.read(offset);
-    await options.slices.next();
+    await options.slices.pause();
     if (options.isOver()) return undefined;
     const positions: number[] = [];
     for (let at = 0; at < batches.length; at = findBatchEndPosition(batches, at)) positions.push(at);
@@ -74,7 +74,7 @@ async function replayBatches<Record>(
   const scan = new BackwardScan(serde.replaceableTypes ?? []);
   for (const at of positions.toReversed()) {
     scan.visit(batches, at);
-    if (slices.isOver()) await slices.next();
+    if (slices.isOverAfterStep()) await slices.pause();
   }
   for (const stored of scan.needed.reverse()) {
     if (stored.kind === "marker") state.endTransaction(stored.producer, stored.outcome === "COMMIT");
@@ -82,7 +82,7 @@ async function replayBatches<Record>(
       const record = serde.decode(stored.key, stored.value);
       if (record !== undefined) state.replay(record, stored);
     }
-    if (slices.isOver()) await slices.next();
+    if (slices.isOverAfterStep()) await slices.pause();
   }
 }
 

@@ -5,19 +5,18 @@
  * Invariant: the visitor sees whole v2 batches, in order; if it returns a promise, the next batch waits for it.
  * Anything else in the segment ends the feed with a ProtocolError, because unreadable data must not be compacted away.
  */
-import type { BufferPool, File, SharedBuffer } from "@samsa/env";
+import type { BufferPool, File, SharedBuffer, TimeSlice } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { findBatchEndPosition, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import type { ByteRateThrottle } from "../long-work/throttle.ts";
-import type { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { readFileChunk } from "./batch-scanner.ts";
 
 const pieceBytes = 256 * 1024;
 
 export interface VisitBatchesOptions {
   readonly pool: BufferPool;
-  readonly slice: EventLoopTimeSlice;
+  readonly slice: TimeSlice;
   readonly throttle: ByteRateThrottle;
   /** Called after each time slice; throws to end the feed. */
   readonly checkAborted: () => void;

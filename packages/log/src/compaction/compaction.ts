@@ -11,6 +11,7 @@
  * is changed; an aborted cleaning leaves the segments that it has not replaced as they were.
  */
 
+import { TimeSlice } from "@samsa/env";
 import { type RecordView, recordBatch } from "@samsa/protocol/records";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
 import { processLargeBatch } from "../batches/incremental-work-runner.ts";
@@ -24,7 +25,6 @@ import {
 import { offsetAfterSegment, positionOfOffset } from "../batches/stored-batch-scans.ts";
 import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/visit-batches-throttled.ts";
 import type { ByteRateThrottle } from "../long-work/throttle.ts";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { abortedTransactionsInRange } from "../reading/aborted-transactions.ts";
 import type { SegmentRemover } from "../retention/segment-removal.ts";
@@ -69,7 +69,7 @@ export class CompactionRun {
     const { pool, world } = parts.state.context;
     this.#feed = {
       pool,
-      slice: new EventLoopTimeSlice(world.clock),
+      slice: new TimeSlice(world.clock),
       throttle: parts.tools.throttle,
       checkAborted: () => this.#checkAborted(),
     };

@@ -7,9 +7,8 @@
  * cleaned, because the copy would keep records whose deletion marker has been removed meanwhile; retention of compacted
  * partitions is enforced here, so that it never runs during a cleaning.
  */
-import { FileSystemError, messageOf, type Timer, type World } from "@samsa/env";
+import { FileSystemError, messageOf, type Timer, type World, TimeSlice } from "@samsa/env";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import { type CleanableRange, dirtyRatio } from "./cleanable-range.ts";
@@ -108,7 +107,7 @@ export class LogCleaner {
   /** Usually few of thousands of partitions are compacted, so the others are filtered out once, in time slices. */
   async #compacted(): Promise<Located[]> {
     const found: Located[] = [];
-    const slice = new EventLoopTimeSlice(this.#world.clock);
+    const slice = new TimeSlice(this.#world.clock);
     for (const directory of this.#directories) {
       if (directory.state === "offline") continue;
       for (const log of [...directory.partitions.values()]) {
@@ -121,7 +120,7 @@ export class LogCleaner {
 
   async #dirtiest(compacted: readonly Located[]): Promise<Candidate | undefined> {
     const nowMs = this.#world.clock.nowMs();
-    const slice = new EventLoopTimeSlice(this.#world.clock);
+    const slice = new TimeSlice(this.#world.clock);
     let dirtiest: Candidate | undefined;
     for (const { log, directory } of compacted) {
       if (slice.isOver) await slice.pause();
@@ -201,7 +200,7 @@ export class LogCleaner {
   }
 
   async #enforceRetention(compacted: readonly Located[]): Promise<void> {
-    const slice = new EventLoopTimeSlice(this.#world.clock);
+    const slice = new TimeSlice(this.#world.clock);
     for (const { log, directory } of compacted) {
       if (this.#isStopped) return;
       // The partition may have changed during the cleaning.

@@ -6,7 +6,7 @@
  * are searched; large batches do not block the event loop (large-batch.ts), except in formats before v2.
  */
 
-import type { BufferPool, SharedBuffer } from "@samsa/env";
+import { type BufferPool, type SharedBuffer, TimeSlice } from "@samsa/env";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import { readMessageSet, recordBatch } from "@samsa/protocol/records";
 import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
@@ -21,7 +21,6 @@ import {
   reportIndexMismatch,
   scanFromOffset,
 } from "../batches/stored-batch-scans.ts";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import type { TimeIndexEntry } from "../segments/time-index.ts";
@@ -44,7 +43,7 @@ function servedSegments({ segments, logStartOffset }: PartitionLogState): readon
  * tens of thousands, so their files do not stay open.
  */
 async function loadMaxTimestamps(state: PartitionLogState, timestamp: Int64): Promise<void> {
-  const slice = new EventLoopTimeSlice(state.context.world.clock);
+  const slice = new TimeSlice(state.context.world.clock);
   let previous: Int64 = Number.POSITIVE_INFINITY;
   for (const segment of [...servedSegments(state)]) {
     if (segment.largestTimestamp >= timestamp) return;

@@ -3,13 +3,13 @@
  * index, so long lists are built in time slices.
  */
 
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
+import { TimeSlice } from "@samsa/env";
 import type { SegmentDescription } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 
 /** Rejects with `FileSystemError`. */
 export async function describeSegments(state: PartitionLogState): Promise<SegmentDescription[]> {
-  const slice = new EventLoopTimeSlice(state.context.world.clock);
+  const slice = new TimeSlice(state.context.world.clock);
   const described: SegmentDescription[] = [];
   let segment = state.segments.at(0);
   while (segment !== undefined && !state.isClosed) {

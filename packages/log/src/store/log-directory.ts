@@ -5,7 +5,7 @@
  * opened, stays offline until the node is restarted, without affecting the others; checkpoints are replaced atomically,
  * and contain the online partitions, including copies that are being moved here.
  */
-import { type FileLock, FileSystemError } from "@samsa/env";
+import { type FileLock, FileSystemError, TimeSlice } from "@samsa/env";
 import { randomUuid } from "@samsa/protocol";
 import {
   CheckpointFormatError,
@@ -35,7 +35,6 @@ import { isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
 import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { createDirectoryPacing, type DirectoryPacing } from "../pacing/directory-pacing.ts";
 import { Disk, startupDiskLatencyLimits } from "../pacing/disk.ts";
 import { PartitionLog } from "../partition-log.ts";
@@ -270,7 +269,7 @@ export class LogDirectory {
       };
       const { clock } = this.context.world;
       const disk = new Disk(this.context.world, this.path, startupDiskLatencyLimits);
-      const slice = new EventLoopTimeSlice(clock);
+      const slice = new TimeSlice(clock);
       await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;
         await this.#loadOne(name, disk, { configFor, checkpoints, isTiered });

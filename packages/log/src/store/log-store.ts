@@ -6,14 +6,7 @@
  */
 
 import assert from "node:assert";
-import {
-  BoundedMap,
-  type BufferPool,
-  type DiskLatency,
-  type FileSystemError,
-  type Timer,
-  type World,
-} from "@samsa/env";
+import { BoundedMap, type BufferPool, type DiskLatency, type FileSystemError, type Timer, type World, TimeSlice } from "@samsa/env";
 import { AppendCoalescer } from "../appending/append-coalescer.ts";
 import { defaultScrubConfig, LogScrubber, type ScrubConfig, type ScrubRoundStatistics } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
@@ -25,7 +18,6 @@ import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { LogConfig } from "../log-config.ts";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
@@ -610,7 +602,7 @@ export class LogStore {
    */
   async #enforceRetention(directory: LogDirectory): Promise<void> {
     const { clock } = this.#world;
-    const slice = new EventLoopTimeSlice(clock);
+    const slice = new TimeSlice(clock);
     for (const log of [...directory.partitions.values()]) {
       if (this.#closed) return;
       if (log.config.cleanupCompact) continue;

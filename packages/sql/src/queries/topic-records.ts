@@ -1,8 +1,8 @@
 /** Reads whole topics, with the records of all partitions merged by timestamp. */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import type { ProcessingLog } from "../graph/graph-context.ts";
-import { EventLoopYielder } from "./pull/time-slices.ts";
 import { deletedRecordsError, recreatedTopicError } from "./running/deleted-records.ts";
 
 export interface TopicRecord extends RawRecord {
@@ -79,9 +79,9 @@ export async function* readTopicRecords(
         return { state: reader.add({ ...position, offset: startOffset }), endOffset, head: undefined, isOver: false };
       },
     );
-    const timeSlice = new EventLoopYielder(kafka.cluster.world.clock);
+    const timeSlice = new TimeSlice(kafka.cluster.world.clock, foregroundSliceMs);
     while (!signal.aborted) {
-      if (timeSlice.isOver) await timeSlice.next();
+      if (timeSlice.isOver) await timeSlice.pause();
       const arrival = Promise.withResolvers<void>();
       wake = arrival.resolve;
       if (failure !== undefined) throw failure.error;

@@ -1,11 +1,11 @@
 /** Finds the newest record with a key. The last state has the result. */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
 import { findNewestRecordByKey } from "../records/newest-with-key.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
-import { EventLoopYielder } from "../records/time-slicer.ts";
 import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 
@@ -31,7 +31,7 @@ export const findByKey = defineLiveFeed({
       reader: new TopicReader(context, { topic, isolation, signal }),
       key: Buffer.from(key, "base64"),
       partitions: await fetchPartitionIds(context, topic),
-      turns: new EventLoopYielder(context.clock),
+      turns: new TimeSlice(context.clock, foregroundSliceMs),
       progress: (searched, total) => {
         state = { ...state, searched, total };
         push(state);

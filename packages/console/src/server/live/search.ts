@@ -2,11 +2,11 @@
  * Searches a topic for a text or with a filter, the newest records first, and reports its progress. It ends when
  * everything was searched, when enough was found, or when the page closes the feed.
  */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
-import { EventLoopYielder } from "../records/time-slicer.ts";
 import {
   type PartitionPosition,
   partitionPositionSchema,
@@ -49,7 +49,7 @@ export const search = defineLiveFeed({
   async run(context, input, push: (state: RecordSearchState) => void, signal) {
     const numberFallback = { isUsed: false };
     const query = { ...compileSearchQuery(input, context), numberFallback };
-    const turns = new EventLoopYielder(context.clock);
+    const turns = new TimeSlice(context.clock, foregroundSliceMs);
     const reader = new TopicReader(context, { ...input, signal });
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });

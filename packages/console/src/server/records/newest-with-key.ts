@@ -4,10 +4,10 @@
  * The partition that the default partitioner chooses for the key is searched first, and the others only if the key is
  * not in it. With a custom partitioner, a newer record may be in another partition.
  */
+import type { TimeSlice } from "@samsa/env";
 import { murmur2PartitionForKey, type RawRecord } from "@samsa/client/internals";
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { fetchBytesPerPartition } from "./open-record-sources.ts";
-import type { EventLoopYielder } from "./time-slicer.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
 
 export interface FoundRecord {
@@ -19,7 +19,7 @@ export interface KeySearchOptions {
   readonly reader: RecordReader;
   readonly key: Buffer;
   readonly partitions: readonly number[];
-  readonly turns: EventLoopYielder;
+  readonly turns: TimeSlice;
   /** Called occasionally with the number of offsets that were searched, and of all offsets. */
   readonly progress: (searched: number, total: number) => void;
 }
@@ -65,6 +65,6 @@ async function nextWithKey(
     if (head.key?.equals(key)) return head;
     records.take();
   }
-  if (turns.isOver) await turns.next();
+  if (turns.isOver) await turns.pause();
   return undefined;
 }

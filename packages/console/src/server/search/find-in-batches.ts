@@ -2,6 +2,7 @@
  * Finds the records in a fetch response that match a query. A batch without the text is skipped as a whole, so most
  * records are never decoded.
  */
+import type { TimeSlice } from "@samsa/env";
 import { KafkaError } from "@samsa/client";
 import {
   type BatchLocation,
@@ -19,7 +20,6 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { decodeRecordToJson, prefetchRecordSchemas, prefetchSearchSchemas } from "../records/record-schemas.ts";
-import type { EventLoopYielder } from "../records/time-slicer.ts";
 import type { FetchResult } from "../records/topic-reader.ts";
 import { decompressBatchRecords } from "./inflate-batch.ts";
 import type { SearchQuery, TextSearchQuery } from "./query.ts";
@@ -50,7 +50,7 @@ export async function findMatchesInBatches(
   { bytes, aborted, from: readFrom }: FetchResult,
   { partition, from, end }: SearchOffsetRange,
   query: SearchQuery,
-  turns: EventLoopYielder,
+  turns: TimeSlice,
   found: (record: RawRecord) => void,
 ): Promise<void> {
   const take: Take = (record, readable = record) => {
@@ -59,7 +59,7 @@ export async function findMatchesInBatches(
   };
   try {
     for (const bounds of iterateCompleteBatches(bytes, aborted)) {
-      if (turns.isOver) await turns.next();
+      if (turns.isOver) await turns.pause();
       if (bounds.lastOffset < from) continue;
       if (bounds.isMessage) findInMessage(bytes, bounds, query, take);
       else if (bounds.isReadable) await findInBatch(bytes, bounds, query, turns, take);
@@ -75,7 +75,7 @@ async function findInBatch(
   batches: Buffer,
   { at, end }: BatchLocation,
   query: SearchQuery,
-  turns: EventLoopYielder,
+  turns: TimeSlice,
   found: Take,
 ): Promise<void> {
   const stored = batches.subarray(at + recordBatchHeaderBytes, end);
@@ -95,7 +95,7 @@ async function findInBatch(
   for (let isOver = false; !isOver; ) {
     isOver = visitRecords(batches, at, bytes, bytes.length, cursor, recordsAtOnce, visit);
     await takeMatches(candidates.splice(0), query, found);
-    if (!isOver && turns.isOver) await turns.next();
+    if (!isOver && turns.isOver) await turns.pause();
   }
 }
 
@@ -127,10 +127,10 @@ function mayNameSchema(view: RecordView): boolean {
 }
 
 /** The windows overlap, so that a text across the boundary is found. */
-async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: EventLoopYielder): Promise<boolean> {
+async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: TimeSlice): Promise<boolean> {
   for (let at = 0; at < bytes.length; at += windowBytes) {
     if (pattern.isIn(bytes, at, Math.min(bytes.length, at + windowBytes + pattern.bytesMax))) return true;
-    if (turns.isOver) await turns.next();
+    if (turns.isOver) await turns.pause();
   }
   return false;
 }

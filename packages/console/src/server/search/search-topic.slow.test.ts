@@ -1,9 +1,8 @@
 /** Searches random logs in pages of random sizes, and compares the matches with what a consumer reads. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import fc from "fast-check";
-import { EventLoopYielder } from "../records/time-slicer.ts";
 import { toRecordDto } from "../records/to-record-dto.ts";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
@@ -11,7 +10,7 @@ import { compileSearchQuery } from "./query.ts";
 import { searchNewestFirst } from "./search-topic.ts";
 
 test("pages of search matches contain every record once, newest first in each partition", async () => {
-  const turns = new EventLoopYielder(createRealWorld({ logger: silentLogger }).clock);
+  const turns = new TimeSlice(createRealWorld({ logger: silentLogger }).clock, foregroundSliceMs);
   const logs = fc.array(fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const sizes = { pages: fc.integer({ min: 1, max: 12 }), bytes: fc.integer({ min: 1, max: 600 }) };
   await fc.assert(

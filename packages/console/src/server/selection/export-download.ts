@@ -2,6 +2,7 @@
  * `GET /export?input=<JSON>`: the chosen records as a file, the oldest first. It is streamed while the records are read,
  * so it may have any length. If reading fails, the download is aborted, which the browser reports.
  */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { FastifyInstance } from "fastify";
 import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
@@ -10,7 +11,6 @@ import { httpStatusForError, toErrorDto } from "../failure.ts";
 import { findSourceWithNextRecord } from "../records/read-page.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { EventLoopYielder } from "../records/time-slicer.ts";
 import type { ConsoleContextResolver } from "../sign-in/access.ts";
 import { type ExportFormat, exportContentTypes, formatExportLine } from "./export-format.ts";
 import { heartbeatMs, streamLines } from "./export-stream.ts";
@@ -67,7 +67,7 @@ async function* linesOf(
   limit: number,
   context: ConsoleContext,
 ): AsyncGenerator<string> {
-  const turns = new EventLoopYielder(context.clock);
+  const turns = new TimeSlice(context.clock, foregroundSliceMs);
   const sources = await opening;
   for (let count = 0; count < limit; count++) {
     const source = await findSourceWithNextRecord(sources, "newer");
@@ -75,6 +75,6 @@ async function* linesOf(
     await prefetchRecordSchemas(context, [source.head]);
     yield formatExportLine(format, { partition: source.partition, record: source.head }, context.schemas);
     source.take();
-    if (turns.isOver) await turns.next();
+    if (turns.isOver) await turns.pause();
   }
 }

@@ -1,10 +1,10 @@
 /** The records that are saved as a file or copied: a range of a topic, the matches of a search, or the newest of them. */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
 import { fetchBytesPerPartition, openRecordSources } from "../records/open-record-sources.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { EventLoopYielder } from "../records/time-slicer.ts";
 import { partitionPositionSchema } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 import { ForwardSearchMatchSource } from "../search/forward-match-source.ts";
@@ -41,7 +41,7 @@ export async function openSelectedRecords(
   signal: AbortSignal,
 ): Promise<SelectedRecords> {
   const reader = new TopicReader(context, { topic, isolation, signal });
-  const turns = new EventLoopYielder(context.clock);
+  const turns = new TimeSlice(context.clock, foregroundSliceMs);
   const requested = compileSearchQuery(query, context);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));

@@ -1,11 +1,11 @@
 /** Completes an update or a deletion that lacks the old row, by the previous record of its key. */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { findRecord } from "../../records/find-record.ts";
 import { decodeRecordToJson, prefetchRecordSchemas } from "../../records/record-schemas.ts";
 import { type RowChangeDto, toRowChangeDto } from "../../records/row-change.ts";
-import { EventLoopYielder } from "../../records/time-slicer.ts";
 import { partitionPositionSchema } from "../../records/to-record-dto.ts";
 import { TopicReader } from "../../records/topic-reader.ts";
 import { searchNewestFirst } from "../../search/search-topic.ts";
@@ -29,7 +29,7 @@ export const compareRow = defineApiOperation({
       {
         query: { texts: [], context: undefined, matches: (_, other) => other.key?.equals(key) === true },
         countMax: 1,
-        turns: new EventLoopYielder(context.clock),
+        turns: new TimeSlice(context.clock, foregroundSliceMs),
         keep: (_, other) => other,
       },
     );
