@@ -18,6 +18,7 @@ import type { LogLevel } from "../process/log-lines.ts";
 import type { LogCommandOptions } from "../process/log-options.ts";
 import { wrapChildProcess } from "../process/node-process.ts";
 import { sidecarProgramPath } from "../process/package-paths.ts";
+import { serverEnvironment } from "../process/server-environment.ts";
 import { nodeReadyIpcMessage } from "../process/stop-on-signals.ts";
 import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
 import type { MetricSample } from "../watching/server-metrics.ts";
@@ -98,6 +99,7 @@ export class ServerProcess {
       stdio: ["ignore", output, output, "ipc"],
       detached: true,
       serialization: "advanced",
+      env: serverEnvironment(process.env),
     });
     for (const [name, level] of [
       ["stdout", "info"],

@@ -1,10 +1,11 @@
 /** One scenario on each runtime, on Windows' Node under wine, on ARM under qemu, and with the single executable. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { threadsNeeded } from "@samsa/env/thread-shares";
 import { paths, runtimePath } from "../install.ts";
 import { run, startDaemon } from "../processes.ts";
 import { installMsMax, newExternalDirectory } from "./packed-package.ts";
@@ -59,6 +60,16 @@ test("nodes on the oldest and the newest Node keep each other out of a directory
     for (const second of nodes)
       assert.match((await run(second, startArguments, { cwd: project, exitCodes: [1] })).stderr, /is locked|in use/);
     await holder.end("SIGKILL");
+  }
+});
+
+test("a node's thread pool has the chosen size on each Node", async () => {
+  for (const runtime of [runtimePath("node-20"), runtimePath("node-22"), runtimePath("node-24"), process.execPath]) {
+    const node = startDaemon(runtime, startArguments, { cwd: project });
+    await node.printed(/Samsa is ready/);
+    const threads = readdirSync(`/proc/${node.process.pid}/task`).length;
+    await node.end("SIGKILL");
+    assert(threads > threadsNeeded(1), `${runtime} has ${threads} threads`);
   }
 });
 
