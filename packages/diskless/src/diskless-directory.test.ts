@@ -431,3 +431,11 @@ simulated("the removal of old probes keeps the objects of a location below their
   await deleteOldProbeObjects(world, store);
   assert.deepEqual(cluster.keys("probes/"), ["shop/diskless/probes/2026/manifests/1.jsonl"]);
 });
+
+simulated("journal objects do not share their threads with the store's other objects", async (cluster) => {
+  const { world, store } = await cluster.open("a");
+  const { shares } = world.threads;
+  shares.addFolder(store.location);
+  const shareOf = (key: string) => shares.of(`${store.location}/shop/diskless/${key}`);
+  assert.notEqual(shareOf("journal/1"), shareOf("packs/1"));
+});

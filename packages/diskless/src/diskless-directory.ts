@@ -15,7 +15,7 @@ import { JournalWriter } from "./journal-writer.ts";
 import { createJournaledFileSystem } from "./journaled-files.ts";
 import { createRequestCountingStore, type StoreRequestCounts } from "./request-counts.ts";
 import { checkConditionalWrites } from "./store-probe.ts";
-import { DisklessError } from "./stored-format.ts";
+import { DisklessError, journalFolder } from "./stored-format.ts";
 import { type JournalTakeoverOptions, type JournalTakeoverResult, takeOverJournal } from "./takeover.ts";
 
 const progressIntervalMs = 2000;
@@ -82,6 +82,8 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
 
   constructor(world: World, { directory, intervalMs, checkpointObjects }: DisklessOptions, parts: DirectoryParts) {
     const { store, position, fence } = parts;
+    // In a folder, acknowledgements must not wait for the threads that write packs and segments.
+    world.threads.shares.addFolder(store.locationOf(journalFolder).slice(0, -1));
     const stored = (number: number, sizeInBytes: number): void => {
       this.#noteStored(number);
       this.#checkpoints.stored(number, sizeInBytes);

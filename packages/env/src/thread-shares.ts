@@ -40,9 +40,9 @@ export class ThreadShares {
     this.#others = shareOf({ read: threads / 2, write: Number.POSITIVE_INFINITY, sync: Number.POSITIVE_INFINITY });
   }
 
-  /** In a pool that is too small, the shares shrink. */
+  /** The shares grow and shrink with the pool. */
   addLogDirectories(paths: readonly string[]): void {
-    const scale = Math.min(1, this.#threads / threadsNeeded(paths.length));
+    const scale = this.#threads / threadsNeeded(paths.length);
     const scaled = (kind: CallKind): number => Math.max(smallSizes[kind], logDirectorySizes[kind] * scale);
     for (const path of paths) this.#add(path, { read: scaled("read"), write: scaled("write"), sync: scaled("sync") });
   }
