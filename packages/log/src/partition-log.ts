@@ -625,7 +625,7 @@ export class PartitionLog {
     const { active } = state.segments;
     this.#queue.truncateLeftoversNow();
     await active.finish(state.context.disk);
-    state.takeSnapshotNow(state.logEndOffset);
+    await state.takeSnapshot(state.logEndOffset);
     for (const index of active.indexes) await index.sync();
     await this.#durable();
     await takeFinalReplayPoint(state);

@@ -248,12 +248,7 @@ export class PartitionLogState {
     await old.finish(context.disk);
     const segment = await this.createSegment(baseOffset);
     try {
-      if (this.snapshots.has(baseOffset)) return;
-      this.producers.endOffset = baseOffset;
-      const path = `${this.directory}/${offsetFileName(baseOffset, snapshotSuffix)}`;
-      await overwriteWithLatencyGuard(context, path, encodeProducerSnapshot(this.producers.entries));
-      this.snapshots.add(baseOffset);
-      this.unsyncedSnapshots.add(baseOffset);
+      await this.takeSnapshot(baseOffset);
     } finally {
       // Also without a snapshot: the new file would hide later batches of the old segment.
       this.segments.add(segment);
@@ -299,16 +294,16 @@ export class PartitionLogState {
     return segment;
   }
 
-  /** Writes a snapshot of the producers' state at `endOffset`, unless there is one. Throws `FileSystemError`. */
-  takeSnapshotNow(endOffset: number): void {
+  /** Writes a snapshot of the producers' state at `endOffset`, unless there is one. Rejects with `FileSystemError`. */
+  async takeSnapshot(endOffset: number): Promise<void> {
     if (endOffset === 0 || this.snapshots.has(endOffset)) return;
     this.producers.endOffset = endOffset;
-    this.writeSnapshotNow(encodeProducerSnapshot(this.producers.entries), endOffset);
+    await this.writeSnapshot(encodeProducerSnapshot(this.producers.entries), endOffset);
   }
 
-  /** Throws `FileSystemError`. */
-  writeSnapshotNow(content: Buffer, endOffset: number): void {
-    writeProducerSnapshotSync(this.context, this.directory, { content, endOffset });
+  /** Rejects with `FileSystemError`. */
+  async writeSnapshot(content: Buffer, endOffset: number): Promise<void> {
+    await writeProducerSnapshot(this.context, this.directory, { content, endOffset });
     this.snapshots.add(endOffset);
     this.unsyncedSnapshots.add(endOffset);
     this.directoryChanged = true;
@@ -411,20 +406,11 @@ export function rollJitterMs(context: StorageContext, config: LogConfig): number
   return bound > 0 ? context.world.random.integer(bound) : 0;
 }
 
-/**
- * Never truncates the file to zero bytes: ext4 would then write it to disk when it is closed, which blocks the event
- * loop behind all other writeback (up to 600 ms next to 50 MB/s). Throws `FileSystemError`.
- */
-export function writeProducerSnapshotSync(
+/** Rejects with `FileSystemError`. */
+export function writeProducerSnapshot(
   context: StorageContext,
   directory: string,
   { content, endOffset }: { readonly content: Buffer; readonly endOffset: number },
-): void {
-  const file = context.fileCache.file(directory, offsetFileName(endOffset, snapshotSuffix));
-  try {
-    if (file.now().sizeNow() > content.length) file.now().truncateNow(content.length);
-    file.now().writeNow([content], 0);
-  } finally {
-    file.closeNow();
-  }
+): Promise<void> {
+  return overwriteWithLatencyGuard(context, `${directory}/${offsetFileName(endOffset, snapshotSuffix)}`, content);
 }

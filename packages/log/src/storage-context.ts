@@ -10,6 +10,7 @@ import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
+import type { AppendThreads } from "./pacing/append-threads.ts";
 import type { Disk } from "./pacing/disk.ts";
 import type { PacedFileRemover } from "./pacing/paced-removal.ts";
 import type { SteadyWriteback } from "./pacing/writeback.ts";
@@ -26,6 +27,7 @@ export interface StorageContext {
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
   readonly disk: Disk;
+  readonly appendThreads: AppendThreads;
   readonly reserve: DiskSpaceReserve;
   readonly writeback: SteadyWriteback;
   readonly replayBudget: ReplayBudget;

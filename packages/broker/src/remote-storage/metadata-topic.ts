@@ -3,7 +3,7 @@
  * its own log or from their leaders, and writes to them.
  */
 import { type Clock, type Logger, messageOf, sleep, TimeSlice } from "@samsa/env";
-import { type ReadResult } from "@samsa/log";
+import type { ReadResult } from "@samsa/log";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";

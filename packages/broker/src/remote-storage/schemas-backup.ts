@@ -107,10 +107,7 @@ async function readHere(partition: HostedPartition, offset: number): Promise<Buf
 }
 
 /** Returns what compaction would keep. */
-async function latestRecords(
-  { from, to, read }: Source,
-  slice: TimeSlice,
-): Promise<SchemasBackupContent["records"]> {
+async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Promise<SchemasBackupContent["records"]> {
   const latest = new Map<string, string>();
   let sizeInBytes = 0;
   const add = (key: string, value: string): void => {

@@ -4,7 +4,7 @@
  * Invariants: a partition has a state machine exactly from `begin` to `end`; nothing here depends on the number of
  * brokers.
  */
-import { type Clock, type Logger, type Random, foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { type Clock, foregroundSliceMs, type Logger, type Random, TimeSlice } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import type { Compression } from "@samsa/protocol/records";

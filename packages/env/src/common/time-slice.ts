@@ -20,7 +20,7 @@ export class TimeSlice {
   #steps = 0;
   #lastPause: Promise<void> = Promise.resolve();
 
-  constructor(clock: Clock, sliceMs = backgroundSliceMs) {
+  constructor(clock: Clock, sliceMs: number = backgroundSliceMs) {
     this.#clock = clock;
     this.#sliceMs = sliceMs;
     this.begin();

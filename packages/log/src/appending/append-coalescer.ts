@@ -12,7 +12,7 @@
  */
 import assert from "node:assert";
 import type { Clock } from "@samsa/env";
-import { largeAppendBytes } from "../pacing/disk.ts";
+import { largeAppendBytes } from "../pacing/append-threads.ts";
 
 /** A turn has up to four rounds of deferred work. The page cache takes four times this much in one or two milliseconds. */
 const largeBytesMax = 512 * 1024;

@@ -226,7 +226,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   #waitForThread(appends: QueuedAppend[], bytes: number): void {
     this.#queue = appends;
     this.#begin("waiting for a thread");
-    this.#state.context.disk.waitForThread(bytes, (leave) => {
+    this.#state.context.appendThreads.enter(bytes, (leave) => {
       this.#phase = "idle";
       this.#writeQueued(this.#queue, leave);
     });

@@ -7,7 +7,7 @@
  * cleaned, because the copy would keep records whose deletion marker has been removed meanwhile; retention of compacted
  * partitions is enforced here, so that it never runs during a cleaning.
  */
-import { FileSystemError, messageOf, type Timer, type World, TimeSlice } from "@samsa/env";
+import { FileSystemError, messageOf, type Timer, TimeSlice, type World } from "@samsa/env";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { LogDirectory } from "../store/log-directory.ts";

@@ -12,7 +12,7 @@ function paced(limits?: DiskLatencyLimits) {
   let nowMs = 0;
   const world = createSimulation({ seed: 1 }).world("disk");
   const clock: Clock = { ...world.clock, monotonicMs: () => nowMs };
-  const disk = new Disk({ ...world, clock }, "/data", limits);
+  const disk = new Disk({ ...world, clock }, limits);
   return {
     disk,
     call: (tookMs: number) =>

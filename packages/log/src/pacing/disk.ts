@@ -11,7 +11,7 @@
  * Invariant: from `delayed` on, no call is synchronous.
  */
 
-import { type Clock, ConcurrencyLimit, type World } from "@samsa/env";
+import type { Clock, World } from "@samsa/env";
 import { CallDurations } from "./call-durations.ts";
 
 /** The first that applies, from the last. `DiskLatencyMonitor` decides on `slow` and `hanging`. */
@@ -21,8 +21,6 @@ export type DiskState = "idle" | "busy" | "delayed" | "slow" | "hanging";
 const quickBytesPerMs = 256 * 1024;
 /** Larger calls block the event loop for too long, even at the speed of the page cache. */
 const ownThreadBytesMax = 1024 * 1024;
-/** Smaller appends pass those from this size on, both on the event loop and in the pool. */
-export const largeAppendBytes = 32 * 1024;
 /** How much the debt decreases per second. */
 const paidBackMsPerSecond = 50;
 /** The directory stays busy for this long after a large sync, because the next one often follows. */
@@ -49,9 +47,6 @@ export class Disk {
   readonly #limits: DiskLatencyLimits;
   /** A call would then wait for the embedding program, which is worse than for a busy disk. */
   readonly #isPoolBorrowed: boolean;
-  /** Appends wait here and not in the directory's share, because there each would keep a file open. */
-  readonly #appends: ConcurrencyLimit;
-  readonly #largeAppends: ConcurrencyLimit;
   #busyTasks = 0;
   /** 0 once the time has passed, so that an idle disk needs no clock. */
   #busyUntilMs = 0;
@@ -59,12 +54,10 @@ export class Disk {
   #debtMs = 0;
   #debtAtMs = 0;
 
-  constructor({ clock, threads }: Pick<World, "clock" | "threads">, path: string, limits = servingLimits) {
+  constructor({ clock, threads }: Pick<World, "clock" | "threads">, limits = servingLimits) {
     this.#clock = clock;
     this.#limits = limits;
     this.#isPoolBorrowed = threads.isBorrowed === true;
-    this.#appends = new ConcurrencyLimit(threads.shares.of(path).write.slots);
-    this.#largeAppends = new ConcurrencyLimit(this.#appends.slots / 2);
     this.writes = new CallDurations(clock);
     this.checkpoints = new CallDurations(clock);
   }
@@ -95,22 +88,6 @@ export class Disk {
     const { state } = this;
     if (state !== "idle" && state !== "busy") return false;
     return this.#isPoolBorrowed || (sizeInBytes <= ownThreadBytesMax && !isLogSyncing);
-  }
-
-  /** Calls `start` when a thread is free. Large appends get half of the threads, so that small ones pass them. */
-  waitForThread(sizeInBytes: number, start: (leave: () => void) => void): void {
-    if (sizeInBytes < largeAppendBytes) {
-      this.#appends.enter(start);
-      return;
-    }
-    this.#largeAppends.enter((leaveLarge) =>
-      this.#appends.enter((leave) =>
-        start(() => {
-          leave();
-          leaveLarge();
-        }),
-      ),
-    );
   }
 
   /** The disk is busy until the task has ended. */

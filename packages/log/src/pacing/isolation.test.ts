@@ -40,7 +40,7 @@ test("the appends and syncs of 100 logs on a slow disk delay neither another dir
   const { t, store, msOf, disk, pool } = await openLogs(["/slow", "/fast"], 200);
   const [slow = [], [fast] = []] = store.directories.map(({ partitions }) => [...partitions.values()]);
   const options = { directory: "/slow/metadata-0", topic: "metadata", partition: 0, config: defaultLogConfig, pool };
-  const metadata = await t.settle(openPartitionLog(t.world, options));
+  const metadata = await t.settle(openPartitionLog(t.world, { ...options, disk }));
   for (const log of [...slow, metadata]) await t.settle(append(log));
   await t.settle(flush(metadata));
   t.simulation.files("disk").delay({ under: "/slow", latencyMs: 300 });
@@ -48,7 +48,7 @@ test("the appends and syncs of 100 logs on a slow disk delay neither another dir
   for (const log of slow) void Promise.all([append(log), flush(log)]);
   await t.settle(sleep(t.world.clock, 10));
   assert((await msOf(append(fast!).then(() => flush(fast!)))) < 10);
-  assert((await msOf(append(metadata).then(() => flush(metadata)))) < 310, "one sync of its own");
+  assert((await msOf(append(metadata).then(() => flush(metadata)))) < 610, "one write and one sync of its own");
   assert.strictEqual(t.simulation.threads("disk").longestWaitMs, 0);
 });
 

@@ -4,8 +4,7 @@
  *
  * Invariant: a producer with an open transaction, or one that has written within `idleMsMin`, is never evicted.
  */
-import type { Clock } from "@samsa/env";
-import { EventLoopTimeSlice } from "../long-work/time-slice.ts";
+import { type Clock, TimeSlice } from "@samsa/env";
 import type { ProducerEntry } from "./producer-entry.ts";
 import type { ProducerTable } from "./producer-table.ts";
 
@@ -78,7 +77,7 @@ export class ProducerBudget {
   async sweep(tables: readonly ProducerTable[]): Promise<void> {
     // Tables of deleted partitions are not cleared.
     this.#entries = tables.reduce((sum, { size }) => sum + size, 0);
-    const slice = new EventLoopTimeSlice(this.#clock);
+    const slice = new TimeSlice(this.#clock);
     const used = tables.filter(({ size }) => size > 0);
     if (++this.#sweeps % sweepsPerPack === 0) {
       for (const table of used) {
@@ -90,7 +89,7 @@ export class ProducerBudget {
     for (const idleMs of idleMsSteps) for (const table of used) await this.#evict(table, idleMs, slice);
   }
 
-  async #evict(table: ProducerTable, idleMs: number, slice: EventLoopTimeSlice): Promise<void> {
+  async #evict(table: ProducerTable, idleMs: number, slice: TimeSlice): Promise<void> {
     for (let count = evictionsPerStepMax; count === evictionsPerStepMax; ) {
       const excess = this.#entries - (this.#limitBytes * evictionEndShare) / entryBytes;
       count = table.evict(this.#clock.nowMs() - idleMs, Math.min(excess, evictionsPerStepMax));

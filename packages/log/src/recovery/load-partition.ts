@@ -36,7 +36,7 @@ import { LogDirectoryError } from "../files/meta-properties.ts";
 import { parsePartitionMetadata, writePartitionMetadataFile } from "../files/partition-metadata.ts";
 import { LeaderEpochCache } from "../leader-epoch-cache.ts";
 import type { LogConfig } from "../log-config.ts";
-import { type LoadedPartition, newSegment, rollJitterMs, writeProducerSnapshotSync } from "../partition-state.ts";
+import { type LoadedPartition, newSegment, rollJitterMs, writeProducerSnapshot } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import { ProducerReplay } from "../producers/producer-replay.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
@@ -318,7 +318,7 @@ async function recoverSegments(load: PartitionLoadContext): Promise<void> {
     if (bytesLost > 0 || !goesOn) await removeSegmentsAfter(load, index, nextOffset);
     else {
       reportGap(load, nextOffset, next.baseOffset);
-      keepSnapshot(load, next.baseOffset);
+      await keepSnapshot(load, next.baseOffset);
     }
   }
   await removeTrailingGap(load, filled.index, filled.endOffset);
@@ -376,7 +376,7 @@ async function rebuildIndexesBefore(load: PartitionLoadContext, segment: LogSegm
   aborted.file.closeNow();
   if (aborted.isUnsynced) await context.world.files.remove(aborted.file.path);
   producers.endOffset = isIntact ? Math.max(endOffset, options.logStartOffset) : -1;
-  if (isIntact) keepSnapshot(load, endOffset);
+  if (isIntact) await keepSnapshot(load, endOffset);
 }
 
 async function removeSegmentsAfter(load: PartitionLoadContext, index: number, endOffset: number): Promise<void> {
@@ -400,11 +400,11 @@ async function removeSegmentsAfter(load: PartitionLoadContext, index: number, en
 }
 
 /** Writes a snapshot, so that the next start or a truncation need not read the recovered segment again. */
-function keepSnapshot(load: PartitionLoadContext, endOffset: number): void {
+async function keepSnapshot(load: PartitionLoadContext, endOffset: number): Promise<void> {
   const { context, options, producers, snapshots } = load;
   if (endOffset === load.replayPoint?.offset && snapshots.has(endOffset)) return;
   const content = encodeProducerSnapshot(producers.entries);
-  writeProducerSnapshotSync(context, options.directory, { content, endOffset });
+  await writeProducerSnapshot(context, options.directory, { content, endOffset });
   snapshots.add(endOffset);
 }
 

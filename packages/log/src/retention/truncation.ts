@@ -103,7 +103,7 @@ async function removeAll(
   await removeFrom(state, removal, 0);
   if (state.epochs.replace(leaderEpochs)) state.epochsChanged();
   if (producerSnapshot !== undefined) {
-    state.writeSnapshotNow(producerSnapshot, offset);
+    await state.writeSnapshot(producerSnapshot, offset);
     // No local batch shows which transactions are open here.
     await syncProducerSnapshot(state, offset);
   }

@@ -268,7 +268,7 @@ export class LogDirectory {
         replayPoints: await this.#readReplayPoints(),
       };
       const { clock } = this.context.world;
-      const disk = new Disk(this.context.world, this.path, startupDiskLatencyLimits);
+      const disk = new Disk(this.context.world, startupDiskLatencyLimits);
       const slice = new TimeSlice(clock);
       await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;

@@ -6,7 +6,15 @@
  */
 
 import assert from "node:assert";
-import { BoundedMap, type BufferPool, type DiskLatency, type FileSystemError, type Timer, type World, TimeSlice } from "@samsa/env";
+import {
+  BoundedMap,
+  type BufferPool,
+  type DiskLatency,
+  type FileSystemError,
+  type Timer,
+  TimeSlice,
+  type World,
+} from "@samsa/env";
 import { AppendCoalescer } from "../appending/append-coalescer.ts";
 import { defaultScrubConfig, LogScrubber, type ScrubConfig, type ScrubRoundStatistics } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
@@ -619,7 +627,7 @@ export class LogStore {
 
   async #expireProducers(directory: LogDirectory): Promise<void> {
     const { clock } = this.#world;
-    const slice = new EventLoopTimeSlice(clock);
+    const slice = new TimeSlice(clock);
     for (const log of directory.partitions.values()) {
       log.removeExpiredProducers(clock.nowMs());
       if (slice.isOver) await slice.pause();

@@ -1,7 +1,8 @@
 /** Reads whole topics, with the records of all partitions merged by timestamp. */
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { ProcessingLog } from "../graph/graph-context.ts";
 import { deletedRecordsError, recreatedTopicError } from "./running/deleted-records.ts";
 

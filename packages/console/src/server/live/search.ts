@@ -2,8 +2,9 @@
  * Searches a topic for a text or with a filter, the newest records first, and reports its progress. It ends when
  * everything was searched, when enough was found, or when the page closes the feed.
  */
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+
 import type { RawRecord } from "@samsa/client/internals";
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";

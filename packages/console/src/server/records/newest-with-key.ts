@@ -4,8 +4,9 @@
  * The partition that the default partitioner chooses for the key is searched first, and the others only if the key is
  * not in it. With a custom partitioner, a newer record may be in another partition.
  */
-import type { TimeSlice } from "@samsa/env";
+
 import { murmur2PartitionForKey, type RawRecord } from "@samsa/client/internals";
+import type { TimeSlice } from "@samsa/env";
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { fetchBytesPerPartition } from "./open-record-sources.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";

@@ -2,7 +2,7 @@
  * Finds the records in a fetch response that match a query. A batch without the text is skipped as a whole, so most
  * records are never decoded.
  */
-import type { TimeSlice } from "@samsa/env";
+
 import { KafkaError } from "@samsa/client";
 import {
   type BatchLocation,
@@ -11,6 +11,7 @@ import {
   iterateCompleteBatches,
   type RawRecord,
 } from "@samsa/client/internals";
+import type { TimeSlice } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import {
   type RecordView,

@@ -2,8 +2,9 @@
  * The matches in a partition from a position up to the end that the log had at the start, for copies and files. The next
  * fetch is sent while the previous response is searched.
  */
-import type { TimeSlice } from "@samsa/env";
+
 import { nextFetchOffset, type RawRecord } from "@samsa/client/internals";
+import type { TimeSlice } from "@samsa/env";
 import type { RecordSource } from "../records/record-source.ts";
 import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
 import { findMatchesInBatches } from "./find-in-batches.ts";

@@ -1,7 +1,7 @@
 /** Searches random logs in pages of random sizes, and compares the matches with what a consumer reads. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createRealWorld, silentLogger, foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { createRealWorld, foregroundSliceMs, silentLogger, TimeSlice } from "@samsa/env";
 import fc from "fast-check";
 import { toRecordDto } from "../records/to-record-dto.ts";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";

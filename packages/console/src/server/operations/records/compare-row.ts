@@ -1,6 +1,7 @@
 /** Completes an update or a deletion that lacks the old row, by the previous record of its key. */
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+
 import type { RawRecord } from "@samsa/client/internals";
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { findRecord } from "../../records/find-record.ts";
