@@ -30,6 +30,19 @@ test("the earliest release of the brokers applies, unless the caller selects one
   assert.equal(actionableCodes("0.7", "0.5"), "disk-slow records-skipped node-down");
 });
 
+test("a failed table and refused rows are a failed connector for the releases in which they failed it", () => {
+  const ofTables = (["table-failed", "rows-refused"] as const).map((code) =>
+    createFinding(code, "critical", { cause: "", advice: "" }),
+  );
+  const reported = (own: Release) =>
+    withCompatibleSeverities(ofTables, { brokerConfigs: new Map() }, own).map(
+      (each) => `${each.severity} ${each.code}`,
+    );
+  for (const release of ["0.5", "0.6"] as const)
+    assert.deepEqual(reported(release), ["critical connector-failed", "critical connector-failed"]);
+  assert.deepEqual(reported("0.7"), ["critical table-failed", "critical rows-refused"]);
+});
+
 test("a release gets no further codes after it was released", () => {
   const counts = ["0.4", "0.5", "0.6", "0.7"].map(
     (release) => findingCodes.filter((code) => releaseOfFinding(code) === release).length,

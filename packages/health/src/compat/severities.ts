@@ -1,11 +1,17 @@
 /** Findings of a later release than `samsa.compatibility` are notices, so they fail no script of that release. */
 import { compatibilityKey, isReleaseUpTo, parseRelease, type Release } from "@samsa/env";
-import { type HealthFinding, releaseOfFinding } from "../checks/finding.ts";
+import { type FindingCode, type HealthFinding, releaseOfFinding } from "../checks/finding.ts";
 import { compareSeverities } from "../problems/problem.ts";
 import type { ClusterState } from "../state/cluster-state.ts";
 
 /** The first release with `samsa health`. Its findings also count for earlier releases. */
 const firstRelease: Release = "0.5";
+
+/** Earlier releases reported these causes under another code, so their scripts must still fail. */
+const formerCodes: Readonly<Partial<Record<FindingCode, FindingCode>>> = {
+  "table-failed": "connector-failed",
+  "rows-refused": "connector-failed",
+};
 
 /** The caller's own release has precedence over those of the brokers, of which the earliest applies. */
 export function withCompatibleSeverities(
@@ -16,7 +22,10 @@ export function withCompatibleSeverities(
   const settings = [...brokerConfigs.values()].flat().filter(({ name }) => name === compatibilityKey);
   const selected = own === undefined ? settings.flatMap(({ value }) => parseRelease(value ?? "") ?? []) : [own];
   const isKnown = (since: Release) => since === firstRelease || selected.every((each) => isReleaseUpTo(since, each));
-  return findings
-    .map((each): HealthFinding => (isKnown(releaseOfFinding(each.code)) ? each : { ...each, severity: "notice" }))
-    .sort(compareSeverities);
+  const compatible = (finding: HealthFinding): HealthFinding => {
+    if (isKnown(releaseOfFinding(finding.code))) return finding;
+    const code = formerCodes[finding.code];
+    return code === undefined ? { ...finding, severity: "notice" } : { ...finding, code };
+  };
+  return findings.map(compatible).sort(compareSeverities);
 }
