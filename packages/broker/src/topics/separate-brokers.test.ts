@@ -15,13 +15,27 @@ import type { NodeConfig } from "../configuration/node-config.ts";
 import { buildTestBatch, TestClient } from "../node/test-node.ts";
 import { SimulatedCluster, simulatedClientPort, simulatedHostName } from "../simulated/index.ts";
 
+type TopicDefaultsByNode = Readonly<Record<number, Partial<NodeConfig["topics"]>>>;
+
 /** Broker 2 has defaults for topics, and broker 3 has none. */
+const differentDefaults: TopicDefaultsByNode = {
+  1: { defaultPartitions: 4, defaultReplicationFactor: 2 },
+  2: { autoCreated: { partitions: 3, replicationFactor: 1 } },
+};
+
+/** A node with `default.replication.factor=3`. */
+const threeReplicas = {
+  defaultReplicationFactor: 3,
+  defaultReplicationFactorMax: 3,
+  autoCreated: { partitions: -1, replicationFactor: 3 },
+};
+
 class Cluster extends SimulatedCluster {
+  defaults: TopicDefaultsByNode = {};
+
   protected override configOf(id: number): NodeConfig {
     const config = super.configOf(id);
-    const ofController = { defaultPartitions: 4, defaultReplicationFactor: 2 };
-    const own = id === 1 ? ofController : id === 2 ? { autoCreated: { partitions: 3, replicationFactor: 1 } } : {};
-    return { ...config, topics: { ...config.topics, autoCreateEnable: true, ...own } };
+    return { ...config, topics: { ...config.topics, autoCreateEnable: true, ...this.defaults[id] } };
   }
 
   async connect(id: number): Promise<TestClient> {
@@ -38,9 +52,10 @@ class Cluster extends SimulatedCluster {
   }
 }
 
-async function withCluster(body: (cluster: Cluster) => Promise<void>): Promise<void> {
+async function withCluster(body: (cluster: Cluster) => Promise<void>, defaults = differentDefaults): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
   const cluster = new Cluster(simulation, { nodes: { 1: ["controller"], 2: ["broker"], 3: ["broker"] } });
+  cluster.defaults = defaults;
   const run = async () => {
     await cluster.start();
     await body(cluster);
@@ -54,6 +69,25 @@ test("an automatically created topic has the defaults of its broker, or else tho
     const shapes = topics.map(({ partitions }) => `${partitions.size}×${partitions.get(0)?.replicas.length}`);
     assert.deepEqual(shapes, ["3×1", "4×2"]);
   }));
+
+test("a broker that asks for more replicas than there are brokers falls back to the controller's default", () =>
+  withCluster(
+    async (cluster) => {
+      const { partitions } = await cluster.createAutomatically(2, "orders");
+      assert.equal(partitions.get(0)?.replicas.length, 1);
+    },
+    { 2: threeReplicas },
+  ));
+
+test("a controller's default above the number of brokers applies only to a broker that asks for it too", () =>
+  withCluster(
+    async (cluster) => {
+      const { partitions } = await cluster.createAutomatically(3, "orders");
+      assert.equal(partitions.get(0)?.replicas.length, 2);
+      await assert.rejects(cluster.createAutomatically(2, "refused"), /refused was not created/);
+    },
+    { 1: threeReplicas, 2: threeReplicas },
+  ));
 
 test("a broker without a replica returns the leader and its address with NOT_LEADER_OR_FOLLOWER", () =>
   withCluster(async (cluster) => {

@@ -121,7 +121,13 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
       slots: config.fetch.sessionCacheSlots,
       permissions: () => authorizer.acls,
     }),
-    autoCreation: new AutoTopicCreator({ controller, config, audit, logger: world.logger.child("AutoCreation") }),
+    autoCreation: new AutoTopicCreator({
+      controller,
+      config,
+      audit,
+      logger: world.logger.child("AutoCreation"),
+      brokerCount: () => partitions.visible.cluster.brokers.size,
+    }),
     applicationTopics: new StreamsInternalTopicCreator({
       clock,
       logger: world.logger.child("ApplicationTopics"),
