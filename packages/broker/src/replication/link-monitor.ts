@@ -143,6 +143,8 @@ export class LinkMonitor {
     this.#probes.add(connections);
     try {
       const connection = await connections.to(address);
+      // Apache Kafka reports no health, and has responded to ApiVersions.
+      if (!connection.offers(healthApi)) return { kind: "works" };
       const { ofBroker } = await connection.call(healthApi, () => ({ includeServers: true, includeHealth: true }));
       const isReported = ofBroker?.health?.failedLinks?.some((link) => link.brokerId === nodeId) === true;
       return { kind: isReported ? "inbound failure" : "works" };

@@ -5,7 +5,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
-import { Kafka, silentLogger, text } from "@samsa/client";
+import { Kafka, KafkaError, silentLogger, text } from "@samsa/client";
+import { type BrokerConnection, describeServersRequest } from "@samsa/client/connections";
+import { Deadline } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { checkHealth, readClusterState } from "@samsa/health";
@@ -222,6 +224,26 @@ test("a replica that has stepped aside returns when another one fails", () =>
     stage.cluster.kill(2);
     await stage.until(() => stage.state() === "3:13 3:13 3:13", 15);
     await stage.cluster.start();
+  }));
+
+test("brokers without Samsa's own APIs replace no leader and report no link after forgotten connections", (t) =>
+  play({ nodes: separateController }, async (stage) => {
+    const { cluster } = stage.kafka;
+    const connection = await cluster.connection("any", new Deadline(cluster.world.clock, 1000));
+    const prototype: BrokerConnection = Object.getPrototypeOf(connection);
+    const { offers, versionOf } = prototype;
+    type Api = Parameters<BrokerConnection["offers"]>[0];
+    t.mock.method(prototype, "offers", function (this: BrokerConnection, api: Api) {
+      return api.request.apiKey !== describeServersRequest.apiKey && offers.call(this, api);
+    });
+    t.mock.method(prototype, "versionOf", function (this: BrokerConnection, api: Api) {
+      if (!this.offers(api)) throw new KafkaError("UNSUPPORTED_VERSION", "the broker does not offer this API");
+      return versionOf.call(this, api);
+    });
+    for (const id of brokerIds) stage.simulation.network.forgetConnections("node-1", simulatedHostName(id));
+    await stage.wait(12);
+    t.mock.restoreAll();
+    assert.deepEqual([stage.state(), await stage.linkFindings()], [unchanged, []]);
   }));
 
 test("a healthy cluster opens no connection to probe its links", () =>
