@@ -2,7 +2,7 @@
  * One connection to one broker. It has negotiated the API versions and authenticated (SASL) before anybody else can use
  * it.
  *
- * Invariants: every call settles, at the latest at its timeout unless a response is arriving, and after a timeout no
+ * Invariants: every call settles, at the latest at its timeout unless records or a response move, and after a timeout no
  * new call gets this connection.
  * It is closed when all earlier calls have settled, each in its own time. Requests are sent in the order of the calls,
  * also when the connection reauthenticates before its session expires (KIP-368), and when the broker throttles the
@@ -369,9 +369,10 @@ export class BrokerConnection {
     this.#client.onRequest();
   }
 
+  readonly #stalledMs = (): number => this.#world.clock.monotonicMs() - this.progressMs();
+
   /** Infinite unless a part of a response has arrived. */
-  readonly #responseStalledMs = (): number =>
-    this.#frames.isReceiving ? this.#world.clock.monotonicMs() - this.progressMs() : Number.POSITIVE_INFINITY;
+  readonly #responseStalledMs = (): number => (this.#frames.isReceiving ? this.#stalledMs() : Number.POSITIVE_INFINITY);
 
   /**
    * Sends the request, immediately or when the connection may send again, and waits for the response. `late` receives a
@@ -395,7 +396,8 @@ export class BrokerConnection {
     const timeout = {
       timeoutMs,
       putOffMs: () => this.#throttledMs,
-      stalledMs: this.#responseStalledMs,
+      // On a slow link a Produce request waits while the earlier ones leave.
+      stalledMs: key === apiKey.PRODUCE ? this.#stalledMs : this.#responseStalledMs,
       late,
       error: () =>
         new KafkaError(

@@ -209,3 +209,25 @@ for (const refused of [undefined, "12"])
       const { roundTrips } = simulation.costs("producer");
       assert(roundTrips >= 20 && roundTrips <= (refused ? 24 : 20), `${roundTrips} round trips`);
     }));
+
+test("a burst without idempotence keeps its order if the first batch is retried", () =>
+  withProducerFixture(async ({ cluster, kafka }) => {
+    const [jobs] = cluster.create("jobs", [0]);
+    const producer = kafka.producer({ acks: 1, batchBytes: 1 });
+    await producer.send("jobs", { value: "first" });
+    let requests = 0;
+    cluster.fault = () => (requests++ === 0 ? errorCode.NOT_LEADER_OR_FOLLOWER : "stored");
+    await Promise.all(["a", "b", "c"].map((value) => producer.send("jobs", { value })));
+    assert.deepEqual(jobs?.log, ["first", "a", "b", "c"]);
+  }));
+
+test("five batches that together take longer than the request timeout on a slow link are sent once", () =>
+  withProducerFixture(async ({ cluster, kafka, network, timed }) => {
+    cluster.create("jobs", [0]);
+    Object.assign(network.conditions, { latencyUs: { min: 250_000, max: 250_000 }, windowBytes: 16_384 });
+    const producer = kafka.producer();
+    await producer.send("jobs", { value: "first" });
+    const records = Array.from({ length: 5 }, () => ({ value: "x".repeat(500_000) }));
+    assert((await timed(producer.send("jobs", records))) > 60_000);
+    assert.equal(kafka.statistics().requestsFailed, 0);
+  }));

@@ -158,7 +158,9 @@ export class ProduceRequestSender {
     const nowMs = cluster.world.clock.monotonicMs();
     if (cluster.isOld) this.#findLeaders();
     let candidates: Iterable<PartitionQueue> = this.#listed;
-    for (let round = 0; round < this.#requestsMax; round++) {
+    // Without sequence numbers, a retried batch would be stored after the later ones of its burst.
+    const roundsMax = settings.isIdempotent ? this.#requestsMax : 1;
+    for (let round = 0; round < roundsMax; round++) {
       const byLeader = this.#dueByLeader(candidates, nowMs);
       if (byLeader.size === 0) break;
       for (const [leader, queues] of byLeader) this.#sendTo(leader, queues);
