@@ -18,10 +18,11 @@ for (const [path, accept, parse, items] of [
   ["/query-stream", "application/json", JSON.parse, 2],
   ["/query", "application/json", JSON.parse, 3],
 ] as const)
-  test(`an idle query at ${path} sends whitespace, and its response stays valid ${accept}`, async () => {
+  test(`an idle query at ${path} sends whitespace through a proxy, and its response stays valid ${accept}`, async () => {
     await using server = await startTestSqlServer({ heartbeatMs: 5 });
     await server.engine.execute(createOrders);
-    const request = { method: "POST", headers: { accept }, body: JSON.stringify({ sql, ksql: sql }) };
+    const headers = { accept, "x-forwarded-for": "127.0.0.1" };
+    const request = { method: "POST", headers, body: JSON.stringify({ sql, ksql: sql }) };
     let text = "";
     let isInserted = false;
     for await (const chunk of (await fetch(`${server.address}${path}`, request)).body ?? []) {
@@ -32,6 +33,22 @@ for (const [path, accept, parse, items] of [
     }
     assert.equal(parse(text).length, items);
   });
+
+test("an idle query without a proxy sends no whitespace", async () => {
+  await using server = await startTestSqlServer({ heartbeatMs: 5 });
+  await server.engine.execute(createOrders);
+  const url = `${server.address}/query-stream`;
+  const request = { method: "POST", body: JSON.stringify({ sql }) };
+  const direct = await fetch(url, request);
+  const proxied = await fetch(url, { ...request, headers: { via: "1.1 proxy" } });
+  let text = "";
+  for await (const chunk of proxied.body ?? []) {
+    text += Buffer.from(chunk).toString();
+    if (/\s{3}$/.test(text)) break;
+  }
+  await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
+  assert.match(await direct.text(), /}\n\[1,"Oslo"]\n$/);
+});
 
 test("an idle query over HTTP/2 sends PING frames, and each chunk stays one item", async () => {
   await using server = await startTestSqlServer({ heartbeatMs: 5 });

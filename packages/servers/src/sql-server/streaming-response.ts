@@ -7,6 +7,9 @@ import { Http2ServerResponse } from "node:http2";
 import type { FastifyReply } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
 
+/** HTTP proxies add one of these to a request. */
+const proxyHeaders = ["forwarded", "via", "x-forwarded-for", "x-forwarded-proto", "x-real-ip"];
+
 type Response = FastifyReply["raw"];
 
 export class StreamingResponse {
@@ -48,7 +51,9 @@ export class StreamingResponse {
     reply.hijack();
     this.#response.writeHead(200, { "content-type": mediaType });
     this.#response.flushHeaders();
-    this.#heartbeat = setInterval(() => this.#sendHeartbeat(heartbeat), this.#heartbeatMs);
+    // A client that parses each chunk fails on whitespace, so only a response that a proxy would close gets it.
+    const whitespace = proxyHeaders.some((name) => name in reply.request.headers) ? heartbeat : "";
+    this.#heartbeat = setInterval(() => this.#sendHeartbeat(whitespace), this.#heartbeatMs);
     void this.ended.then(() => clearInterval(this.#heartbeat));
   }
 
