@@ -89,7 +89,8 @@ async function apply(
   if (!options.json) terminal.write(`${plan.join("\n") || "The cluster matches the file."}\n`);
   else if (terminal.isTyped && !options.yes) for (const line of plan) terminal.writeMessage(line);
   const errors: YamlLineError[] = [];
-  let appliedCount = 0;
+  const applied = new Set<PlannedChange>();
+  let shownChanges = changes;
   if (changes.length > 0 && !options.dryRun) {
     const isConfirmed = options.yes ?? (await promptForConfirmation(terminal, "Apply these changes?"));
     if (!isConfirmed) terminal.writeError(`Nothing was changed.${terminal.isTyped ? "" : " --yes applies the plan."}`);
@@ -98,21 +99,25 @@ async function apply(
         if (!KafkaError.is(error)) throw error;
         return batch.map((change) => ({ change, error }));
       });
-      appliedCount += batch.length - refusals.length;
+      for (const change of batch) applied.add(change);
+      for (const { change } of refusals) applied.delete(change);
       if (refusals[0] === undefined) continue;
       const { change, error } = refusals[0];
+      // Scripts read the first `appliedCount` changes as applied, and the next one as failed.
+      shownChanges = [...new Set([...applied, change, ...changes])];
       errors.push({ line: change.line, message: error.message });
       terminal.writeError(
-        `Line ${change.line}: ${error.message}\nStopped after ${appliedCount} of ${changes.length} changes.`,
+        `Line ${change.line}: ${error.message}\nStopped after ${applied.size} of ${changes.length} changes.`,
       );
       break;
     }
   }
+  const appliedCount = applied.size;
   const isDone = appliedCount > 0 && errors.length === 0;
   printResult(
     terminal,
     options,
-    { changes: changes.map(({ request: _, ...shown }) => shown), appliedCount, errors },
+    { changes: shownChanges.map(({ request: _, ...shown }) => shown), appliedCount, errors },
     () => (isDone ? `Changes applied: ${appliedCount}.\n` : ""),
   );
 }

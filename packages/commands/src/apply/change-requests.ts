@@ -27,7 +27,10 @@ interface Change {
 
 type Outcomes = readonly { readonly error?: KafkaError | undefined }[];
 
-/** Each returns the outcomes in the order of the items. */
+/**
+ * Each returns the outcomes in the order of the items. The kinds are sent in this order, so that a failed creation stops
+ * the changes that cannot be undone.
+ */
 const senders: {
   readonly [Kind in keyof Items]: (admin: Admin, items: readonly Items[Kind][], options: Options) => Promise<Outcomes>;
 } = {
@@ -47,12 +50,12 @@ export function canBeValidated({ request }: Change): boolean {
   return validatedKinds.has(request.kind);
 }
 
-/** Returns the changes of each request. The kinds keep the order of their first changes. */
+/** Returns the changes of each request. */
 export function splitIntoBatches<Each extends Change>(changes: readonly Each[]): Each[][] {
   const batches: Each[][] = [];
-  for (const ofKind of Map.groupBy(changes, ({ request }) => request.kind).values()) {
+  for (const kind of Object.keys(senders)) {
     let batch: Each[] = [];
-    for (const change of ofKind) {
+    for (const change of changes.filter(({ request }) => request.kind === kind)) {
       if (batch.push(change) === 1) batches.push(batch);
       if (batch.length === changesPerRequestMax || change.request.endsBatch) batch = [];
     }
