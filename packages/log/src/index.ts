@@ -15,7 +15,6 @@ export {
 } from "./files/meta-properties.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
-export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
 export { defaultUnsyncedBytesMax } from "./pacing/writeback.ts";

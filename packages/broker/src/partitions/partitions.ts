@@ -11,8 +11,8 @@
  * - If another error keeps an image from becoming visible, no later image becomes visible either.
  * - Retention and compaction wait until the image with their settings is visible, because tables set their holds then.
  */
-import type { Logger } from "@samsa/env";
-import { forEachConcurrently, type LogConfig, type LogDirectory, type LogStore, type PartitionLog } from "@samsa/log";
+import { type Logger, mapConcurrently } from "@samsa/env";
+import type { LogConfig, LogDirectory, LogStore, PartitionLog } from "@samsa/log";
 import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
 import {
   directoryIdOfReplica,
@@ -300,7 +300,7 @@ export class HostedPartitions {
   ): Promise<void> {
     await Promise.all([this.#deleteLogs(removed), ...pending]);
     const misplaced: ReplicaDirectory[] = [];
-    await forEachConcurrently(openedAtOnceMax, missing, async (partition) => {
+    await mapConcurrently(missing, openedAtOnceMax, async (partition) => {
       const assignment = await this.#open(partition, image);
       if (assignment !== undefined) misplaced.push(assignment);
     });

@@ -5,7 +5,7 @@
  * opened, stays offline until the node is restarted, without affecting the others; checkpoints are replaced atomically,
  * and contain the online partitions, including copies that are being moved here.
  */
-import { type FileLock, FileSystemError, TimeSlice } from "@samsa/env";
+import { type FileLock, FileSystemError, mapConcurrently, TimeSlice } from "@samsa/env";
 import { randomUuid } from "@samsa/protocol";
 import {
   CheckpointFormatError,
@@ -34,7 +34,6 @@ import {
 import { isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
 import { CoalescedTask } from "../long-work/coalesced-task.ts";
-import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { createDirectoryPacing, type DirectoryPacing } from "../pacing/directory-pacing.ts";
 import { Disk, startupDiskLatencyLimits } from "../pacing/disk.ts";
 import { PartitionLog } from "../partition-log.ts";
@@ -270,7 +269,7 @@ export class LogDirectory {
       const { clock } = this.context.world;
       const disk = new Disk(this.context.world, startupDiskLatencyLimits);
       const slice = new TimeSlice(clock);
-      await forEachConcurrently(atOnceMax, names, async (name) => {
+      await mapConcurrently(names, atOnceMax, async (name) => {
         if (isGivenUp()) return;
         await this.#loadOne(name, disk, { configFor, checkpoints, isTiered });
         if (slice.isOver) await slice.pause();
@@ -388,7 +387,7 @@ export class LogDirectory {
     if (this.#isClean) {
       // Those of Apache Kafka and of earlier releases have none yet. They need no sync.
       const logs = [...this.partitions.values()].filter(({ replayBytes }) => replayBytes > 0);
-      await forEachConcurrently(atOnceMax, logs, (log) => log.takeReplayPoint());
+      await mapConcurrently(logs, atOnceMax, (log) => log.takeReplayPoint());
       if (logs.length > 0) await this.#checkpointReplayPoints();
     }
     replayBudget.start({
@@ -493,7 +492,7 @@ export class LogDirectory {
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
   async close(brokerEpoch: number): Promise<void> {
     await this.context.replayBudget.stop();
-    await forEachConcurrently(atOnceMax, [...this.partitions.values(), ...this.futures.values()], (log) => log.close());
+    await mapConcurrently([...this.partitions.values(), ...this.futures.values()], atOnceMax, (log) => log.close());
     await this.#checkpointReplayPoints();
     await this.checkpointHighWatermarks();
     await this.checkpointLogStartOffsets();
@@ -520,7 +519,7 @@ export class LogDirectory {
     const logs = [...this.partitions.values(), ...this.futures.values(), ...this.foundFutures];
     try {
       await this.context.replayBudget.stop();
-      await forEachConcurrently(atOnceMax, logs, (log) => log.abandon());
+      await mapConcurrently(logs, atOnceMax, (log) => log.abandon());
     } finally {
       await this.#lock?.release();
     }

@@ -11,6 +11,7 @@ import {
   type BufferPool,
   type DiskLatency,
   type FileSystemError,
+  mapConcurrently,
   type Timer,
   TimeSlice,
   type World,
@@ -25,7 +26,6 @@ import { statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { LogConfig } from "../log-config.ts";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
-import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
@@ -430,7 +430,7 @@ export class LogStore {
 
   async #deleteAll(partitions: readonly PartitionName[], failed: DeletionFailed): Promise<void> {
     const deleted: DeletedLog[] = [];
-    await forEachConcurrently(deletedAtOnceMax, partitions, async (partition) => {
+    await mapConcurrently(partitions, deletedAtOnceMax, async (partition) => {
       const name = partitionDirectoryName(partition.topic, partition.partition);
       try {
         const log = await this.#change(name, () => this.#delete(name));

@@ -1,6 +1,5 @@
 /** What is known of a topic in the store before it is recovered, and why it must not be. */
-import { type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { forEachConcurrently } from "@samsa/log";
+import { mapConcurrently, type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import { segmentObjectKeys } from "../layout/object-names.ts";
 import { leaseDurationMs, readNewestLeaseTimeMs } from "./broker-leases.ts";
@@ -43,7 +42,7 @@ export async function readRemoteTopicState(
   const manifest = await readTopicManifest(context.store, context.prefix, stored);
   const partitions: RecoverablePartition[] = [];
   let copiedMs = 0;
-  await forEachConcurrently(concurrentReadsMax, stored.partitions, async (partition) => {
+  await mapConcurrently(stored.partitions, concurrentReadsMax, async (partition) => {
     const last = await lastSegment(context, partition);
     if (last === undefined || hasOtherPrefix(last)) return;
     copiedMs = Math.max(copiedMs, last.createdMs);

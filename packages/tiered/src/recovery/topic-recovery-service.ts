@@ -2,8 +2,7 @@
  * Handles requests to recover topics. Clients repeat a request until no recovery is in progress: each response has the
  * progress, and the work does not depend on a connection.
  */
-import { type Clock, type Logger, messageOf, ObjectStoreError } from "@samsa/env";
-import { forEachConcurrently } from "@samsa/log";
+import { type Clock, type Logger, mapConcurrently, messageOf, ObjectStoreError } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { readSchemasBackup, type SchemasBackupContent } from "./saved-schemas.ts";
 import { findOtherClusterWriteConflict, type RemoteTopicState, readRemoteTopicState } from "./stored-topic-state.ts";
@@ -129,7 +128,7 @@ export class TopicRecoveryService {
     };
     const stored = await listRemoteTopics(store, prefix, { names, progress });
     const topics: TopicRecoveryStatus[] = [];
-    await forEachConcurrently(topicsAtOnce, stored, async (each) => {
+    await mapConcurrently(stored, topicsAtOnce, async (each) => {
       try {
         const found = await readRemoteTopicState(this.#options, each);
         if (found.partitions.length > 0) topics.push(await this.#found(found, stored, names));
@@ -146,7 +145,7 @@ export class TopicRecoveryService {
     recovery.topics = topics.sort((one, other) => (one.name < other.name ? -1 : 1));
     if (validateOnly) return;
     for (const topic of recoverable) topic.state = "waiting";
-    await forEachConcurrently(topicsAtOnce, recoverable, (topic) => this.#recover(topic));
+    await mapConcurrently(recoverable, topicsAtOnce, (topic) => this.#recover(topic));
   }
 
   async #schemasOf(topics: readonly TopicRecoveryStatus[]): Promise<SchemasBackupContent[]> {

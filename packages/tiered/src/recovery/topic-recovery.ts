@@ -6,8 +6,7 @@
  * manifest indicates that it is being recovered, so that nobody takes its segments for those of a deleted topic. An
  * interrupted recovery is repeated.
  */
-import type { Clock } from "@samsa/env";
-import { forEachConcurrently } from "@samsa/log";
+import { type Clock, mapConcurrently } from "@samsa/env";
 import { segmentMetadataRecord } from "../copying/partition-maintenance.ts";
 import type { SegmentMetadata } from "../layout/manifest.ts";
 import { segmentObjectKeys, type TieredPartition } from "../layout/object-names.ts";
@@ -114,7 +113,7 @@ async function readSegments(
   progress: TopicRecoveryProgress,
 ): Promise<SegmentMetadata[]> {
   const segments: SegmentMetadata[] = [];
-  await forEachConcurrently(concurrentReadsMax, partition.segments, async (segment) => {
+  await mapConcurrently(partition.segments, concurrentReadsMax, async (segment) => {
     if (segment.isComplete) {
       const described = await readSegmentMetadata(tools, partition, segment);
       if (described === undefined) progress.segmentsDamaged++;
