@@ -151,8 +151,11 @@ fault(
     await create(cluster, "paid", [2, 3, 1], safe);
     cluster.simulation.network.partition("node-2", "node-3");
     await produce(cluster, "orders", 1);
-    const [link, replicas] = await cluster.findings("link-failed", "replicas-out-of-sync");
-    assert.deepEqual([link.nodes, replicas?.nodes, replicas?.topics], [[3, 2], [3], ["paid"]]);
+    const findings = await cluster.findings("link-failed", "link-failed", "replicas-out-of-sync");
+    assert.deepEqual(
+      findings.map(({ nodes, topics }) => `${nodes}: ${topics}`),
+      ["2,3: orders,paid", "3,2: orders,paid", "3: paid"],
+    );
     assert.equal((await cluster.samsa("health", "--without", "2", "--wait", "3")).code, 1);
     const waiting = cluster.samsa("health", "--without", "2", "--wait");
     await cluster.pause(3000);
