@@ -5,16 +5,15 @@ import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-
 import type { AuthenticatedUser } from "./user.ts";
 
 /**
- * `fetch` requires DESCRIBE on the topic of one of the schema's subjects, as the registry does. A GUID is a hash of the
- * schema, so it cannot be guessed. The result caches the permissions, and is meant for one request.
+ * As at the registry, a subject requires DESCRIBE on its topic, and an id requires that for one of its subjects. A GUID
+ * is a hash of the schema, so it cannot be guessed. The result caches the permissions, and is meant for one request.
  */
 export function withSchemaAuthorization(
   registry: SchemaRegistry,
   { principal, kafka }: AuthenticatedUser,
 ): SchemaRegistry {
   const verdicts = new Map<SchemaIdOrGuid, Promise<boolean>>();
-  const isReadable = async (id: number): Promise<boolean> => {
-    const subjects = await registry.subjectsOf(id);
+  const mayReadAny = async (subjects: readonly string[]): Promise<boolean> => {
     const topics = subjects.map((subject) => topicOfSubject(subject) ?? defaultSchemasTopic);
     if ((await permittedTopics(kafka, topics, "DESCRIBE", { includeMissing: true })).size > 0) return true;
     return (
@@ -26,14 +25,24 @@ export function withSchemaAuthorization(
       ).size > 0
     );
   };
+  const isReadable = async (id: number): Promise<boolean> => mayReadAny(await registry.subjectsOf(id));
+  /** The refusal is the same whether the subject exists or not. */
+  const permitted = async (subject: string): Promise<string> => {
+    if (await mayReadAny([subject])) return subject;
+    const topic = topicOfSubject(subject) ?? defaultSchemasTopic;
+    throw new Error(`${principal} has no permission to DESCRIBE the topic ${topic}.`);
+  };
   return {
     isConfigured: registry.isConfigured,
     load: (key) => registry.load(key),
     get: (key) => registry.get(key),
-    latest: (subject) => registry.latest(subject),
-    versions: (subject) => registry.versions(subject),
+    latest: async (subject) => registry.latest(await permitted(subject)),
+    versions: async (subject) => registry.versions(await permitted(subject)),
     register: (subject, source) => registry.register(subject, source),
-    has: (subject, id) => registry.has(subject, id),
+    async has(subject, id) {
+      if (subject !== undefined) return registry.has(await permitted(subject), id);
+      return id !== undefined && (await isReadable(id)) && registry.has(undefined, id);
+    },
     subjectsOf: (id) => registry.subjectsOf(id),
     delete: (subject) => registry.delete(subject),
     async fetch(key) {

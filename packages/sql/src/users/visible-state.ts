@@ -13,7 +13,7 @@ export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" 
   readonly mayReadInputOf?: (queryId: string) => boolean;
 };
 
-/** Streams and tables over deleted topics stay visible. */
+/** The permission for a topic counts also after the topic is deleted. */
 export async function stateVisibleToUser(
   state: SqlServiceState,
   user: AuthenticatedUser,
@@ -22,8 +22,7 @@ export async function stateVisibleToUser(
   const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
     (name) => !visible.has(name),
   );
-  const there = await state.kafka.admin().topics.describe([...new Set(unseen)]);
-  const hidden = new Set(there.filter(({ error }) => error === undefined).map(({ name }) => name));
+  for (const name of await permittedTopics(user.kafka, unseen, "DESCRIBE", { includeMissing: true })) visible.add(name);
   const readable = await readableTopics(state, user);
   return {
     mayReadInputOf(queryId) {
@@ -31,7 +30,7 @@ export async function stateVisibleToUser(
       return queries.get(queryId)?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
     },
     get catalogue() {
-      return visibleCatalogue(state.catalogue, hidden, user.principal);
+      return visibleCatalogue(state.catalogue, visible, user.principal);
     },
     get queries() {
       return state.queries;
@@ -58,13 +57,13 @@ async function readableTopics(
 }
 
 /** Users always see what they have created, so they can find out why a query has stopped. */
-function visibleCatalogue(all: Catalogue, hidden: ReadonlySet<string>, principal: string): Catalogue {
-  if (hidden.size === 0) return all;
+function visibleCatalogue(all: Catalogue, visible: ReadonlySet<string>, principal: string): Catalogue {
   const isOwn = ({ author }: { readonly author?: { readonly principal: string } }) => author?.principal === principal;
   const own = new Set([...all.queries.values()].filter(isOwn).map(({ into }) => into));
   const sources = new Map(
-    [...all.sources].filter(([name, source]) => !hidden.has(source.topic) || isOwn(source) || own.has(name)),
+    [...all.sources].filter(([name, source]) => visible.has(source.topic) || isOwn(source) || own.has(name)),
   );
+  if (sources.size === all.sources.size) return all;
   const queries = [...all.queries].filter(
     ([, query]) => isOwn(query) || [query.into, ...query.reads].every((name) => sources.has(name)),
   );
