@@ -8,7 +8,8 @@
  * An authenticated client may authenticate again before its session expires (KIP-368), as the same user with the same
  * mechanism. Requests in progress are not affected.
  *
- * Unlike in Apache Kafka, the connection is closed when its SCRAM user has been removed.
+ * Unlike in Apache Kafka, the connection is closed when its SCRAM user, or the owner of its delegation token, has been
+ * removed.
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { SaslMechanism } from "@samsa/metadata/configuration";

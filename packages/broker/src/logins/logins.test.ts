@@ -406,6 +406,34 @@ test("SCRAM accepts the repeated nonce of librdkafka before 2.6.1, but no other 
     await assert.rejects(connectWithScram(node, "mia", "guess", { prefix: "own" }), /invalid credentials/);
   }));
 
+test("the connection of a token's owner without a password is closed only after the owner has been removed", () =>
+  withLogins(
+    async (node) => {
+      const { clock } = node.simulation.world("client");
+      await addScramUser(node, "admin", "secret");
+      const admin = await connectWithScram(node, "admin", "secret");
+      const clients: [string, TestClient][] = [];
+      for (const name of ["removed", "kept"]) {
+        const { tokenId, hmac } = await admin.call(createDelegationTokenRequest, createDelegationTokenResponse, 3, {
+          ownerPrincipalType: "User",
+          ownerPrincipalName: name,
+          renewers: [],
+          maxLifetimeMs: -1,
+        });
+        const extensions = ",tokenauth=true";
+        clients.push([name, await connectWithScram(node, tokenId, hmac.toString("base64"), { extensions })]);
+      }
+      await addScramUser(node, "removed", "temporary");
+      await deleteCredentials(node, "removed", [1, 2]);
+      await sleep(clock, 55_000);
+      const closed: string[] = [];
+      for (const [name, client] of clients)
+        await client.call(listGroupsRequest, listGroupsResponse, 0, {}).catch(() => closed.push(name));
+      assert.deepStrictEqual(closed, ["removed"]);
+    },
+    { settings: { "delegation.token.secret.key": "key" } },
+  ));
+
 test("a removed user loses connections and tokens, but not a user with a new password or mechanism", () =>
   withLogins(
     async (node) => {

@@ -1,21 +1,22 @@
-/** What ends and what remains when `samsa users remove` deletes the last credential of a user. */
+/** What ends and what remains when `samsa users remove` removes a user. */
 import type { Kafka } from "@samsa/client";
 import { describeServers } from "../servers/cluster-servers.ts";
+
+/** Apache Kafka keeps a removed user's connections and delegation tokens. */
+export async function endsAccessOfRemovedUsers(kafka: Kafka): Promise<boolean> {
+  return (await describeServers(kafka, "any").catch(() => undefined))?.ofBroker !== undefined;
+}
 
 /** Returns sentences. What the cluster has disabled or does not show to the caller is left out. */
 export async function describeRemainingAccess(kafka: Kafka, name: string): Promise<string[]> {
   const principal = `User:${name}`;
   const admin = kafka.admin();
-  const [servers, acls, tokens] = await Promise.all([
-    describeServers(kafka, "any").catch(() => undefined),
+  const [acls, tokens] = await Promise.all([
     admin.acls.list({ principal }).catch(() => []),
     admin.tokens.describe().catch(() => []),
   ]);
   const forOthers = tokens.filter(({ owner, requester }) => requester === principal && owner !== principal);
   return [
-    servers?.ofBroker === undefined
-      ? "Apache Kafka keeps the user's open connections and delegation tokens."
-      : "The user's delegation tokens are deleted. Connections, sessions and SQL queries end within a minute.",
     ...(acls.length === 0
       ? []
       : [

@@ -70,3 +70,18 @@ test("samsa tokens accepts the options of kafka-delegation-tokens.sh", async () 
   assert.equal((await as("mia", "tokens", "--expire", "--expiry-time-period", "-1", "--hmac", hmac)).code, 0);
   assert.deepEqual(await ids("mia"), []);
 });
+
+test("samsa users remove deletes the delegation tokens of a user without a SCRAM credential, and no others", async () => {
+  const owners = async () =>
+    (JSON.parse((await as("joe", "tokens", "--json")).output) as { owner: string }[]).map(({ owner }) => owner).sort();
+  for (const owner of ["User:zoe", "User:ann"]) await as("joe", "tokens", "--create", "--owner-principal", owner);
+  assert.equal((await as("joe", "users", "remove", "zoe", "--dry-run")).code, 0);
+  assert.equal((await as("joe", "users", "remove", "zoe", "--mechanism", "SCRAM-SHA-512")).code, 1);
+  assert.deepEqual(await owners(), ["User:ann", "User:zoe"]);
+  const removed = await as("joe", "users", "remove", "zoe");
+  assert.deepEqual([removed.code, removed.output], [0, "The delegation tokens of zoe are deleted.\n"]);
+  assert.match(removed.stderr, /OAuth token .* stays valid/);
+  assert.deepEqual(await owners(), ["User:ann"]);
+  assert.doesNotMatch((await as("joe", "users")).output, /zoe/);
+  assert.equal((await as("joe", "users", "remove", "zoe")).code, 1);
+});

@@ -5,6 +5,7 @@
  */
 
 import { delegationTokenSecretKey, scramMechanismsOf } from "@samsa/metadata";
+import type { SecurityImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
@@ -38,13 +39,19 @@ export const saslHandshakeHandler: RequestHandler = defineHandler({
     const { security } = partitions.visible;
     const secretKey = delegationTokenSecretKey(configuration.current);
     const conversation = createSaslConversation(mechanism, logins, { security, secretKey, world, tokenChecks });
-    // The owner of a delegation token need not be a SCRAM user.
     const isRemoved = mechanism.startsWith("SCRAM")
-      ? (user: string) =>
-          scramMechanismsOf(partitions.visible.security, user).length === 0 &&
-          scramMechanismsOf(security, user).length > 0
+      ? (user: string) => isUserRemoved(user, security, partitions.visible.security)
       : undefined;
     login.begin({ mechanism, conversation, isRemoved, isBare: version === 0 });
     exchange.respond({ errorCode: errorCode.NONE, mechanisms });
   },
 });
+
+/** The owner of a delegation token need not be a SCRAM user. Such a user is removed with the last token. */
+function isUserRemoved(user: string, atLogin: SecurityImage, now: SecurityImage): boolean {
+  if (scramMechanismsOf(now, user).length > 0) return false;
+  if (scramMechanismsOf(atLogin, user).length > 0) return true;
+  const principal = `User:${user}`;
+  for (const { owner } of now.delegationTokens.values()) if (owner === principal) return false;
+  return true;
+}
