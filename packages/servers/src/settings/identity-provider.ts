@@ -4,8 +4,8 @@ import type { IdentityProviderSettings } from "@samsa/console/server";
 import { type Properties, readStringSetting, type SettingDefinition } from "./setting-values.ts";
 
 const prefix = "samsa.console.oidc.";
-/** Entra ID, Okta and Auth0 issue a refresh token only for `offline_access`. */
-const defaultScope = "openid profile email offline_access";
+/** Without `offline_access`, whose refresh tokens outlive the user's session at the provider. */
+const defaultScope = "openid profile email";
 
 export const identityProviderKeys: readonly SettingDefinition[] = [
   { key: `${prefix}issuer`, description: "The URL of the OpenID Connect provider for single sign-on." },

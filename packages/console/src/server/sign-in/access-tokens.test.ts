@@ -13,17 +13,20 @@ const issued = (accessToken: string, refreshToken?: string): IssuedTokens => ({
 function setUp(first: IssuedTokens, responses: (IssuedTokens | Error)[]) {
   const simulation = createSimulation({ seed: 1 });
   const used: string[] = [];
-  const tokens = createAccessTokens(simulation.world("console").clock, first, async (refreshToken) => {
+  const revoked: string[] = [];
+  const refresh = async (refreshToken: string): Promise<IssuedTokens | undefined> => {
     used.push(refreshToken);
     const response = responses.shift();
     if (Error.isError(response)) throw response;
     return response;
-  });
+  };
+  const revoke = async (refreshToken: string): Promise<void> => void revoked.push(refreshToken);
+  const tokens = createAccessTokens(simulation.world("console").clock, first, { refresh, revoke });
   const after = async (seconds: number): Promise<string> => {
     await simulation.run({ forMs: seconds * 1000, eventsMax: 100 });
     return (await Promise.all([tokens.token(), tokens.token()]))[1];
   };
-  return { tokens, used, after };
+  return { tokens, used, revoked, after };
 }
 
 test("concurrent callers share one renewal, and a refresh token is kept until the provider replaces it", async () => {
@@ -45,4 +48,11 @@ test("without a valid refresh token, the session ends with its access token", as
     await after(10);
     assert(tokens.hasEnded());
   }
+});
+
+test("a revocation during a renewal revokes the new refresh token, and no renewal follows", async () => {
+  const { tokens, used, revoked, after } = setUp({ ...issued("a", "1"), lifetimeMs: 0 }, [issued("b", "2")]);
+  await Promise.all([tokens.token(), tokens.revoke()]);
+  await after(60);
+  assert.deepEqual({ used, revoked }, { used: ["1"], revoked: ["2"] });
 });

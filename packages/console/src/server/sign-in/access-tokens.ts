@@ -20,13 +20,20 @@ export interface AccessTokens {
   readonly token: () => Promise<string>;
   /** Whether the last token has expired, and the provider will issue no other. */
   readonly hasEnded: () => boolean;
+  /** Ends the renewals, and revokes the refresh token. Rejects if the provider does not confirm it. */
+  readonly revoke: () => Promise<void>;
 }
 
-/** `refresh` resolves to undefined if the provider has ended the session, and rejects if another attempt may work. */
+interface TokenEndpoints {
+  /** Resolves to undefined if the provider has ended the session, and rejects if another attempt may work. */
+  readonly refresh: (refreshToken: string) => Promise<IssuedTokens | undefined>;
+  readonly revoke: (refreshToken: string) => Promise<void>;
+}
+
 export function createAccessTokens(
   clock: Clock,
   first: IssuedTokens,
-  refresh: (refreshToken: string) => Promise<IssuedTokens | undefined>,
+  { refresh, revoke }: TokenEndpoints,
 ): AccessTokens {
   let { accessToken, refreshToken } = first;
   let expiryMs = clock.nowMs() + first.lifetimeMs;
@@ -54,5 +61,11 @@ export function createAccessTokens(
       return accessToken;
     },
     hasEnded: () => refreshToken === undefined && clock.nowMs() >= expiryMs,
+    async revoke() {
+      await renewal;
+      const last = refreshToken;
+      refreshToken = undefined;
+      if (last !== undefined) await revoke(last);
+    },
   };
 }

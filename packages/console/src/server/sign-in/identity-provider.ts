@@ -72,12 +72,17 @@ export class IdentityProvider {
       .catch((error: unknown) => {
         throw new Error(`Single sign-on has failed: ${reasonOf(error)}`);
       });
-    return createAccessTokens(this.#clock, issuedIn(first), (refreshToken) =>
-      oidc.refreshTokenGrant(configuration, refreshToken).then(issuedIn, (error: unknown) => {
-        if (error instanceof oidc.ResponseBodyError && error.error === "invalid_grant") return undefined;
-        throw error;
-      }),
-    );
+    return createAccessTokens(this.#clock, issuedIn(first), {
+      refresh: (refreshToken) =>
+        oidc.refreshTokenGrant(configuration, refreshToken).then(issuedIn, (error: unknown) => {
+          if (error instanceof oidc.ResponseBodyError && error.error === "invalid_grant") return undefined;
+          throw error;
+        }),
+      async revoke(refreshToken) {
+        if (configuration.serverMetadata().revocation_endpoint !== undefined)
+          await oidc.tokenRevocation(configuration, refreshToken, { token_type_hint: "refresh_token" });
+      },
+    });
   }
 
   #discover(): Promise<oidc.Configuration> {

@@ -1,6 +1,6 @@
 /** The lifetime of sessions. */
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { SessionStore } from "./sessions.ts";
@@ -53,4 +53,13 @@ test("a console session ends when its Kafka login ends, or when the user signs o
   second.sessions.end("another");
   assert.equal(second.sessions.of(second.secret), undefined);
   assert.equal(second.connections.open, 0);
+});
+
+test("signing out ends the session and revokes its token, also if the provider fails", async () => {
+  const { sessions } = await signedIn();
+  const revoke = mock.fn(() => Promise.reject(new Error("down")));
+  const secret = await sessions.signIn({ token: async () => "a", hasEnded: () => false, revoke }, "127.0.0.1");
+  await sessions.signOut(secret);
+  assert.equal(sessions.of(secret), undefined);
+  assert.equal(revoke.mock.callCount(), 1);
 });

@@ -111,6 +111,17 @@ export class SessionStore {
     return session;
   }
 
+  /**
+   * Only this end of a session revokes its token. Providers revoke the whole grant, which a session shares with the one
+   * that replaces it.
+   */
+  async signOut(secret: string): Promise<void> {
+    const tokens = this.#sessions.get(secret)?.tokens;
+    this.end(secret);
+    // The only copy of the token is gone, so the user is signed out even if the provider is down.
+    await tokens?.revoke().catch(() => undefined);
+  }
+
   end(secret: string): void {
     const session = this.#sessions.get(secret);
     this.#sessions.delete(secret);

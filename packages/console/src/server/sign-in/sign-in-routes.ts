@@ -71,7 +71,7 @@ export function registerSignInRoutes(
   });
   if (singleSignOn !== undefined) registerSignOnRoutes(server, sessions, singleSignOn.provider);
   server.post("/api/signOut", async (request, reply) => {
-    sessions.end(readSessionCookie(request, sessions.cluster));
+    await sessions.signOut(readSessionCookie(request, sessions.cluster));
     reply.header("set-cookie", sessionCookieHeader(request, "", sessions.cluster));
     return { result: {} };
   });
