@@ -64,6 +64,7 @@ export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
 export type { GroupOffsetCommit, OffsetWithTopicId } from "./offsets/group-identity.ts";
 export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";
+export { applicationMetadata } from "./offsets/known-partitions.ts";
 export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-offsets.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";

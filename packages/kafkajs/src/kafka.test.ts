@@ -15,7 +15,10 @@ let node: RunningNode;
 
 before(async () => {
   const topics = Object.fromEntries(
-    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted", "hung", "lasting"].map((name) => [name, 1]),
+    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted", "hung", "lasting", "grown"].map((name) => [
+      name,
+      1,
+    ]),
   );
   const properties = {
     "group.initial.rebalance.delay.ms": "0",
@@ -186,6 +189,31 @@ describe("the kafkajs adapter", { concurrency: true }, () => {
     await (await producerOf(context)).send({ topic: "first", messages: [{ value: "v" }] });
     await committed;
     assert.deepEqual(offsets, ["0", "0"]);
+  });
+
+  test("a kafkajs consumer that starts after a partition was added to its group's topic reads it from its start", async (context) => {
+    const first = await consumerOf(context, "grown", { maxWaitTimeInMs: 50 }, false);
+    await first.run({ eachMessage: async () => {} });
+    const committed = next(first, "COMMIT_OFFSETS");
+    await (await producerOf(context)).send({ topic: "grown", messages: [{ value: "old" }] });
+    await committed;
+    await first.disconnect();
+    const admin = kafkaWith().admin();
+    context.after(admin.disconnect);
+    await admin.connect();
+    await admin.createPartitions({ topicPartitions: [{ topic: "grown", count: 2 }] });
+    const [offsets] = await admin.fetchOffsets({ groupId: "grown", topics: ["grown"] });
+    assert.deepEqual(
+      offsets?.partitions.find(({ partition }) => partition === 0),
+      { partition: 0, offset: "1", metadata: null },
+    );
+    const producer = await producerOf(context);
+    await producer.send({ topic: "grown", messages: [{ partition: 1, value: "before" }] });
+    const second = await consumerOf(context, "grown", { maxWaitTimeInMs: 50 }, false);
+    const { promise, resolve } = Promise.withResolvers<string>();
+    await second.run({ eachMessage: async ({ message }) => resolve(String(message.value)) });
+    await producer.send({ topic: "grown", messages: [{ partition: 1, value: "after" }] });
+    assert.equal(await promise, "before");
   });
 
   test("a kafkajs consumer that is stopped while it joins its group or handles a crash does not restart", async (context) => {

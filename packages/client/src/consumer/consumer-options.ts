@@ -9,7 +9,8 @@ import type { ReceivedRecord, RecordHeaders } from "./received-record.ts";
 /**
  * Where to start if there is no committed offset: at the first record, after the last one, or at the first record that
  * is not older than a timestamp in milliseconds. `none` ends the loop with an error. With `latest`, a topic or partition
- * that is created while the consumer runs is read from its first record.
+ * that is created while the consumer runs is read from its first record, and so is a partition that is added to a topic
+ * for which the group has committed offsets.
  */
 export type StartPosition = "earliest" | "latest" | "none" | number;
 

@@ -125,8 +125,20 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#topics = options.topics === undefined ? undefined : new SubscribedTopics(options.topics, context.logger);
     const membershipOptions = { ...context, topics: this.#topics };
     this.#membership = createMembership(membershipOptions, options as unknown as ConsumerOptions<never, never>);
+    const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
+    const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
+    const { from } = context.settings;
+    this.#newPartitions =
+      from === "latest" || typeof from === "object"
+        ? new NewPartitionDetector({ ...context, subscription })
+        : undefined;
     const byName = new Map<string, ConsumedPartitionState>();
-    this.#commits = new OffsetCommitter({ ...context, membership: this.#membership, partitions: byName });
+    this.#commits = new OffsetCommitter({
+      ...context,
+      membership: this.#membership,
+      partitions: byName,
+      newPartitions: this.#newPartitions,
+    });
     this.#callbacks = new RebalanceCallbacks(options, (error) => this.#ready.fail(error));
     this.#assigned = new AssignedPartitions({
       ...context,
@@ -138,13 +150,6 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       changed: () => this.#changed(),
     });
     this.#paused = new PausedPartitions(byName);
-    const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
-    const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
-    const { from } = context.settings;
-    this.#newPartitions =
-      from === "latest" || typeof from === "object"
-        ? new NewPartitionDetector({ ...context, subscription })
-        : undefined;
     const reading = {
       ...context,
       partitions: () => this.#assigned.inTurn,

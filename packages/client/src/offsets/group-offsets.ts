@@ -8,6 +8,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { GroupIdentity, GroupOffsetCommit } from "./group-identity.ts";
+import { applicationMetadata, parseKnownPartitions } from "./known-partitions.ts";
 import { createOffsetCommitError } from "./retriable-errors.ts";
 import {
   groupPartitionsByTopic,
@@ -47,6 +48,8 @@ export interface CommittedOffsetResults {
   readonly committed: readonly (CommittedOffset & LogPosition)[];
   /** Partitions whose part of the response has an error. */
   readonly refused: readonly (TopicPartition & { readonly error: KafkaError })[];
+  /** The highest count of known partitions in the offsets of each topic. */
+  readonly knownPartitions: ReadonlyMap<string, number>;
 }
 
 /**
@@ -78,6 +81,7 @@ export async function sendOffsetFetch(
   { groupId, memberId, generation }: OffsetFetchMember,
   partitions: readonly TopicPartition[],
   deadline: Deadline,
+  requireStable = true,
 ): Promise<CommittedOffsetResults> {
   const topics = groupPartitionsByTopic(partitions, ({ partition }) => partition).map((topic) => ({
     name: topic.name,
@@ -88,27 +92,31 @@ export async function sendOffsetFetch(
     version >= memberEpochVersion ? { memberId: memberId || null, memberEpoch: generation } : {};
   const messageOf = (version: number) =>
     version >= severalGroupsVersion
-      ? { groups: [{ groupId, topics, ...member(version) }], requireStable: true }
-      : { groupId, topics, ...(version >= stableVersion ? { requireStable: true } : {}) };
+      ? { groups: [{ groupId, topics, ...member(version) }], requireStable }
+      : { groupId, topics, ...(version >= stableVersion ? { requireStable } : {}) };
   const response = await cluster.send({ group: groupId }, fetchApi, messageOf, { deadline });
   const found = response.groups[0] ?? response;
   if (found.errorCode !== 0) throw KafkaError.ofCode(found.errorCode, "OffsetFetch", null, "DESCRIBE");
   const committed: (CommittedOffset & LogPosition)[] = [];
   const refused: { topic: string; partition: number; error: KafkaError }[] = [];
+  const knownPartitions = new Map<string, number>();
   for (const { name: topic, partitions: ofTopic } of found.topics) {
     for (const each of ofTopic) {
       const { partitionIndex: partition, committedLeaderEpoch: leaderEpoch, metadata, errorCode: code } = each;
       const offset = Number(each.committedOffset);
+      const known = parseKnownPartitions(metadata);
+      if (known !== undefined) knownPartitions.set(topic, Math.max(known, knownPartitions.get(topic) ?? 0));
       if (code !== 0)
         refused.push({
           topic,
           partition,
           error: KafkaError.ofCode(code, `fetching the committed offset of ${topic}-${partition}`, null, "DESCRIBE"),
         });
-      else if (offset >= 0) committed.push({ topic, partition, offset, leaderEpoch, metadata: metadata ?? "" });
+      else if (offset >= 0)
+        committed.push({ topic, partition, offset, leaderEpoch, metadata: applicationMetadata(metadata) });
     }
   }
-  return { committed, refused };
+  return { committed, refused, knownPartitions };
 }
 
 function commitMessage({ group, offsets }: GroupOffsetCommit) {

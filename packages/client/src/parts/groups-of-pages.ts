@@ -8,8 +8,8 @@ export function groupMembership(...given: Parameters<typeof groups.groupMembersh
   return new LateMembership(() => import("./groups.ts").then((loaded) => loaded.groupMembership(...given)));
 }
 
-export const sendOffsetFetch: typeof groups.sendOffsetFetch = async (...given) =>
-  (await importClientModule(() => import("./groups.ts"))).sendOffsetFetch(...given);
+export const fetchStartOffsets: typeof groups.fetchStartOffsets = async (...given) =>
+  (await importClientModule(() => import("./groups.ts"))).fetchStartOffsets(...given);
 
 export const commitOffsets: typeof groups.commitOffsets = async (...given) =>
   (await importClientModule(() => import("./groups.ts"))).commitOffsets(...given);

@@ -1,5 +1,5 @@
 /** Administers the offsets of logs and of groups. */
-import { commitOffsets } from "@samsa/client/internals";
+import { applicationMetadata, commitOffsets } from "@samsa/client/internals";
 import { errorCode } from "@samsa/protocol";
 import { deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
@@ -108,7 +108,7 @@ async function groupOffsets(session: ClientSession, groupId: string, names: read
     partitions: partitions.map((each) => ({
       partition: each.partitionIndex,
       offset: String(each.committedOffset),
-      metadata: each.metadata || null,
+      metadata: applicationMetadata(each.metadata) || null,
     })),
   }));
 }

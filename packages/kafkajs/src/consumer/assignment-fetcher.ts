@@ -44,7 +44,7 @@ const uncutWaitMs = 500;
 export class AssignmentFetcher {
   readonly #options: AssignmentFetcherOptions;
   /** Undefined without `autoCommit`: a member that never commits would read them again after each rebalance. */
-  readonly #newPartitions: NewPartitionDetector | undefined;
+  readonly newPartitions: NewPartitionDetector | undefined;
   readonly #positions: StartPositionResolver;
   readonly #fetcher: Fetcher;
   /** The brokers that have not responded to their last fetch. */
@@ -58,13 +58,13 @@ export class AssignmentFetcher {
       state.fail(error);
       options.arrived(assigned(state));
     };
-    this.#newPartitions =
+    this.newPartitions =
       options.firstPositions &&
       new NewPartitionDetector({ cluster: context.cluster, subscription: () => [...topics.keys()] });
     this.#positions = new StartPositionResolver({
       ...context,
       failed,
-      newPartitions: this.#newPartitions,
+      newPartitions: this.newPartitions,
       partitions: () => this.#partitions,
       group: () => generation()?.identity,
       found: () => this.#takePositions(),
@@ -102,7 +102,7 @@ export class AssignmentFetcher {
     const { context, topics } = this.#options;
     for (const topic of topics.keys()) context.cluster.trackTopic(topic);
     // After a failure the request is repeated when it is needed.
-    await this.#newPartitions
+    await this.newPartitions
       ?.takeSnapshot(new Deadline(context.cluster.world.clock, context.timeoutMs, signal))
       .catch(() => {});
   }

@@ -214,7 +214,8 @@ export class RunningConsumer {
     }
     const identity = { groupId, memberId, instanceId: null, generation };
     const commitEnded = () => this.#member?.fetcher.wake();
-    const current = new GroupGeneration({ ...this.#options, identity, partitions, commitEnded });
+    const newPartitions = this.#member?.fetcher.newPartitions;
+    const current = new GroupGeneration({ ...this.#options, identity, partitions, newPartitions, commitEnded });
     this.#generation = current;
     const names = new Set(current.partitions.map(({ name }) => name));
     for (const name of firstPositions?.keys() ?? []) if (!names.has(name)) firstPositions?.delete(name);

@@ -5,7 +5,7 @@
  * replaces a later commit. Each has the identity of this generation, so the group refuses it after the next rebalance.
  */
 import type { GroupIdentity, OffsetToCommit, TopicPartition } from "@samsa/client";
-import { ConsumedPartitionState } from "@samsa/client/consumer-parts";
+import { ConsumedPartitionState, type NewPartitionDetector } from "@samsa/client/consumer-parts";
 import { commitOffsets } from "@samsa/client/internals";
 import type { TopicOffsets } from "../api/basics.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
@@ -55,6 +55,7 @@ export interface GroupGenerationOptions {
   readonly run: ConsumerRunSettings;
   readonly identity: GroupIdentity;
   readonly partitions: readonly TopicPartition[];
+  readonly newPartitions: NewPartitionDetector | undefined;
   /** Called when a commit has ended that may have delayed the first fetch of a partition. */
   readonly commitEnded: () => void;
 }
@@ -192,7 +193,8 @@ export class GroupGeneration {
   async #send(offsets: readonly OffsetToCommit[]): Promise<void> {
     // A late commit must not open connections that nobody closes.
     checkArgument(this.#options.session.client !== undefined, "the consumer is disconnected");
-    const commit = { group: this.identity, offsets, isAwaited: true };
+    const marked = this.#options.newPartitions?.ofGroup?.addTo(offsets) ?? offsets;
+    const commit = { group: this.identity, offsets: marked, isAwaited: true };
     await this.#options.session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
   }
 }

@@ -2,9 +2,11 @@
  * Reads the committed offsets of many groups with one request for each coordinator, because one for each group would
  * take minutes.
  */
+
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import type { Deadline } from "../../cluster/deadline.ts";
+import { applicationMetadata } from "../../offsets/known-partitions.ts";
 import type { AdminRequestSender } from "../requests/requests.ts";
 import { sendToCoordinators } from "../requests/send-to-coordinators.ts";
 import type { CommittedOffset } from "./group-offsets.ts";
@@ -47,7 +49,7 @@ export function committedOffsetsInResponse(topics: TopicResponses): CommittedOff
         partition: partitionIndex,
         offset: Number(committedOffset),
         leaderEpoch: committedLeaderEpoch,
-        metadata: metadata ?? "",
+        metadata: applicationMetadata(metadata),
       })),
     )
     .filter(({ offset }) => offset >= 0)

@@ -22,6 +22,7 @@ import type {
 } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
+import type { NewPartitionDetector } from "../reading/new-partitions.ts";
 import type { ConsumedPartitionState } from "../reading/partition-state.ts";
 import type { PartitionProgress, ProcessedPosition } from "../reading/progress.ts";
 import type { Membership } from "./membership.ts";
@@ -34,6 +35,7 @@ export interface OffsetCommitterOptions {
   readonly timeoutMs: number;
   /** The consumer's current partitions by name. */
   readonly partitions: ReadonlyMap<string, ConsumedPartitionState>;
+  readonly newPartitions: NewPartitionDetector | undefined;
 }
 
 export class OffsetCommitter implements OriginatingConsumer {
@@ -171,7 +173,8 @@ export class OffsetCommitter implements OriginatingConsumer {
     if (group === undefined)
       throw new KafkaError("INVALID_GROUP_ID", "offsets can only be committed by a consumer with the option `group`");
     const isAwaited = [...this.#options.partitions.values()].some(({ isRevoked }) => isRevoked);
-    return { group, offsets: offsets(), isAwaited };
+    const current = offsets();
+    return { group, offsets: this.#options.newPartitions?.ofGroup?.addTo(current) ?? current, isAwaited };
   }
 
   /**

@@ -1,12 +1,13 @@
 /**
- * Finds the partitions that were created after the consumer subscribed. All of their records are later than the
- * subscription, so `latest` starts at the first one.
+ * Finds the partitions that were created after the consumer or its group subscribed. All of their records are later
+ * than the subscription, so `latest` starts at the first one.
  */
 import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
+import type { KnownPartitions } from "../group/start-offsets.ts";
 
 /** The topics of a subscription, as they were when each became a part of it. */
 interface Snapshot {
@@ -25,7 +26,10 @@ const missingCodes: readonly number[] = [errorCode.UNKNOWN_TOPIC_OR_PARTITION, e
 
 export class NewPartitionDetector {
   readonly #options: NewPartitionDetectorOptions;
-  #last: Snapshot | undefined;
+  /** Set by `fetchStartOffsets`, so that web pages without a group do not load its code. */
+  ofGroup: KnownPartitions | undefined;
+  /** The last snapshot that has succeeded. */
+  last: Snapshot | undefined;
   /** Undefined after a failure, so that the next use repeats the request. */
   #current: Promise<Snapshot> | undefined;
 
@@ -39,7 +43,7 @@ export class NewPartitionDetector {
     this.#current = taking;
     taking.then(
       (snapshot) => {
-        if (this.#current === taking) this.#last = snapshot;
+        if (this.#current === taking) this.last = snapshot;
       },
       () => {
         if (this.#current === taking) this.#current = undefined;
@@ -55,6 +59,7 @@ export class NewPartitionDetector {
     const { topics, covers } = await (this.#current ?? this.takeSnapshot(deadline));
     const { metadata } = this.#options.cluster;
     const isNew = ({ topic, partition }: TopicPartition): boolean => {
+      if (this.ofGroup?.isNew(topic, partition)) return true;
       const before = topics.get(topic);
       if (before === undefined) return covers(topic);
       return partition >= before.partitions.length || (metadata.topics.get(topic) ?? before).id !== before.id;
@@ -70,7 +75,7 @@ export class NewPartitionDetector {
     // A topic that the consumer may not describe can be old.
     const covers = (name: string): boolean =>
       isPattern ? subscription.test(name) : topics.has(name) || missingCodes.includes(errors.get(name) ?? 0);
-    const last = this.#last;
+    const last = this.last;
     const subscribed = [...topics].filter(([name]) => covers(name));
     return {
       topics: new Map(subscribed.map(([name, now]) => [name, last?.covers(name) ? last.topics.get(name) : now])),

@@ -6,7 +6,7 @@
  */
 
 import type { Logger } from "@samsa/env";
-import { sendOffsetFetch } from "#groups";
+import { fetchStartOffsets } from "#groups";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
@@ -126,11 +126,11 @@ export class StartPositionResolver {
   }
 
   #fetchCommitted(group: GroupIdentity, states: readonly ConsumedPartitionState[]): Promise<void> {
-    const { cluster } = this.#options;
+    const { cluster, newPartitions } = this.#options;
     return this.#send(states, async (deadline) => {
       const what = `fetching the offsets of group ${group.groupId}`;
       const target = { group: group.groupId };
-      const send = () => sendOffsetFetch(cluster, group, states, deadline);
+      const send = () => fetchStartOffsets(cluster, group, states, deadline, newPartitions);
       const { committed, refused } = await cluster.persist(what, deadline, send, target);
       const found = new Set(committed.map(formatTopicPartition));
       const unknown = new Set(refused.map(formatTopicPartition));
