@@ -1,3 +1,4 @@
+/** The share of the pool that each path gets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ThreadShares, threadsNeeded } from "./thread-shares.ts";
