@@ -8,7 +8,16 @@
  */
 
 import { createRealWorld, type Logger } from "@samsa/env";
-import { Admin, FencedWriter, GroupMember, loadTableClass, Producer, Queue, ShareConsumer } from "#parts";
+import {
+  Admin,
+  DeadLetterWriter,
+  FencedWriter,
+  GroupMember,
+  loadTableClass,
+  Producer,
+  Queue,
+  ShareConsumer,
+} from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
@@ -21,7 +30,6 @@ import { Consumer } from "./consumer/consumer.ts";
 import { validateConsumerOptions } from "./consumer/consumer-option-rules.ts";
 import type { BadRecord, ConsumerOptions, ConsumerSettings } from "./consumer/consumer-options.ts";
 import { resolveConsumerSettings } from "./consumer/consumer-options.ts";
-import { DeadLetterWriter, deadLetterProducerOptions } from "./consumer/dead-letters.ts";
 import type { GroupMemberOptions } from "./consumer/group/classic/group-member.ts";
 import { PartitionReader, type PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 import { ClientActivityRecorder } from "./diagnostics/activity.ts";
@@ -42,6 +50,8 @@ const connectionIdleMsMax = 180_000;
 const gatewayIdleMsMax = 10_000;
 /** The time for the last commits and records, after handlers have used up the timeout of `close`. */
 const closeGraceMs = 1000;
+/** A consumed record may be larger than a producer's default limit. */
+const deadLetterProducerOptions = { requestBytesMax: 2 ** 30 };
 
 /** A producer, a consumer, a queue or a table. */
 interface Part {

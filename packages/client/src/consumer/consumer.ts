@@ -12,11 +12,11 @@
  * committed, or when the group waits no longer.
  */
 import type { Logger } from "@samsa/env";
+import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { backlogMsMaxOf, withExpectedArguments } from "../compat/run-defaults.ts";
-import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import {
   type CommittableRecord,

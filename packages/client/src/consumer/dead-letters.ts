@@ -16,9 +16,6 @@ import type { BadRecord } from "./consumer-options.ts";
 type Bytes = string | Uint8Array | null;
 type Letter = RecordToSend<Bytes, Bytes>;
 
-/** The options of the producer. A consumed record may be larger than a producer's default limit. */
-export const deadLetterProducerOptions = { requestBytesMax: 2 ** 30 };
-
 export class DeadLetterWriter {
   readonly #cluster: Cluster;
   readonly #logger: Logger;

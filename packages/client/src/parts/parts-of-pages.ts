@@ -38,6 +38,14 @@ export class Producer {
   }
 }
 
+export class DeadLetterWriter {
+  constructor(...given: Given<typeof parts.DeadLetterWriter>) {
+    const load = () => import("./producing.ts").then((loaded) => new loaded.DeadLetterWriter(...given));
+    // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
+    return createLazyProxy<parts.DeadLetterWriter>(load);
+  }
+}
+
 export class ShareConsumer {
   constructor(...[context, types, options]: Given<typeof parts.ShareConsumer>) {
     const closed = (): void => context.closed(stand as never);

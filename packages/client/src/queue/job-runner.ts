@@ -6,11 +6,11 @@
 
 import { type Logger, messageOf, type World } from "@samsa/env";
 import { CallContext } from "#callers";
+import { traceRecordHandler } from "#traced-processing";
 import { Deadline } from "../cluster/deadline.ts";
 import { ReceivedRecord } from "../consumer/received-record.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
 import { backoffAfter, isPermanentError, PermanentError } from "../consumer/running/retries.ts";
-import { traceRecordHandler } from "../diagnostics/traced-processing.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
 import { lockLostReason } from "../share-consumer/share-run.ts";

@@ -12,6 +12,7 @@
  * acknowledgement is too late, the application is notified.
  */
 import { isReleaseUpTo, type Logger } from "@samsa/env";
+import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import type { Admin } from "../admin/admin.ts";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -24,7 +25,6 @@ import { ConsumerLoopContext } from "../consumer/loop-context.ts";
 import type { HandlerContext } from "../consumer/running/attempt.ts";
 import { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
 import { checkRunOptions, defaultConcurrency, type RunOptions } from "../consumer/running/retries.ts";
-import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
 import { prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
