@@ -62,7 +62,11 @@ async function abortAfterTruncation(simulation: Simulation, shared: number): Pro
   // The election has dropped the marker, so the producer's next one ends the transaction.
   await log.writeWithAborted(1);
   await log.verify();
-  const producers = () => kafka.admin().transactions.producers([{ topic, partition: 0 }]);
+  const producers = async () => {
+    const [partition] = await kafka.admin().transactions.producers([{ topic, partition: 0 }]);
+    assert(partition?.producers !== undefined);
+    return new Set(partition.producers);
+  };
   const expected = await producers();
   await cluster.stop(3);
   await log.verify();

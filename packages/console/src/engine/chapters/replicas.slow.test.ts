@@ -70,6 +70,6 @@ test("replicas chapter: nothing is lost if the up-to-date replica returns in tim
 
 test("replicas chapter: a partition has no leader while both of its replicas are down", async () => {
   // With this seed, the stopped leader of the other log has the outdated replica.
-  const { last } = await playChapter(replicasChapter, [["lose"], ["stop"], ["elect"]], { seed: 9 });
+  const { last } = await playChapter(replicasChapter, [["lose"], ["stop"], ["elect"]], { seed: 6 });
   assert.match(last.explanation?.text ?? "", /older copy is down, too/);
 });
