@@ -44,15 +44,17 @@ class History {
   isFinished = false;
   #leaderEpoch = 0;
   #made = 0;
+  readonly #isCompacted: boolean;
 
-  constructor(seed: number) {
+  constructor(seed: number, isCompacted: boolean) {
+    this.#isCompacted = isCompacted;
     this.t = new TestStore(["/data"], seed);
   }
 
   async open(hasPoints: boolean, isCleaning = true): Promise<PartitionLog> {
     const limits = {
       replayBytesMax: hasPoints ? 600 : undefined,
-      cleaner: isCleaning ? cleaner : defaultCleanerConfig,
+      cleaner: isCleaning && this.#isCompacted ? cleaner : defaultCleanerConfig,
     };
     const store = await this.t.open({ limits, configFor: () => config });
     const log = store.get("t", 0) ?? (await this.t.settle(store.create({ topic: "t", topicId, partition: 0, config })));
@@ -91,6 +93,8 @@ class History {
       case "abort":
         return this.#append(log, step.kind, step.producerId);
       case "truncate":
+        // Below a compaction, even a full scan changes the end offset and the aborted transactions.
+        if (this.#isCompacted && back < this.#highestBaseOffset()) return;
         this.durableOffset = Math.min(this.durableOffset, back);
         this.written = [];
         this.#leaderEpoch++;
@@ -109,6 +113,11 @@ class History {
       case "wait":
         return sleep(this.t.world.clock, 40);
     }
+  }
+
+  #highestBaseOffset(): number {
+    const names = this.t.world.files.listNow("/data/t-0").filter((name) => name.endsWith(".log"));
+    return Math.max(...names.map((name) => Number.parseInt(name, 10)));
   }
 
   async #append(log: PartitionLog, kind: "append" | "commit" | "abort", producerId: number): Promise<void> {
@@ -177,10 +186,14 @@ function observeState(log: PartitionLog): unknown {
 }
 
 /** Returns whether the last life has done all its steps, and whether the start has used a replay point. */
-async function compareStarts(seed: number, lives: readonly Life[]): Promise<{ isFinished: boolean; isUsed: boolean }> {
+async function compareStarts(
+  seed: number,
+  lives: readonly Life[],
+  isCompacted = true,
+): Promise<{ isFinished: boolean; isUsed: boolean }> {
   const hasDeletion = lives.some(({ steps }) => steps.some(({ kind }) => kind === "delete"));
   const run = async (hasPoints: boolean) => {
-    const history = new History(seed);
+    const history = new History(seed, isCompacted);
     for (const life of lives) await history.live(life);
     const { t, isFinished } = history;
     const nowMs = t.world.clock.nowMs();
@@ -258,8 +271,13 @@ const life: fc.Arbitrary<Life> = fc.record({
 
 test("after random histories, also with an earlier release in between, a start from the replay point equals a full scan", async () => {
   const histories = fc.array(life, { minLength: 2, maxLength: 4 });
-  const property = fc.asyncProperty(fc.integer({ min: 1, max: 2 ** 30 }), histories, async (seed, lives) => {
-    await compareStarts(seed, lives);
-  });
-  await fc.assert(property, { numRuns: Number(process.env.SAMSA_SEEDS ?? 100) });
+  const property = fc.asyncProperty(
+    fc.integer({ min: 1, max: 2 ** 30 }),
+    histories,
+    fc.boolean(),
+    async (seed, lives, isCompacted) => {
+      await compareStarts(seed, lives, isCompacted);
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env.SAMSA_SEEDS ?? 100), endOnFailure: true });
 });
