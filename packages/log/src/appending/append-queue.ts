@@ -43,7 +43,7 @@ export interface QueuedAppend {
   readonly completion: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
 }
 
-/** In the last four, appends collect in the queue, and `hold` waits. */
+/** From `waiting for a thread` on, appends collect in the queue, and `hold` waits. */
 type Phase = "idle" | "scheduled" | "waiting for a thread" | "writing" | "rolling" | "flushing";
 
 export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
@@ -175,7 +175,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.#writeQueued(this.#queue === undefined ? appends : this.#queue.concat(appends), undefined);
   }
 
-  /** `leave` is given if the queue has a thread. That is for its first group, and is called when it is free again. */
+  /** `leave` is set if the queue holds a thread, and releases it. Only the first group uses that thread. */
   #writeQueued(appends: QueuedAppend[] | undefined, leave: (() => void) | undefined): void {
     let left = appends;
     let thread = leave;

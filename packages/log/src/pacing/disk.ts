@@ -14,7 +14,7 @@
 import type { Clock, World } from "@samsa/env";
 import { CallDurations } from "./call-durations.ts";
 
-/** The first that applies, from the last. `DiskLatencyMonitor` decides on `slow` and `hanging`. */
+/** A later state has precedence over an earlier one. `DiskLatencyMonitor` decides on `slow` and `hanging`. */
 export type DiskState = "idle" | "busy" | "delayed" | "slow" | "hanging";
 
 /** Bytes per millisecond that even a busy page cache can handle. */

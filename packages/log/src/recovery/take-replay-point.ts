@@ -8,7 +8,6 @@
 import { completed } from "@samsa/env";
 import type { AppendQueue } from "../appending/append-queue.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { overwriteWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
@@ -76,20 +75,12 @@ async function writeEnd(state: PartitionLogState): Promise<LogEnd | undefined> {
   // Recovery takes the largest timestamp from the time index.
   await segments.active.finish(state.context.disk);
   if (snapshots.has(offset)) return endOf(state);
-  const path = snapshotPath(state, offset);
   try {
-    await overwriteWithLatencyGuard(
-      state.context,
-      path,
-      encodeProducerSnapshot(withEarlierBatches(producers.entries, producers.size)),
-    );
+    await state.writeSnapshot(encodeProducerSnapshot(withEarlierBatches(producers.entries, producers.size)), offset);
   } catch (error) {
-    await state.context.world.files.remove(path).catch(asFileSystemError);
+    await state.context.world.files.remove(snapshotPath(state, offset)).catch(asFileSystemError);
     throw error;
   }
-  snapshots.add(offset);
-  state.unsyncedSnapshots.add(offset);
-  state.directoryChanged = true;
   return endOf(state);
 }
 
