@@ -117,7 +117,7 @@ export function checkSourceWritable(
     throw new StatementError(node, `${name} has header columns, which INSERT does not support.`);
 }
 
-/** Missing columns are NULL. */
+/** Missing columns are NULL, or are left out of JSON that has the field names of its topic. */
 export function columnValuesToRecord(
   given: ReadonlyMap<string, SqlValue>,
   source: DataSource,
@@ -134,8 +134,15 @@ export function columnValuesToRecord(
   const time = given.get(rowTimeColumn.name) ?? null;
   const losses: string[] = [];
   const report = (loss: string): void => void losses.push(loss);
-  const encode = (part: RecordPart, row: readonly SqlValue[]): Uint8Array | null =>
-    bytesOf(createRowFormat(source[`${part}Format`], columnsAsWritten(source, part), part).encode(row, 0, report));
+  const { fieldNames, isWrapped } = source.valueFormat;
+  const omitsMissing = fieldNames !== undefined && fieldNames.length > 0 && isWrapped !== false;
+  const hasValue = values.some(({ name }) => given.has(name));
+  const omitted = values.map(({ name }) => omitsMissing && hasValue && !given.has(name));
+  const encode = (part: RecordPart, row: readonly SqlValue[]): Uint8Array | null => {
+    const isWritten = (_: unknown, index: number): boolean => part === "key" || !omitted[index];
+    const format = createRowFormat(source[`${part}Format`], columnsAsWritten(source, part).filter(isWritten), part);
+    return bytesOf(format.encode(row.filter(isWritten), 0, report));
+  };
   const value = encode("value", valuesOf(values));
   if (value === null && source.kind === "TABLE")
     throw new StatementError(

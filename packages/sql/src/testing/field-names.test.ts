@@ -56,8 +56,22 @@ test("CREATE OR REPLACE keeps the field names and adds those of new columns, and
   service.write("t", { key: null, value: Buffer.from('{"ITEM":"ink","unitPrice":1,"note":""}'), timestamp: 2 });
   await executeStatements(service, "CREATE OR REPLACE STREAM t WITH (KAFKA_TOPIC='t');");
   const definition = printSourceDefinition(service.catalogue.sources.get("T") ?? assert.fail());
-  assert.deepEqual(await writtenBy(service, `DROP STREAM t; ${definition}; ${insert}`), [
-    '{"item":"a pen","unitPrice":200,"note":null}',
+  assert.deepEqual(
+    await writtenBy(service, `DROP STREAM t; ${definition}; INSERT INTO t VALUES ('a pen', 200, 'red');`),
+    ['{"item":"a pen","unitPrice":200,"note":"red"}'],
+  );
+});
+
+test("INSERT leaves out a missing column and writes NULL as null, but writes both as null in upper case", async (context) => {
+  const service = openWithRecord(context, { ...order, note: "a gift" });
+  const insertInto = (name: string) => `INSERT INTO ${name} (item, unitprice) VALUES ('a pen', NULL);`;
+  assert.deepEqual(await writtenBy(service, `CREATE STREAM t WITH (KAFKA_TOPIC='t'); ${insertInto("t")}`), [
+    '{"item":"a pen","unitPrice":null}',
+  ]);
+  const listed =
+    "CREATE STREAM s (item VARCHAR, unitprice INT, note VARCHAR) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');";
+  assert.deepEqual(await writtenBy(service, listed + insertInto("s")), [
+    '{"ITEM":"a pen","UNITPRICE":null,"NOTE":null}',
   ]);
 });
 
