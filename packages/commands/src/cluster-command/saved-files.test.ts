@@ -132,7 +132,7 @@ test("a connector's file is read in the encoding that it has, or refused", () =>
     writeFileSync(join(directory, name), content);
     return parseConnectorArguments(["prices", "file-source"], join(directory, name)).config.pattern;
   };
-  const [json, properties] = ['{\u00a0"pattern": "Beträge"}\r\n', "pattern=Beträge \r\n"];
+  const [json, properties] = ['{\u00a0"pattern": "Beträge"}\r\n', "pattern=Beträge\r\n"];
   for (const save of Object.values(savings))
     assert.deepEqual(
       [patternOf("a.json", save(json)), patternOf("a.properties", save(properties))],

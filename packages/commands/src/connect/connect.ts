@@ -64,8 +64,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         { config: file }: { readonly config?: string },
         called: Command,
       ) => {
-        const { name, config, isClassFromFile, warning } = parseConnectorArguments(called.args, file);
-        if (warning !== undefined) terminal.writeMessage(warning);
+        const { name, config, isClassFromFile, warnings } = parseConnectorArguments(called.args, file);
+        for (const warning of warnings) terminal.writeMessage(warning);
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
         // Kafka's workers ignore the parameter.

@@ -15,10 +15,19 @@ test("connect add takes the name and the class from a file, unless the command l
     name: "shop",
     config,
     isClassFromFile: true,
-    warning: undefined,
+    warnings: [],
   });
   assert.deepEqual(parseConnectorArguments(["other", "x=2"], file).config, { ...config, name: "other" });
-  assert.match(parseConnectorArguments(["shop", "postgresql"], file).warning ?? "", /replaces the class a.Class/);
+  assert.match(parseConnectorArguments(["shop", "postgresql"], file).warnings.join(), /replaces the class a.Class/);
   assert.equal(parseConnectorArguments(["shop", "a.Class"], file).isClassFromFile, false);
   assert.throws(() => parseConnectorArguments(["shop"], undefined), /The connector is missing/);
+});
+
+test("a connector's .properties keep trailing spaces as in 0.7, with a warning, and lose no-break spaces around keys", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "samsa-connector-"));
+  const file = join(folder.path, "shop.properties");
+  writeFileSync(file, "connector.class=file-source \r\nprefix=Dear \r\ntopic\u00a0=\u00a0orders\r\n");
+  const { config, warnings } = parseConnectorArguments(["shop"], file);
+  assert.deepEqual(config, { prefix: "Dear ", topic: "orders", "connector.class": "file-source" });
+  assert.deepEqual(warnings, ["Warning: a text keeps its trailing spaces. Check prefix."]);
 });

@@ -13,7 +13,7 @@ export interface ConnectorToAdd {
   readonly config: ConnectorConfig;
   /** The class is that of the file, which was written for a worker of Kafka Connect. */
   readonly isClassFromFile: boolean;
-  readonly warning: string | undefined;
+  readonly warnings: readonly string[];
 }
 
 /** `words`: the name, the connector and the settings. The first two may be left to the file. */
@@ -28,24 +28,37 @@ export function parseConnectorArguments(words: readonly string[], file: string |
     );
   const replaced = given["connector.class"] ?? connector;
   const warning = `${connector} replaces the class ${replaced}, and may have other defaults. Omit it to keep the class.`;
+  const spaced = Object.keys(given).filter((key) => /\S[ \t\u00a0]+$/.test(String(given[key])));
   return {
     name,
     config: { ...given, ...("name" in given && { name }), "connector.class": connector },
     isClassFromFile: givenClass === undefined && file !== undefined,
-    warning: replaced === connector ? undefined : warning,
+    warnings: [
+      ...(replaced === connector ? [] : [warning]),
+      ...(spaced.length === 0 ? [] : [`Warning: a text keeps its trailing spaces. Check ${spaced.join(", ")}.`]),
+    ],
   };
 }
 
 /** The settings stand alone, or in `config` beside `name`. */
 function readConnectorFile(file: string | undefined): ConnectorConfig {
   if (file === undefined) return {};
-  if (!/\.json$/i.test(file))
-    return Object.fromEntries(readProperties(resolveFromCallerDirectory(file), { unmarked: "detected" }));
+  if (!/\.json$/i.test(file)) return readConnectorProperties(resolveFromCallerDirectory(file));
   const json = parseJsonArgument(readTextFile(file), file) as { readonly config?: ConnectorConfig } & ConnectorConfig;
   if (typeof json !== "object" || json === null || Array.isArray(json))
     throw new StartError(`${file} must have one JSON object with the settings.`);
   if (typeof json.config !== "object") return json;
   return json.name === undefined ? json.config : { name: json.name, ...json.config };
+}
+
+/** A separator or a password may end with a space, but a class not. The worker trims numbers, lists and choices. */
+function readConnectorProperties(path: string): ConnectorConfig {
+  const written = readProperties(path, { unmarked: "detected", keepsSpaces: true });
+  const pairs = Array.from(readProperties(path, { unmarked: "detected" }), ([key, value]) => {
+    const untrimmed = /\.(class|converter|type)$/.test(key) ? undefined : written.get(key);
+    return [key, untrimmed?.startsWith(value) ? untrimmed : value];
+  });
+  return Object.fromEntries(pairs);
 }
 
 export function parseJsonArgument(text: string, where: string): unknown {
