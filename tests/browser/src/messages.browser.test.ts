@@ -196,13 +196,15 @@ test("the produce form flags invalid JSON before the record is sent", async () =
   await page.close();
 });
 
-test("the produce form asks before it writes another text to a topic of JSON", async () => {
+test("the produce form asks before it writes another text or shape to a topic of JSON", async () => {
   await createTopic("typed", 2);
   await producer.send("typed", { value: '{"cents":800}' });
   const page = await openPage("/topics/typed");
   await page.getByRole("button", { name: "Write a record" }).click();
   await page.getByRole("textbox", { name: "Value" }).fill("test");
-  await page.getByText("The newest values of the topic are JSON.").waitFor();
+  await page.getByText("The newest values of the topic are JSON objects").waitFor();
+  await page.getByRole("textbox", { name: "Value" }).fill('{"cents":"800"}');
+  await page.getByText('have a number in "cents", but this one has a string').waitFor();
   await page.getByRole("button", { name: "Write", exact: true }).click();
   await page.getByRole("button", { name: "Write it as it is" }).click();
   await page.getByText("It has offset").waitFor();

@@ -60,7 +60,7 @@ export async function readTail(
 
 const bytesOf = ({ text }: FormattedRecord): number => text.length + overheadBytes;
 
-async function partitionsOf(kafka: Kafka, topic: string): Promise<TopicPartition[]> {
+export async function partitionsOf(kafka: Kafka, topic: string): Promise<TopicPartition[]> {
   const [described] = await kafka.admin().topics.describe([topic]);
   if (described?.error !== undefined) throw described.error;
   return (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));

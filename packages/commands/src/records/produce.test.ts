@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
-const node = await startNode({ topics: { orders: 1, large: 1, keyed: 1, segments: 1 } });
+const node = await startNode({ topics: { orders: 1, large: 1, keyed: 1, segments: 1, typed: 3 } });
 const folder = await mkdtempDisposable(join(tmpdir(), "samsa-produce-"));
 after(() => node.stop().finally(() => folder.remove()));
 const samsa = (args: readonly string[], input = "") => callCommand({ brokers: node.bootstrapServers, input }, args);
@@ -73,4 +73,16 @@ test("samsa produce sends input with carriage returns and no line feed as one re
 test("samsa produce warns once of blank lines after JSON, but not after text", async () => {
   assert.match((await samsa(["produce", "segments"], "{}\r\n\r\n\r\n")).stderr, /^Warning: line 2 is blank[^:]*$/);
   assert.equal((await samsa(["produce", "segments"], "a\n\n")).stderr, "");
+});
+
+test("samsa produce warns once of lines that differ from the topic's JSON objects, and sends them", async () => {
+  const produce = async (input: string, ...args: string[]) =>
+    (await samsa(["produce", "typed", ...args], input)).stderr;
+  const orders = '{"cents":1}\n'.repeat(6);
+  assert.equal(await produce(orders), "");
+  assert.equal(await produce('anna\t{"cents":2}', "--property", "parse.key=true"), "");
+  assert.equal(await produce('{"cents":"3"}', "--no-registry"), "");
+  await produce(orders, "--key", "anna");
+  assert.match(await produce(`${orders}test\ntest`), /^Warning: consumers may fail on line 7\. [^:]* is not\.$/);
+  assert.match((await samsa(["consume", "typed", "--from-beginning", "--until-end"])).stderr, /total of 22 /);
 });

@@ -21,6 +21,7 @@ import { ClientSettings, createChoiceParser, parseSetting, type SettingParser } 
 import { ClusterSchemaRegistry, type RegistryFlagValue, takeTopicFromRegistryOption } from "./cluster-registry.ts";
 import { createLineWarner } from "./line-warnings.ts";
 import { isValueWithoutSchema, warnIfTopicHasSchema } from "./missing-schema.ts";
+import { readNewestValues } from "./newest-values.ts";
 import {
   createLineParser,
   parseUnlessBlank,
@@ -89,7 +90,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "--registry [url]",
       "lines are JSON, and are encoded with the topic's newest schemas in the cluster's registry, or in this one",
     )
-    .option("--no-registry", "send the lines as they are, without a warning if the topic has a schema")
+    .option("--no-registry", "send the lines as they are, without a warning if the topic has a schema or other values")
     .option("--compression-codec [codec]", "none, gzip (the default of this option), snappy, lz4 or zstd")
     .option(
       "--request-required-acks <acks>",
@@ -153,16 +154,16 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           checksSchema = false;
           return warnIfTopicHasSchema(kafka, topic, { options: cluster, terminal });
         };
+        const warnOfLine = createLineWarner(terminal, checksSchema ? await readNewestValues(kafka, topic) : []);
         // A user who types can still stop after the warning.
         if (checksSchema && terminal.isTyped) await checkSchema();
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
         let checking: Promise<void> | undefined;
-        const warnOfLine = createLineWarner(terminal);
         let count = 0;
         for await (const line of readLines(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
           const record = parseUnlessBlank(parse, line, ++count);
           if (record === undefined) continue;
-          warnOfLine(line, count);
+          warnOfLine(line, count, record.value);
           if (checksSchema && isValueWithoutSchema(record)) checking = checkSchema();
           const delivery = producer.send(topic, record);
           if (options.sync === true || terminal.isTyped || count % linesAtOnce === 0) await delivery;

@@ -93,9 +93,9 @@ export function draftPartToInput(
 }
 
 /** Returns the syntax error in a text that must be JSON, or looks like it: it begins with an object or a list. */
-export function findDraftJsonError({ kind, text }: DraftKeyOrValue, expectsJson = false): JsonSyntaxError | undefined {
+export function findDraftJsonError({ kind, text }: DraftKeyOrValue): JsonSyntaxError | undefined {
   const looksLikeJson = kind === "text" && /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/u.test(text);
-  return expectsJson || looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;
+  return looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;
 }
 
 /** Encodes the part as Base64 for the server. Returns undefined if the text is not valid hex. */

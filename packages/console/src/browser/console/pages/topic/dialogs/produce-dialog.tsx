@@ -1,4 +1,5 @@
 /** Produces a record: a new one, or an edited copy of an existing one. */
+import { findShapeDifference } from "@samsa/values/json-shape";
 import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, type Ref, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
@@ -20,7 +21,7 @@ import {
   type RecordDraft,
   withTopicSchemas,
 } from "./draft.ts";
-import { useHasJsonValues } from "./json-values.ts";
+import { useNewestValues } from "./newest-values.ts";
 import { TopicNameInput } from "./topic-field.tsx";
 import { MissingSchemaWarning, subjectsQuery, useSubjects } from "./topic-schemas.tsx";
 
@@ -39,7 +40,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
   const [written, setWritten] = useState<RecordLocation & { readonly topic: string; readonly warning?: string }>();
   const [error, setError] = useState<Error>();
   const [isSending, setSending] = useState(false);
-  /** Broken JSON, or a text while the schemas are unknown, is only written when the button is used again. */
+  /** Broken or unusual JSON, or a text while the schemas are unknown, is only written when the button is used again. */
   const [isWarned, setWarned] = useState(false);
   const valueField = useRef<HTMLTextAreaElement>(null);
   useEffect(() => valueField.current?.focus(), []);
@@ -51,8 +52,12 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
   const queries = useQueryClient();
   const subjects = useSubjects();
   const shown = withTopicSchemas(draft, to, subjects);
-  const expectsJson = useHasJsonValues(topic, partitions) && to === topic && followsTopic(shown.value);
-  const validationError = findDraftJsonError(shown.value, expectsJson);
+  const newest = useNewestValues(topic, partitions);
+  const validationError = findDraftJsonError(shown.value);
+  const mistake =
+    validationError !== undefined
+      ? `Line ${validationError.line}, column ${validationError.column} of the JSON: ${validationError.message}.`
+      : findShapeDifference(to === topic && followsTopic(shown.value) ? newest : [], shown.value.text);
   const command = buildProduceCommand(shown, to, registryAddress);
   /** The schemas may not have arrived yet. */
   const complete = async (): Promise<RecordDraft> => {
@@ -75,10 +80,11 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
     if (isSending) return;
     setError(undefined);
     setWritten(undefined);
-    if (validationError !== undefined && !isWarned) {
+    if (mistake !== undefined && !isWarned) {
       setWarned(true);
       valueField.current?.focus();
-      valueField.current?.setSelectionRange(validationError.at, validationError.at + 1);
+      if (validationError !== undefined)
+        valueField.current?.setSelectionRange(validationError.at, validationError.at + 1);
       return;
     }
     setSending(true);
@@ -101,10 +107,9 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
       >
         <PartField name="Key" {...fieldOf("key")} />
         <PartField name="Value" rows={8} field={valueField} {...fieldOf("value")} />
-        {validationError !== undefined && (isWarned || draft.value.text !== "") && (
+        {mistake !== undefined && (isWarned || draft.value.text !== "") && (
           <p className={isWarned ? "json-mistake warned" : "json-mistake"} role={isWarned ? "alert" : undefined}>
-            {expectsJson && "The newest values of the topic are JSON. "}
-            Line {validationError.line}, column {validationError.column} of the JSON: {validationError.message}.
+            {mistake}
           </p>
         )}
         <Headers headers={draft.headers} change={(headers) => change({ headers })} />
