@@ -22,6 +22,7 @@ import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { defineAcknowledge } from "./acknowledge.ts";
 import { checkNodesCanStop, type NodeStopCheckOptions } from "./health-without.ts";
+import { findConsoleUrl, manualLinkOf } from "./manual-link.ts";
 import { readServerWorkloads } from "./server-workloads.ts";
 
 interface HealthOptions extends NodeStopCheckOptions {
@@ -50,7 +51,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     const nodeTimeoutMs = timeout * nodeTimeoutShare;
     await using kafka = await openKafka(options);
     if (without !== undefined) return await checkNodesCanStop(terminal, kafka, without, { ...options, nodeTimeoutMs });
-    const { clusterId, findings: all } = await findingsOf(terminal, kafka, { ...options, nodeTimeoutMs });
+    const { clusterId, consoleUrl, findings: all } = await findingsOf(terminal, kafka, { ...options, nodeTimeoutMs });
     const connection = connectionArguments(command, options);
     const findings = all
       .filter(({ code }) => ignore?.includes(code) !== true)
@@ -61,7 +62,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       terminal,
       options,
       { ok: count === 0, clusterId, findings },
-      () => findings.map(textOf).join("") + summary,
+      () => findings.map((each) => textOf(each, consoleUrl)).join("") + summary,
     );
     if (count > 0) terminal.writeError(count === 1 ? "1 finding needs action." : `${count} findings need action.`);
   });
@@ -73,7 +74,7 @@ async function findingsOf(terminal: Terminal, kafka: Kafka, options: HealthOptio
     const state = await readClusterState(kafka, options);
     const workloads = await readServerWorkloads(kafka, state, { terminal, options });
     const findings = withCompatibleSeverities(checkHealth(state, workloads), state, kafka.cluster.world.compatibility);
-    return { clusterId: state.clusterId, findings };
+    return { clusterId: state.clusterId, consoleUrl: await findConsoleUrl(kafka, state), findings };
   } catch (error) {
     if (!KafkaError.is(error)) throw error;
     return { clusterId: null, findings: [unreachableClusterFinding(error)] };
@@ -93,8 +94,8 @@ function runnable(finding: HealthFinding, connection: string): HealthFinding {
   return { ...finding, command: `${commandLinePrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
 }
 
-function textOf({ severity, code, cause, advice, command }: HealthFinding): string {
-  return `${severity.toUpperCase()} ${code}\n  ${cause.split("\n").map(escapeControlCharacters).join("\n  ")}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}\n`;
+function textOf({ severity, code, cause, advice, command }: HealthFinding, consoleUrl: string | undefined): string {
+  return `${severity.toUpperCase()} ${code}\n  ${cause.split("\n").map(escapeControlCharacters).join("\n  ")}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}  See ${manualLinkOf(code, consoleUrl)}\n\n`;
 }
 
 function parseNodeIds(text: string, previous: readonly number[] = []): number[] {

@@ -63,7 +63,7 @@ export async function describeBrokersWithSidecars(
 }
 
 /** A server that listens on all addresses is at the host under which this client knows its broker. */
-function urlAt(url: string, host: string): string {
+export function urlAt(url: string, host: string): string {
   return url.replace(/(?<=:\/\/)(?:0\.0\.0\.0|\[::\]):(\d+)/, (_, port: string) =>
     formatAddress({ host, port: Number(port) }),
   );

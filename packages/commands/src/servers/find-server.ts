@@ -231,7 +231,8 @@ export async function waitForServer(
       (broker.servers ?? []).filter(({ name }) => name === kind.name).map((server) => ({ broker, server })),
     );
     for (const { broker, server } of servers)
-      if (server.url !== null && (await isReachable(kafka, server.url, broker))) return { ...server, url: server.url };
+      if (server.url !== null && (await isReachable(kafka, server.url, broker.host)))
+        return { ...server, url: server.url };
     if (!queriesAllBrokers && servers.some(({ server }) => server.url !== null)) {
       queriesAllBrokers = true;
       continue;
@@ -280,9 +281,9 @@ function noServer(brokers: readonly BrokerWithSidecars[], { kind, urlOption }: C
 }
 
 /** On another machine, a loopback address would be that of an unrelated program. */
-async function isReachable(kafka: Kafka, url: string, broker: BrokerWithSidecars): Promise<boolean> {
-  if (!isLoopback(new URL(url).hostname) || isLoopback(broker.host)) return true;
-  const address = await kafka.cluster.world.network.addressOf(broker.host).catch(() => "");
+export async function isReachable(kafka: Kafka, url: string, brokerHost: string): Promise<boolean> {
+  if (!isLoopback(new URL(url).hostname) || isLoopback(brokerHost)) return true;
+  const address = await kafka.cluster.world.network.addressOf(brokerHost).catch(() => "");
   return (
     isLoopback(address) ||
     Object.values(networkInterfaces())

@@ -362,3 +362,6 @@ export const problemCodes = Object.keys(problemKinds) as readonly ProblemCode[];
 
 export const isProblemCode = (code: unknown): code is ProblemCode =>
   typeof code === "string" && Object.hasOwn(problemKinds, code);
+
+/** The page of the manual that has a row for the code of a finding, without its extension. */
+export const referencePageOf = (code: string): string => `reference/${isProblemCode(code) ? "problems" : "findings"}`;

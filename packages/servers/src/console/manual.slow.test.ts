@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { posix } from "node:path";
 import { test } from "node:test";
 import { findingCodes } from "@samsa/health";
-import { isProblemCode } from "@samsa/health/problems";
+import { referencePageOf } from "@samsa/health/problems";
 import Fastify from "fastify";
 import { readManual, serveManual } from "./manual.ts";
 
@@ -31,9 +31,7 @@ test("each link of the manual leads to a file and an anchor, and no page loads a
 });
 
 test("each code of a finding or a problem has an anchor", () => {
-  const addresses = findingCodes.map(
-    (code) => `reference/${isProblemCode(code) ? "problems" : "findings"}.html#${code}`,
-  );
+  const addresses = findingCodes.map((code) => `${referencePageOf(code)}.html#${code}`);
   assert.deepEqual(
     addresses.filter((address) => !exists(address, "index.html")),
     [],

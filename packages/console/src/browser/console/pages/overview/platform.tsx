@@ -1,5 +1,5 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
-import { canAcknowledge, isProblemCode, type OwnedProblem } from "@samsa/health/problems";
+import { canAcknowledge, type OwnedProblem, referencePageOf } from "@samsa/health/problems";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
@@ -49,7 +49,7 @@ function Entry({ finding, others }: { readonly finding: Finding; readonly others
         {command !== null && <ClusterCommandSnippet line={command} />}
         {[finding, ...others].map(({ code }) => (
           <p key={code}>
-            <ManualLink to={`reference/${isProblemCode(code) ? "problems" : "findings"}.html#${code}`}>
+            <ManualLink to={`${referencePageOf(code)}.html#${code}`}>
               <code>{code}</code> in the manual
             </ManualLink>
           </p>
