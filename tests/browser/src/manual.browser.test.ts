@@ -37,6 +37,13 @@ test("a search for a familiar term has the right page among its first three resu
     KStream: "start/glossary.html",
     "how do I restore a topic": "operate/backups.html",
     "min.insync.replicas": "operate/clusters.html",
+    mTLS: "operate/authentication.html#tls",
+    "graceful shutdown": "develop/client.html#shutting-down",
+    "increase partitions": "start/concepts.html#partitions",
+    "max.poll.interval.ms": "start/glossary.html#settings-of-kafkas-clients",
+    "duplicate messages": "develop/checklist.html",
+    "a batch for invoices-3 failed with MESSAGE_TOO_LARGE": "operate/troubleshooting.html#producing-and-consuming",
+    "connect ECONNREFUSED 172.18.0.2:9092": "operate/troubleshooting.html#connection-refused",
     kuberntes: "operate/production.html#kubernetes",
   };
   for (const [query, path] of Object.entries(rightPages)) {
@@ -86,6 +93,11 @@ test("no link of the manual is dead, no page is wider than a phone, and no reque
     [],
   );
   assert.deepEqual(foreign, []);
+});
+
+test("a laptop's window shows a wide diagram whole", async () => {
+  const page = await openPage("/manual/start/running.html", { viewport: { width: 1280, height: 800 } });
+  assert.equal(await page.locator(".diagram").evaluate((each) => each.scrollWidth - each.clientWidth), 0);
 });
 
 test("axe-core finds nothing in the index, guides, the reference and the search results", async () => {

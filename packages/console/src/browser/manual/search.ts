@@ -1,5 +1,5 @@
 /** Full-text search over the sections of the manual. */
-import MiniSearch from "minisearch";
+import MiniSearch, { type SearchResult } from "minisearch";
 
 /** A section of a page. The first one has no anchor, and the page's sentence in the index as its summary. */
 export interface SearchText {
@@ -20,16 +20,18 @@ const excerptLength = { before: 60, total: 220 };
 /** A section with the words in their order counts this many times. */
 const phraseWeight = 3;
 /** Words of a question that its answer may lack. */
-const stopWords = new Set(["a", "an", "the", "how", "do", "i", "to", "what", "is", "my", "can"]);
+const stopWords = new Set(["a", "an", "the", "how", "do", "i", "to", "what", "why", "is", "does", "my", "can"]);
 
 const wordsOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+/gu) ?? [];
 
-/** The singular and the plural are one term. */
-function termOf(word: string): string {
+/** The singular and the plural are one term. So are the manual's "record" and the usual "message". */
+function termOf(word: string): string | null {
+  if (stopWords.has(word.toLowerCase())) return null;
   return word
     .toLowerCase()
     .replace(/(?<=...)ies$/, "y")
-    .replace(/(?<=..[^s])s$/, "");
+    .replace(/(?<=..[^s])s$/, "")
+    .replace(/^message$/, "record");
 }
 
 /** Guides come before the reference, and the reference before pages for contributors. */
@@ -43,7 +45,7 @@ export async function createSearch(texts: readonly SearchText[]): Promise<(query
   const index = new MiniSearch({
     fields: ["title", "heading", "summary", "text"],
     tokenize: wordsOf,
-    processTerm: (word) => (stopWords.has(word.toLowerCase()) ? null : termOf(word)),
+    processTerm: termOf,
     searchOptions: {
       boost: { heading: 3, summary: 2, title: 0.5 },
       combineWith: "AND",
@@ -56,8 +58,10 @@ export async function createSearch(texts: readonly SearchText[]): Promise<(query
     { chunkSize: 200 },
   );
   return (query) => {
-    const exact = index.search(query);
-    const results = exact.length > 0 ? exact : index.search(query, { fuzzy: 0.2 });
+    let results = index.search(query);
+    if (results.length === 0) results = index.search(query, { fuzzy: 0.2 });
+    // A pasted error has names and numbers that the manual lacks.
+    if (results.length === 0) results = withMostWords(index, query);
     const phrase = new RegExp(wordsOf(query).join("[^\\p{L}\\p{N}]+"), "iu");
     const ranked = results.map(({ id, score, terms }) => {
       const section = texts[id] as SearchText;
@@ -72,6 +76,11 @@ export async function createSearch(texts: readonly SearchText[]): Promise<(query
     }
     return [...byPage.values()];
   };
+}
+
+function withMostWords(index: MiniSearch, query: string): SearchResult[] {
+  const terms = new Set(wordsOf(query).flatMap((word) => termOf(word) ?? []));
+  return index.search(query, { combineWith: "OR" }).filter(({ queryTerms }) => queryTerms.length > terms.size / 2);
 }
 
 function excerptOf({ summary, text: body }: SearchText, phrase: RegExp, terms: readonly string[]): string {
