@@ -1,5 +1,6 @@
 /** Appends have the same results whether the event loop or a worker thread validates them. */
 import assert from "node:assert";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { createRealWorld, silentLogger, type ThreadPool } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
@@ -89,6 +90,15 @@ test("a small batch of an idle partition stays on the event loop while the threa
   assert(threads.shouldValidate(small, true));
   for (let count = 0; count < 5000; count++) threads.validate(small, () => {});
   assert.deepStrictEqual([threads.shouldValidate(small, true), threads.shouldValidate(small, false)], [false, true]);
+});
+
+test("without a spare core, small batches of lz4 and snappy stay on the event loop, and all others leave it", async () => {
+  const threads = new BatchThreads((await TestLog.open()).world);
+  threads.workers.shouldOffload = (_, isCheap) => isCheap !== true;
+  const offloaded = (value: string) =>
+    codecs.filter((codec) => threads.shouldValidate(buildTestBatch({ values: [value], compression: codec }), false));
+  assert.deepStrictEqual(offloaded("a"), [compression.GZIP, compression.ZSTD]);
+  assert.deepStrictEqual(offloaded(randomBytes(40_000).toString("hex")), codecs);
 });
 
 test("a real thread confirms batches of every codec, and decompresses a large one within its limit", async (context) => {

@@ -7,6 +7,7 @@
 import { type Clock, type ThreadPoolCallback, toError, type WorkerThreads, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { batchCompression, isFastCodec } from "../batches/batch-decompression.ts";
 import {
   type BatchRequest,
   type BatchResponse,
@@ -21,6 +22,8 @@ import {
 const jobBytes = 128 * 1024;
 /** The default `batch.size` of Java's producer. */
 const smallBatchBytesMax = 16 * 1024;
+/** Up to this size, a thread saves the event loop a quarter of its time for lz4 and snappy, for a fifth more CPU. */
+const cheapBatchBytesMax = 32 * 1024;
 
 /** `summary` is undefined if the event loop must validate the batch. */
 type Validated = (summary: BatchSummary | undefined) => void;
@@ -64,7 +67,7 @@ export class BatchThreads {
       records.length >= recordBatchHeaderBytes &&
       recordBatch.compressionCode(records, 0) !== compression.NONE &&
       recordBatch.sizeInBytes(records, 0) === records.length &&
-      this.workers.shouldOffload(records.length) &&
+      this.workers.shouldOffload(records.length, isCheap(records)) &&
       !(isPartitionIdle && records.length <= smallBatchBytesMax && this.workers.hasBacklog)
     );
   }
@@ -91,4 +94,8 @@ export class BatchThreads {
       else done(undefined, Buffer.from(content.buffer));
     });
   }
+}
+
+function isCheap(batch: Buffer): boolean {
+  return batch.length <= cheapBatchBytesMax && isFastCodec(batchCompression(batch));
 }

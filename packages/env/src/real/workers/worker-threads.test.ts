@@ -96,6 +96,7 @@ test("a busy process with several cores offloads work as soon as a thread has st
   assert.deepEqual([workers.shouldOffload(1), workers.threadCount], [false, hasCores ? 1 : 0]);
   await run("echo", "a");
   assert.equal(workers.shouldOffload(1), hasCores);
+  assert.equal(workers.shouldOffload(1, true), availableParallelism() > 2, "cheap work needs a third core");
   const jobs = Array.from({ length: 20 }, () => run("echo", "a"));
   assert(workers.hasBacklog);
   await Promise.all(jobs);
