@@ -112,7 +112,7 @@ test("a session outlasts its access token, and ends when the provider has disabl
   await page.goto(`${direct}/schemas`);
   await page.getByRole("link", { name: "orders-value" }).waitFor();
   await page.goto(`${direct}/sql`);
-  await page.locator("textarea").fill("SHOW TOPICS;");
+  await page.getByLabel("Statements", { exact: true }).fill("SHOW TOPICS;");
   await page.getByRole("button", { name: /^Run/ }).click();
   await page
     .getByText(/orders/)
