@@ -245,6 +245,26 @@ test("a replica that has stopped fetching does not join the ISR, whatever its of
   assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });
 
+test("a removed replica that keeps its broker epoch neither joins the ISR nor holds back the high watermark until it fetches", () => {
+  const session = { lastUsedMs: 0 };
+  const fullFetch = (scenario: Scenario) => scenario.fetch(3, 100);
+  const incrementalFetch = (scenario: Scenario) => (session.lastUsedMs = scenario.ms);
+  for (const fetchAgain of [fullFetch, incrementalFetch]) {
+    const scenario = new Scenario();
+    scenario.fetch(3, 100);
+    scenario.leadership.becomeIdle(3, session);
+    scenario.ms += 100;
+    scenario.leadership.update({ ...image, isr: [1, 2], partitionEpoch: 11 }, 100);
+    scenario.ms += 5000;
+    assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
+    scenario.logEndOffset++;
+    scenario.fetch(2, 101);
+    assert.strictEqual(scenario.highWatermark, 101);
+    fetchAgain(scenario);
+    assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 101)), [1, 2, 3]);
+  }
+});
+
 test("a reassignment's new replica does not join the ISR while it is ahead of an in-sync follower", () => {
   const scenario = new Scenario({ replicas: [2, 3, 1], isr: [1, 2], addingReplicas: [3], removingReplicas: [1] });
   scenario.logEndOffset = 200;

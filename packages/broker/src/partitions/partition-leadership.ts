@@ -78,6 +78,8 @@ class Follower {
   brokerEpoch: Int64 | undefined;
   /** During a reassignment: the leader's log end offset when this follower, which is not in sync, caught up. */
   joinOffset: number | undefined;
+  /** When the metadata last removed it from the in-sync set. */
+  removedMs = never;
 
   /** `caughtUpMs`: the time from which `replica.lag.time.max.ms` counts. */
   constructor(id: number, caughtUpMs: number) {
@@ -169,6 +171,8 @@ export class PartitionLeadership {
     this.#image = image;
     this.#isReassigning = image.addingReplicas.length + image.removingReplicas.length > 0;
     if (!this.#isReassigning) for (const follower of this.#followers) follower.joinOffset = undefined;
+    for (const follower of this.#followers)
+      if (this.isInSync(follower.id) && !image.isr.includes(follower.id)) follower.removedMs = this.#context.nowMs();
     this.#inSync = image.isr;
     this.#partitionEpoch = image.partitionEpoch;
     if (image.leaderEpoch > this.#leaderEpoch) this.#beginEpoch(image.leaderEpoch, logEndOffset);
@@ -359,7 +363,9 @@ export class PartitionLeadership {
    * Whether the controller would add it, and its directory is online. A replica on a full or failed disk cannot catch
    * up.
    */
-  #isEligible({ id, brokerEpoch }: Follower): boolean {
+  #isEligible({ id, brokerEpoch, lastSeenMs, removedMs }: Follower): boolean {
+    // A killed broker keeps its epoch, so the epoch does not show that it has fetched since its restart.
+    if (lastSeenMs < removedMs) return false;
     const broker = this.#context.broker(id);
     if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
     const directory = this.#image === undefined ? undefined : directoryIdOfReplica(this.#image, id);

@@ -104,6 +104,18 @@ test("a replica that is added to a single-replica partition and then lags is rem
   await cluster.stop();
 });
 
+test("a follower of an idle partition returns to the ISR within two seconds after it is briefly fenced", async () => {
+  const cluster = await clusterOf([1, 2]);
+  cluster.createTopic([1, 2]);
+  await cluster.simulation.run({ forMs: 3200 });
+  const message = { id: 2, epoch: broker(cluster, 2).epoch };
+  cluster.commit({ type: "FenceBrokerRecord", version: 0, message });
+  cluster.change(0, { isr: [1] });
+  cluster.commit({ type: "UnfenceBrokerRecord", version: 0, message });
+  await cluster.until(() => cluster.partition().isr.includes(2), 2000);
+  await cluster.stop();
+});
+
 test("an isolated leader commits nothing more, and truncates its unreplicated records on reconnecting", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2, 3]);

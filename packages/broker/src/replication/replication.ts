@@ -108,6 +108,8 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
     if (!areBrokersOthers) return;
     for (const fetcher of this.#fetchers.values()) fetcher.checkLeader();
     for (const partition of this.#led) partition.checkInSyncSet();
+    // A removed replica must fetch before it returns, but its incremental fetches do not name idle partitions.
+    this.#checkLater(Math.min(2 * this.fetchSettings.waitMsMax, this.lagTimeMaxMs / 2));
   }
 
   /** Stops fetching. Resolves when all connections are closed. */
@@ -250,8 +252,9 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
   }
 
   /** Checks twice in `replica.lag.time.max.ms`, as Kafka does. */
-  #checkLater(): void {
-    this.#lagCheck = this.world.clock.setTimer(this.lagTimeMaxMs / 2, () => {
+  #checkLater(delayMs = this.lagTimeMaxMs / 2): void {
+    this.#lagCheck?.cancel();
+    this.#lagCheck = this.world.clock.setTimer(delayMs, () => {
       this.#applyChanges();
       for (const partition of this.#led) partition.checkInSyncSet();
       this.#checkLater();
