@@ -44,6 +44,8 @@ test("a search for a familiar term has the right page among its first three resu
     "duplicate messages": "develop/checklist.html",
     "a batch for invoices-3 failed with MESSAGE_TOO_LARGE": "operate/troubleshooting.html#producing-and-consuming",
     "connect ECONNREFUSED 172.18.0.2:9092": "operate/troubleshooting.html#connection-refused",
+    "compacted topic": "start/concepts.html#retention-and-compaction",
+    "broker down": "operate/clusters.html#when-a-node-is-lost",
     kuberntes: "operate/production.html#kubernetes",
   };
   for (const [query, path] of Object.entries(rightPages)) {
