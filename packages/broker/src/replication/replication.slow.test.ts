@@ -107,7 +107,7 @@ test("a replica that is added to a single-replica partition and then lags is rem
 test("a follower of an idle partition returns to the ISR within two seconds after it is briefly fenced", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
-  await cluster.simulation.run({ forMs: 3200 });
+  await cluster.simulation.run({ forMs: 3200, eventsMax: 2_000_000 });
   const message = { id: 2, epoch: broker(cluster, 2).epoch };
   cluster.commit({ type: "FenceBrokerRecord", version: 0, message });
   cluster.change(0, { isr: [1] });
