@@ -939,7 +939,8 @@ class MovingModel {
   readonly #t: MovingStore;
   /** The values that were acknowledged or may exist, by offset. */
   readonly #sent = new Map<number, string>();
-  #powerWasCut = false;
+  /** The offsets of unflushed records that a power failure has removed from within the log. */
+  readonly #lost = new Set<number>();
   #acknowledgedEnd = 0;
   #flushedEnd = 0;
   #start = 0;
@@ -1031,6 +1032,7 @@ class MovingModel {
 
   #cutTo(end: number): void {
     for (const offset of [...this.#sent.keys()]) if (offset >= end) this.#sent.delete(offset);
+    for (const offset of this.#lost) if (offset >= end) this.#lost.delete(offset);
     this.#acknowledgedEnd = end;
     this.#flushedEnd = Math.min(this.#flushedEnd, end);
   }
@@ -1061,18 +1063,18 @@ class MovingModel {
       await t.settle(Promise.all(this.#pending));
       // A failed directory is not synced: the next start finds unsynced files there.
       const isSynced = t.store.directoryOf("a", 0)?.state === "online";
-      if (t.failed.length > 0) await this.#startWithout();
+      // With errors in both directories, two future logs may remain. A start without the log refuses to choose.
+      if (t.failed.length > 0 && this.#failing.size < 2) await this.#startWithout();
       this.#removeFaults();
       await t.restart();
       if (isSynced) this.#flushedEnd = Math.max(this.#flushedEnd, this.#acknowledgedEnd);
     } else {
       this.#removeFaults();
       for (const pending of this.#pending) void pending.catch(() => {});
-      if (options === "crash") this.#powerWasCut = true;
       await t.end(options);
     }
     this.#pending = [];
-    await this.#afterStart(options === "crash" ? this.#flushedEnd : this.#acknowledgedEnd);
+    await this.#afterStart(options);
   }
 
   /** The first start after the failure of the log's directory does not have that directory. */
@@ -1095,8 +1097,9 @@ class MovingModel {
   }
 
   /** Like a broker after a start: replaces a missing log by its copy, and continues moves. */
-  async #afterStart(endMin: number): Promise<void> {
+  async #afterStart(how: "kill" | "crash" | "stop"): Promise<void> {
     const t = this.#t;
+    const endMin = how === "crash" ? this.#flushedEnd : this.#acknowledgedEnd;
     const failed = t.failed.splice(0).map((line) => line.split(":")[0] ?? "");
     for (const path of failed) assert(this.#failing.has(path), `${path} went offline`);
     this.#failing.clear();
@@ -1108,7 +1111,7 @@ class MovingModel {
     }
     const { logEndOffset } = t.log;
     assert(logEndOffset >= endMin, `ends at ${logEndOffset}, acknowledged up to ${endMin}`);
-    await this.check();
+    await this.check(how === "crash" ? endMin : undefined);
     this.#cutTo(logEndOffset);
     const location = t.store.directoryOf("a", 0)?.path;
     if (location !== undefined && location !== (t.assigned.at(-1) ?? "/one")) t.assigned.push(location);
@@ -1116,15 +1119,17 @@ class MovingModel {
     await t.settle(t.store.resumeMove("a", 0, t.assign));
   }
 
-  async check(): Promise<void> {
+  /** A power failure may remove an unflushed segment, above `wholeEnd`, but keep a later one, as in Apache Kafka. */
+  async check(wholeEnd = Number.POSITIVE_INFINITY): Promise<void> {
     const values = await this.#t.values();
     const { logStartOffset, logEndOffset } = this.#t.log;
     assert(logStartOffset <= this.#start);
     const offsets = values.map((line) => Number(line.split(":")[0]));
-    // A power failure may remove an unflushed segment but keep a later one, as in Apache Kafka.
-    const wholeEnd = this.#powerWasCut ? Math.min(this.#flushedEnd, logEndOffset) : logEndOffset;
-    for (let offset = logStartOffset; offset < wholeEnd; offset++)
-      assert.strictEqual(offsets[offset - logStartOffset], offset, "no hole");
+    for (let offset = logStartOffset; offset < logEndOffset; offset++) {
+      if (offsets.includes(offset)) continue;
+      if (offset >= wholeEnd) this.#lost.add(offset);
+      assert(this.#lost.has(offset), `no hole at ${offset}`);
+    }
     assert(
       offsets.every((offset, index) => index === 0 || offset > (offsets[index - 1] ?? -1)),
       "in order",
@@ -1164,6 +1169,17 @@ const failedThenCutFromPower: Step[] = [
   { kind: "wait", events: 1 },
 ];
 
+/** With the seed 602361, the power failure leaves a gap among unflushed records. A later flush does not fill it. */
+const flushedAfterGap: Step[] = [
+  { kind: "append", count: 1 },
+  { kind: "append", count: 4 },
+  { kind: "end", how: "kill", events: 1 },
+  { kind: "end", how: "crash", events: 0 },
+  { kind: "flush" },
+  { kind: "wait", events: 1 },
+  { kind: "end", how: "kill", events: 0 },
+];
+
 test("no acknowledged record is lost through random replica moves, shutdowns, kills and power failures", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 1_000_000 }), steps, async (seed, all) => {
@@ -1176,6 +1192,12 @@ test("no acknowledged record is lost through random replica moves, shutdowns, ki
       for (const step of all) await model.take(step);
       await model.finish();
     }),
-    { numRuns: 150, examples: [[1, failedThenCutFromPower]] },
+    {
+      numRuns: 150,
+      examples: [
+        [1, failedThenCutFromPower],
+        [602_361, flushedAfterGap],
+      ],
+    },
   );
 });
