@@ -1063,8 +1063,7 @@ class MovingModel {
       await t.settle(Promise.all(this.#pending));
       // A failed directory is not synced: the next start finds unsynced files there.
       const isSynced = t.store.directoryOf("a", 0)?.state === "online";
-      // With errors in both directories, two future logs may remain. A start without the log refuses to choose.
-      if (t.failed.length > 0 && this.#failing.size < 2) await this.#startWithout();
+      if (t.failed.length > 0) await this.#startWithout();
       this.#removeFaults();
       await t.restart();
       if (isSynced) this.#flushedEnd = Math.max(this.#flushedEnd, this.#acknowledgedEnd);
@@ -1089,8 +1088,15 @@ class MovingModel {
     await t.settle(t.store.close());
     this.#removeFaults();
     const gone = t.simulation.files("disk").fail({ operations: ["open", "status"], under: `${location.path}/a-0/` });
-    await t.open();
-    gone.remove();
+    try {
+      await t.open();
+    } catch (error) {
+      // With errors in both directories, two future logs may remain. The start refuses to choose.
+      if (this.#failing.size === 2 && /are copies of the same partition/.test(String(error))) return;
+      throw error;
+    } finally {
+      gone.remove();
+    }
     const directoryId = t.directory(t.assigned.at(-1) ?? "/one").id;
     const log = await t.settle(t.store.promoteFuture("a", 0, { topicId, directoryId }));
     if (log !== undefined) assert(log.logEndOffset >= this.#acknowledgedEnd, "a copy that lags behind is no log");
