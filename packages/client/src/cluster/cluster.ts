@@ -243,8 +243,12 @@ export class Cluster {
 
   /** Ends the requests to this broker on the connection for the purpose. They must be such that may be repeated. */
   cut(broker: number, purpose: ConnectionPurpose): void {
+    this.latestConnection(broker, purpose)?.cut();
+  }
+
+  latestConnection(broker: number, purpose: ConnectionPurpose): BrokerConnection | undefined {
     const known = this.metadata.brokers.get(broker);
-    if (known !== undefined) this.#options.connections.cut(this.#reachable(broker, known), purpose);
+    return known && this.#options.connections.latest(this.#reachable(broker, known), purpose);
   }
 
   /**

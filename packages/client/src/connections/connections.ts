@@ -107,9 +107,9 @@ export class ConnectionPool {
     return entry.opening;
   }
 
-  /** Closes this connection at once. Only for requests that may be repeated, such as fetches. */
-  cut(address: BrokerAddress, purpose: ConnectionPurpose): void {
-    this.#entries.get(`${purpose} ${formatBrokerAddress(address)}`)?.connection?.cut();
+  /** Returns the latest connection for the purpose, which may be closed. It opens none. */
+  latest(address: BrokerAddress, purpose: ConnectionPurpose): BrokerConnection | undefined {
+    return this.#entries.get(`${purpose} ${formatBrokerAddress(address)}`)?.connection;
   }
 
   /**

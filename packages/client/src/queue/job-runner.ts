@@ -144,7 +144,8 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
         isDone = !attempt.isInterrupted;
       } catch (error) {
         this.#running.delete(attempt);
-        isDone = isHeld() && (await this.#retryOrGiveUp(record, fields, error, isHeld));
+        // An aborted run costs no attempt, also if its lock was renewed meanwhile.
+        isDone = !attempt.isInterrupted && isHeld() && (await this.#retryOrGiveUp(record, fields, error, isHeld));
       }
     }
     this.#runs.end(run, isDone);
@@ -165,13 +166,14 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
       if (this.#options.onBadJob === "retry") throw error;
       throw new PermanentError(messageOf(error), { cause: error });
     }
+    const runs = this.#runs;
     return handler({
       id,
       value,
       headers: record.headers,
       attempt: attempt.attempt,
       get signal() {
-        return attempt.signal;
+        return runs.signalOf(run);
       },
     });
   }

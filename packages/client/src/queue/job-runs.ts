@@ -1,8 +1,9 @@
 /**
  * The running and the recently finished jobs of a worker. The broker releases a worker's jobs when its connection
- * closes, and usually delivers them to the same worker again. Such a redelivery continues the job's run.
+ * closes, and any worker may get them. So their signals abort at once. A handler that has not read its signal continues
+ * anyway, so a redelivery to this worker continues its run.
  *
- * Invariant: a job whose lock is lost is locked again within `redeliveryMsMax`, or its signal aborts.
+ * Invariant: while a job has no lock, its handler has no signal or an aborted one.
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { Attempt } from "../consumer/running/attempt.ts";
@@ -30,7 +31,7 @@ const keyOf = ({ locked: { partition }, raw }: RecordInProgress): string =>
 export class JobRuns {
   readonly #clock: Clock;
   readonly #running = new Map<string, JobRun>();
-  /** The runs without a lock, with the timers that abort them. */
+  /** The runs that wait for a redelivery, with the timers that end the wait. */
   readonly #unlocked = new Map<JobRun, Timer>();
   /** Their acknowledgements may get lost. */
   #finished = new Set<string>();
@@ -51,8 +52,14 @@ export class JobRuns {
     return run;
   }
 
+  signalOf(run: JobRun): AbortSignal {
+    if (run.taken.locked.isLost && this.#running.get(run.key) === run) this.#abort(run);
+    return run.attempt.signal;
+  }
+
   /** `isFinished`: the job has succeeded, or its copy is stored. */
   end(run: JobRun, isFinished: boolean): void {
+    if (run.taken.locked.isLost && !isFinished) run.attempt.interrupt(lockLostReason);
     run.taken.onLost = undefined;
     this.#stopWaiting(run);
     if (this.#running.get(run.key) === run) this.#running.delete(run.key);
@@ -84,17 +91,19 @@ export class JobRuns {
   }
 
   #watchLock(run: JobRun): void {
-    run.taken.onLost = () => this.#awaitRedelivery(run);
+    run.taken.onLost = () => (run.attempt.isSignalRead ? this.#abort(run) : this.#awaitRedelivery(run));
     run.taken.onRegained = () => this.#stopWaiting(run);
   }
 
   #awaitRedelivery(run: JobRun): void {
     if (this.#unlocked.has(run)) return;
-    const abort = (): void => {
-      this.#unlocked.delete(run);
-      run.attempt.interrupt(lockLostReason);
-    };
-    this.#unlocked.set(run, this.#clock.setTimer(redeliveryMsMax, abort, { background: true }));
+    const giveUp = (): void => this.#stopWaiting(run);
+    this.#unlocked.set(run, this.#clock.setTimer(redeliveryMsMax, giveUp, { background: true }));
+  }
+
+  #abort(run: JobRun): void {
+    this.#stopWaiting(run);
+    run.attempt.interrupt(lockLostReason);
   }
 
   #stopWaiting(run: JobRun): void {

@@ -71,7 +71,7 @@ export interface Job<Value> {
   readonly headers: RecordHeaders;
   /** 1 for the first attempt. */
   readonly attempt: number;
-  /** Aborts at the timeout, and five seconds after the job's lock is lost, unless this worker gets the job again. */
+  /** Aborts at the timeout, and when the job's lock is lost, because another worker may then run the job. */
   readonly signal: AbortSignal;
 }
 

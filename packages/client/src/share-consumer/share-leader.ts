@@ -9,6 +9,7 @@
 import { Backoff, type Logger, type Timer } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
+import type { BrokerConnection } from "../connections/broker-connection.ts";
 import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { formatTopicPartition } from "../offsets/topic-partition.ts";
@@ -82,6 +83,8 @@ export class ShareLeaderFetcher {
   /** Whether the fetch in flight has the long wait of an idle consumer. */
   #isWaitingLong = false;
   #responseWaiters: (() => void)[] = [];
+  /** The connection of the last response. */
+  #connection: BrokerConnection | undefined;
 
   constructor(options: ShareLeaderFetcherOptions) {
     const { world } = options.cluster;
@@ -344,16 +347,37 @@ export class ShareLeaderFetcher {
     try {
       const response = await send();
       this.#session.handleResponse();
+      this.#watchConnection();
       return response;
     } catch (error) {
       // The request was not sent, so the session is unchanged.
       if (KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION") return undefined;
-      this.#session.lost();
-      if (this.#options.settings.regainsLocks) this.#locks.dropWithSession();
-      else this.#locks.drop();
-      for (const each of [...acknowledged, ...this.#takePending()]) this.#options.acknowledgementFailed(each, error);
+      this.#loseSession(acknowledged, error);
       return undefined;
     }
+  }
+
+  /** The broker ends the session with its connection. A busy member has no request in flight that would show this. */
+  #watchConnection(): void {
+    const { cluster, broker, settings } = this.#options;
+    const connection = cluster.latestConnection(broker, `fetches of consumer ${settings.number}`);
+    if (connection === this.#connection) return;
+    this.#connection = connection;
+    void connection?.over.then(() => {
+      if (connection !== this.#connection || this.#isBusy || this.#isClosing) return;
+      this.#loseSession(
+        [],
+        new KafkaError("SHARE_SESSION_NOT_FOUND", "the connection of the share session has closed"),
+      );
+      this.wake();
+    });
+  }
+
+  #loseSession(acknowledged: readonly PartitionAcknowledgements[], error: unknown): void {
+    this.#session.lost();
+    if (this.#options.settings.regainsLocks) this.#locks.dropWithSession();
+    else this.#locks.drop();
+    for (const each of [...acknowledged, ...this.#takePending()]) this.#options.acknowledgementFailed(each, error);
   }
 
   async #pauseAfter(hasFailed: boolean): Promise<void> {

@@ -1,7 +1,7 @@
-/** A worker whose connection closes keeps the runs of the jobs that it gets again. */
+/** A lost lock aborts the signal of a job at once. A run that has not read its signal continues if the job returns. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { Job, WorkOptions } from "@samsa/client";
+import type { Job, Kafka, WorkOptions } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { OneNode } from "./one-node.ts";
 
@@ -17,16 +17,17 @@ function startWorker(name: string, options: WorkOptions = {}, host = "client") {
   const runs: Job<number>[] = [];
   const running = { now: 0, most: 0 };
   const handler = async (job: Job<number>): Promise<void> => {
-    runs.push({ ...job });
+    runs.push(job);
     running.most = Math.max(running.most, ++running.now);
     await sleep(job.value);
     running.now--;
   };
   void kafka.queue<number>(name).work(handler, options);
-  const disconnect = (): void => {
-    for (const number of [0, 1, 2, 3]) kafka.cluster.cut(1, `fetches of consumer ${number}`);
-  };
-  return { runs, running, disconnect, [Symbol.asyncDispose]: () => kafka.close() };
+  return { runs, running, disconnect: () => cutFetches(kafka), [Symbol.asyncDispose]: () => kafka.close() };
+}
+
+function cutFetches({ cluster }: Kafka): void {
+  for (const number of [0, 1, 2, 3]) cluster.cut(1, `fetches of consumer ${number}`);
 }
 
 async function add(name: string, durationsMs: readonly number[]): Promise<void> {
@@ -85,6 +86,54 @@ test("the signal of a job aborts if another worker gets it, and that worker fini
     await until("the signal aborts", () => first.runs[0]?.signal.aborted === true);
     await untilEmpty("taken");
     assert.deepEqual([first.runs.length, second.runs.length, second.runs[0]?.signal.aborted], [1, 1, false]);
+  }));
+
+for (const [name, workers, readsSignalAfterMs] of [
+  ["one-worker", 1, 0],
+  ["three-workers", 3, 0],
+  ["late-signal", 3, 2900],
+] as const)
+  test(`after a reconnect, each job that obeys its signal ends once: ${name}`, () =>
+    scene.play(async () => {
+      const ended: number[] = [];
+      let running = 0;
+      const handler = async (job: Job<number>): Promise<void> => {
+        running++;
+        await sleep(readsSignalAfterMs);
+        const { signal } = job;
+        await sleep(3000 - readsSignalAfterMs);
+        signal.throwIfAborted();
+        ended.push(job.value);
+      };
+      await using clients = new AsyncDisposableStack();
+      const kafkas = Array.from({ length: workers }, () => clients.use(scene.connect({ logger: silentLogger })));
+      for (const kafka of kafkas) void kafka.queue<number>(name).work(handler, { concurrency: 3 });
+      await sleep(15_000);
+      await add(name, [1, 2, 3]);
+      await until("the jobs run", () => running === 3);
+      for (const kafka of kafkas) cutFetches(kafka);
+      await untilEmpty(name);
+      assert.deepEqual(ended.sort(), [1, 2, 3]);
+    }));
+
+test("a run that was aborted loses no attempt if its lock is renewed before it ends", () =>
+  scene.play(async () => {
+    await add("renewed", [0]);
+    await using kafka = scene.connect({ logger: silentLogger, world: simulation.world("renewing") });
+    const runs: Job<number>[] = [];
+    void kafka.queue<number>("renewed").work(async (job) => {
+      const { signal } = job;
+      runs.push(job);
+      await sleep(20_000);
+      signal.throwIfAborted();
+    });
+    await until("the job runs", () => runs.length === 1);
+    simulation.network.forgetConnections("renewing");
+    await untilEmpty("renewed");
+    assert.deepEqual(
+      runs.map(({ attempt, signal }) => `${attempt} ${signal.aborted}`),
+      ["1 true", "1 false"],
+    );
   }));
 
 test("a worker whose connections are dropped silently keeps its locks, so no worker starts its jobs again", () =>

@@ -27,9 +27,13 @@ export class Attempt implements HandlerContext {
     return this.#controller.signal;
   }
 
+  get isSignalRead(): boolean {
+    return this.#controller !== undefined;
+  }
+
   /** Whether the handler has read its signal, and was told to stop for another reason than its timeout. */
   get isInterrupted(): boolean {
-    return this.#controller !== undefined && this.#reason?.code === "ABORTED";
+    return this.isSignalRead && this.#reason?.code === "ABORTED";
   }
 
   /** `reason` is the message of the signal's error. */
