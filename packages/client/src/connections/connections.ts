@@ -204,7 +204,7 @@ export class ConnectionPool {
       const connection = await BrokerConnection.open(this.#world, address, opening);
       entry.connection = connection;
       this.#open.add(connection);
-      this.#detector.add(connection, { logger: settings.logger ?? this.#world.logger, probe: (to) => this.#probe(to) });
+      this.#detector.add(connection, { logger: settings.logger ?? this.#world.logger, open: (to) => this.#probe(to) });
       entry.backoff.succeeded();
       this.#gatewayBackoff.succeeded();
       activity?.outages.connected(broker);

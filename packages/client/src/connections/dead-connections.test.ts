@@ -140,6 +140,44 @@ scenario("a request that is not idempotent keeps its timeout, and later ones get
   assert((await waiting) >= requestTimeoutMs);
 });
 
+scenario("a request that is not idempotent keeps its timeout beside an idempotent one", async (scene) => {
+  await scene.connect("requests");
+  await scene.produce();
+  scene.forget();
+  const waitsMs = await Promise.all(
+    [scene.produce(), scene.produce("not idempotent")].map((call) => scene.timeoutOf(call)),
+  );
+  assert(
+    waitsMs.every((ms) => ms >= requestTimeoutMs),
+    String(waitsMs),
+  );
+});
+
+for (const stallMs of [4000, 25_000])
+  scenario(`a broker that logs in at once while requests wait ${stallMs} ms gets one new connection`, async (scene) => {
+    await scene.connect("requests");
+    await scene.fetch();
+    scene.broker.stallAfterLogin(stallMs);
+    await scene.fetch();
+    assert.deepEqual([scene.connectionsOpened, scene.warnings], [3, []]);
+  });
+
+scenario(
+  "replacements back off if the new connections are silent too, and are quick again after a calm",
+  async (scene) => {
+    const loseFetch = async (): Promise<number> => {
+      await scene.fetch();
+      scene.forget();
+      return scene.timeoutOf(scene.fetch());
+    };
+    const waitsMs: number[] = [];
+    for (let round = 0; round < 6; round++) waitsMs.push(await loseFetch());
+    assert(Number(waitsMs[1]) < 4000 && Number(waitsMs[5]) > 15_000, String(waitsMs));
+    await scene.sleep(90_000);
+    assert((await loseFetch()) < 4000 && (await loseFetch()) < 4000);
+  },
+);
+
 scenario("a single silent fetch connection among working ones is replaced within fifteen seconds", async (scene) => {
   const witness = await scene.connect("requests");
   await scene.fetch();

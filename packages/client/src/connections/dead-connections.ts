@@ -9,7 +9,7 @@
  * Invariants: a connection is replaced only if it was silent during a whole check in which a new one got a response.
  * There is one timer for all connections, and only while requests are in flight.
  */
-import type { Clock, Logger, Network, Timer, World } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, type Network, type Timer, type World } from "@samsa/env";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 import type { BrokerConnection } from "./broker-connection.ts";
 import type { RequestKind } from "./request-kinds.ts";
@@ -18,6 +18,10 @@ const tickMs = 500;
 /** A response that is overdue for this long starts a check. */
 const checkAfterMs = 1000;
 const checkIntervalMs = 1000;
+/** The pause after a replacement doubles, because new connections may add to what has made the broker silent. */
+const replacementBackoffMs = { min: checkIntervalMs, max: 30_000 };
+/** After so long without a replacement, the backoff starts again. */
+const calmMs = 60_000;
 /** A new connection is opened if an idle one takes longer to respond. */
 const pingMs = 500;
 /** Old connections get as long as the new one has taken, within these bounds. */
@@ -40,7 +44,7 @@ const overdueMsMax: Readonly<Record<RequestKind, { readonly alone: number; reado
 export interface WatchedPool {
   readonly logger: Logger;
   /** Opens one more connection. Rejects if the broker does not respond within a few seconds. */
-  readonly probe: (address: BrokerAddress) => Promise<BrokerConnection>;
+  readonly open: (address: BrokerAddress) => Promise<BrokerConnection>;
 }
 
 interface CheckedBroker {
@@ -48,6 +52,9 @@ interface CheckedBroker {
   /** Infinite during a check. */
   nextCheckMs: number;
   replacedDespiteWitnessMs: number;
+  replacedMs: number;
+  /** The replacements that followed the first one without a calm. */
+  repetitions: number;
 }
 
 interface Check {
@@ -123,12 +130,15 @@ export class DeadConnectionDetector {
       address,
       nextCheckMs: -never,
       replacedDespiteWitnessMs: -never,
+      replacedMs: -never,
+      repetitions: 0,
     };
     if (clock.monotonicMs() < broker.nextCheckMs) return;
     this.#brokers.set(key, broker);
     broker.nextCheckMs = never;
     void this.#check(broker).then(() => {
-      broker.nextCheckMs = clock.monotonicMs() + checkIntervalMs;
+      const afterBackoffMs = broker.replacedMs + backoffMs(replacementBackoffMs, broker.repetitions);
+      broker.nextCheckMs = Math.max(clock.monotonicMs() + checkIntervalMs, afterBackoffMs);
       if (this.#connectionsTo(address).length === 0) this.#brokers.delete(key);
     });
   }
@@ -152,7 +162,7 @@ export class DeadConnectionDetector {
     const pool = suspects[0] && this.#connections.get(suspects[0]);
     if (pool === undefined) return;
     const probedMs = clock.monotonicMs();
-    const fresh = await pool.probe(broker.address).catch(() => undefined);
+    const fresh = await probe(pool, broker.address);
     if (fresh === undefined) return;
     await this.#sleep(Math.min(Math.max(clock.monotonicMs() - probedMs, graceMs.min), graceMs.max));
     const waitMs = Math.max(...suspects.map((each) => each.oldestRequest?.waitMs ?? 0));
@@ -187,6 +197,8 @@ export class DeadConnectionDetector {
 
   #replace(check: Check, dead: readonly BrokerConnection[], logger: Logger): void {
     const { broker, pinged, startedMs } = check;
+    broker.repetitions = startedMs - broker.replacedMs < calmMs ? broker.repetitions + 1 : 0;
+    broker.replacedMs = this.#clock.monotonicMs();
     if (dead.some((each) => !pinged.includes(each) && hasWitness(each, check)))
       broker.replacedDespiteWitnessMs = startedMs;
     logger.warn("Replacing silent connections, because the broker responds on a new one", {
@@ -196,6 +208,20 @@ export class DeadConnectionDetector {
     for (const connection of dead) connection.abandon();
     if (dead.some((each) => !hasWitness(each, check))) this.#foundDeadMs = startedMs;
     for (const { address } of this.#connections.keys()) this.#checkSoon(address);
+  }
+}
+
+/**
+ * Returns a new connection on which the broker responds. The login does not show that, because Apache Kafka handles it
+ * outside its request queue. The ping has the usual timeout, so a stalled broker gets one probe and not a series.
+ */
+async function probe(pool: WatchedPool, address: BrokerAddress): Promise<BrokerConnection | undefined> {
+  try {
+    const connection = await pool.open(address);
+    await connection.ping();
+    return connection;
+  } catch {
+    return undefined;
   }
 }
 

@@ -38,6 +38,7 @@ export class ScriptedBroker {
   readonly #open = new Set<FrameConnection>();
   readonly #forgotten = new WeakSet<FrameConnection>();
   #listener: FrameListener | undefined;
+  #stall: Promise<void> | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -81,12 +82,14 @@ export class ScriptedBroker {
         this.#open.add(connection);
         /** The requests that wait behind one that is being handled, the first of them. */
         let unread: Buffer[] | undefined;
+        let requests = 0;
         const read = (bytes: Buffer): void => {
           if (unread !== undefined) {
             unread.push(bytes);
             return;
           }
-          const responding = this.#take(connection, bytes);
+          const stall = requests++ === 0 ? undefined : this.#stall;
+          const responding = stall?.then(() => this.#take(connection, bytes)) ?? this.#take(connection, bytes);
           if (responding === undefined) return;
           unread = [];
           void responding.then(() => {
@@ -120,6 +123,13 @@ export class ScriptedBroker {
    */
   forgetConnections(): void {
     for (const connection of this.#open) this.#forgotten.add(connection);
+  }
+
+  /** Acts like Kafka with SASL and a full request queue: only the first request of a connection does not wait. */
+  stallAfterLogin(ms: number): void {
+    this.#stall = sleep(this.#world.clock, ms).then(() => {
+      this.#stall = undefined;
+    });
   }
 
   /** Ends all connections, as a restart of the broker does. */
