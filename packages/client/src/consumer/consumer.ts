@@ -47,6 +47,7 @@ import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type TopicsOption } from "./group/subscribed-topics.ts";
 import { HandlerTimeout } from "./handler-timeout.ts";
 import { ConsumerLoopContext } from "./loop-context.ts";
+import { PendingDeadLetters, type RefusedDeadLetter } from "./pending-dead-letters.ts";
 import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import {
   FetchedRecordIterator,
@@ -256,13 +257,21 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   async *#records(): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
     await this.#start();
+    const letters = new PendingDeadLetters(() => this.#ready.wake(), markRecordProcessed);
     try {
       for (;;) {
-        const taken = await this.#ready.next();
-        if (taken === undefined) return;
+        const taken = await this.#ready.next(letters.mustSettle);
+        if (taken === undefined && letters.isEmpty) return;
+        if (taken === undefined) {
+          await letters.stored();
+          continue;
+        }
         const prepared = this.#prepared(taken);
         if (prepared !== undefined && !(await prepared)) return;
-        const record = await this.#decoded(taken);
+        const record = await this.#decoded(taken, letters);
+        // A record with a dead letter is finished when that is stored.
+        if (!letters.isEmpty && (record === undefined || !(await this.#continuesAfterLetters(taken, letters))))
+          continue;
         if (record !== undefined) {
           this.#limit.given();
           yield record;
@@ -271,6 +280,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         markRecordProcessed(taken);
       }
     } finally {
+      if (!letters.isEmpty) await letters.settle();
       this.#endLoop();
     }
   }
@@ -280,26 +290,38 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     bytesMax: number,
   ): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
     await this.#start();
+    const letters = new PendingDeadLetters(() => {});
     try {
       for (;;) {
         const first = await this.#ready.next();
         if (first === undefined) return;
         const taken = this.#ready.takeConsecutive(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
-        const records: ConsumedRecord<Key, Value>[] = [];
+        let records: ConsumedRecord<Key, Value>[] = [];
         let validCount = 0;
         let failure: unknown;
+        let refused: RefusedDeadLetter | undefined;
         try {
           for (const each of taken) {
             const prepared = this.#prepared(each);
             if (prepared !== undefined && !(await prepared)) return;
-            const record = await this.#decoded(each);
+            const record = await this.#decoded(each, letters);
             if (record !== undefined) records.push(record);
             validCount++;
+            if (letters.mustSettle()) refused = await letters.settle();
+            if (refused !== undefined) break;
           }
         } catch (error) {
           if (validCount === 0) throw error;
           failure = error;
+        }
+        if (!letters.isEmpty) refused = await letters.settle();
+        if (refused !== undefined) {
+          const { offset } = refused.taken.raw;
+          validCount = taken.indexOf(refused.taken);
+          failure = refused.error;
+          if (validCount === 0) throw failure;
+          records = records.filter((record) => record.offset < offset);
         }
         if (records.length > 0) {
           this.#limit.given();
@@ -314,6 +336,14 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     } finally {
       this.#endLoop();
     }
+  }
+
+  /** Rejects if a dead letter is refused. If it resolves with false, the record is delivered again. */
+  async #continuesAfterLetters(taken: RecordInProgress, letters: PendingDeadLetters): Promise<boolean> {
+    await letters.stored();
+    if (this.#continuesAfter(taken)) return true;
+    this.#abandon();
+    return false;
   }
 
   /** False if the partition was sought, paused or revoked since the record was taken, or the consumer was closed. */
@@ -582,7 +612,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Returns undefined if the record is skipped as a bad record. */
-  async #decoded(taken: RecordInProgress): Promise<ConsumedRecord<Key, Value> | undefined> {
+  async #decoded(
+    taken: RecordInProgress,
+    letters?: PendingDeadLetters,
+  ): Promise<ConsumedRecord<Key, Value> | undefined> {
     const { state, raw } = taken;
     const { topic, partition } = state;
     const { offset, timestamp, leaderEpoch, headers } = raw;
@@ -600,13 +633,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       // A caller that has set `stop`, such as the command line, needs no hint.
       if (this.#options.onBadRecord === undefined && KafkaError.is(error))
         throw new KafkaError(error.code, `${error.message} (onBadRecord can skip the record)`, { cause: error.cause });
-      await this.#bad(taken, error);
+      await this.#bad(taken, error, letters);
       return undefined;
     }
   }
 
-  /** Rejects if the loop must end. */
-  async #bad(taken: RecordInProgress, error: unknown): Promise<void> {
+  /** Rejects if the loop must end. With `letters`, the caller waits for the dead letter. */
+  async #bad(taken: RecordInProgress, error: unknown, letters?: PendingDeadLetters): Promise<void> {
     const { state, raw } = taken;
     const { onBadRecord = "stop" } = this.#options;
     if (onBadRecord === "stop") throw error;
@@ -619,7 +652,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#context.logger.warn(`A record ${fate}`, { topic, partition, offset, error });
     if (onBadRecord === "skip") return;
     if (typeof onBadRecord === "function") await this.#loops.handling(taken, async () => onBadRecord(record));
-    else await this.#context.deadLetter(onBadRecord.deadLetterTopic, record);
+    else if (letters === undefined) await this.#context.deadLetter(onBadRecord.deadLetterTopic, record);
+    else letters.add(taken, this.#context.deadLetter(onBadRecord.deadLetterTopic, record));
   }
 
   /** The position is before the start or after the end of the log. */
