@@ -37,7 +37,7 @@ export class DeadLetterWriter {
       ...(group === undefined ? [] : [{ key: "dead-letter.group", value: group }]),
     ];
     const headers = [...headerList, ...origin];
-    let letter: Letter | undefined = { key, value, timestamp, headers, ...this.#partitionOf(topic, key) };
+    let letter: Letter | undefined = { key, value, timestamp, headers, isCopy: true, ...this.#partitionOf(topic, key) };
     while (letter !== undefined) {
       try {
         await this.#producer.send(topic, letter);

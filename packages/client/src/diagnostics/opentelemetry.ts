@@ -102,7 +102,8 @@ function endSpan(
 }
 
 function startSend(event: SendTraceEvent): void {
-  const active = context.active();
+  // The active span of a copy is that in which its worker was started.
+  const active = event.isCopy ? ROOT_CONTEXT : context.active();
   const forwarded = propagation.extract(active, event.headers, headerGetter);
   // A record that is only passed on, as by a mirror, stays in its trace and keeps its headers.
   const isForwarded = trace.getSpan(active) === undefined && trace.getSpan(forwarded) !== undefined;

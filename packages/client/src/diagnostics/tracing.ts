@@ -18,6 +18,8 @@ interface TraceEvent {
 export interface SendTraceEvent extends TraceEvent {
   readonly clientId: string;
   readonly isTombstone: boolean;
+  /** Set for a dead letter, and for a job that is retried or moved. It belongs to the trace in its headers. */
+  readonly isCopy?: true;
   /** A subscriber of `start` may replace the list. */
   headers: readonly HeaderToWrite[];
   /** Set before `asyncEnd` is published, unless the record has failed. */

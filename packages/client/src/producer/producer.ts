@@ -55,6 +55,11 @@ export interface RecordToSend<Key, Value> {
   readonly partition?: PartitionToSend;
   /** The timestamp in milliseconds since 1970; the current time by default. */
   readonly timestamp?: number;
+  /**
+   * See `SendTraceEvent`.
+   * @internal
+   */
+  readonly isCopy?: boolean | undefined;
 }
 
 /** Limits the wait for a sent record. */
@@ -382,13 +387,20 @@ export class Producer<Key, Value> {
       headers: encoding.completeHeaders(given),
       timestamp: validateTimestamp(timestamp ?? this.#context.cluster.world.clock.nowMs(), topic),
     };
-    return sendTracingChannel.hasSubscribers ? this.#addTraced(encoded) : this.#accumulator.add(encoded);
+    if (sendTracingChannel.hasSubscribers) return this.#addTraced(encoded, record.isCopy === true);
+    return this.#accumulator.add(encoded);
   }
 
-  #addTraced(record: EncodedRecord): Delivery {
+  #addTraced(record: EncodedRecord, isCopy: boolean): Delivery {
     const { topic, value, headers = [] } = record;
     const { clientId } = this.#context.cluster.activity;
-    const event = sendTracingChannel.start({ clientId, topic, isTombstone: value === null, headers });
+    const event = sendTracingChannel.start({
+      clientId,
+      topic,
+      isTombstone: value === null,
+      headers,
+      ...(isCopy && { isCopy }),
+    });
     const fail = (error: unknown): void => sendTracingChannel.fail(event, error);
     try {
       const delivery = this.#accumulator.add({ ...record, headers: validateHeaders(event.headers, topic) });

@@ -33,6 +33,8 @@ export interface JobFields {
 export interface JobToWrite extends JobFields {
   /** The current time by default. */
   readonly timestamp?: number;
+  /** A copy of a stored job stays in that job's trace. */
+  readonly isCopy?: true;
   readonly key: Buffer | null;
   readonly value: string | Uint8Array | null;
   /** Without those of the fields. */
@@ -58,7 +60,7 @@ export function readJobFields({ partition, offset, headers }: StoredJob): JobFie
 
 export function copyJob(record: StoredJob, changes: Partial<JobFields> = {}): JobToWrite {
   const { key, value, headerList } = record;
-  return { key, value, headers: withoutJobHeaders(headerList), ...readJobFields(record), ...changes };
+  return { key, value, headers: withoutJobHeaders(headerList), isCopy: true, ...readJobFields(record), ...changes };
 }
 
 export function withoutJobHeaders(headers: readonly HeaderToWrite[]): HeaderToWrite[] {

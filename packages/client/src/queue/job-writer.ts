@@ -40,7 +40,7 @@ export class JobWriter {
   }
 
   place(job: JobToWrite, isDead = false): PlacedJob {
-    const record = { key: job.key, value: job.value, headers: headersOfJob(job) };
+    const record = { key: job.key, value: job.value, headers: headersOfJob(job), isCopy: job.isCopy };
     if (isDead)
       return {
         topic: deadTopicOf(this.#queue),

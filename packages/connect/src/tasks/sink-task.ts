@@ -382,7 +382,7 @@ class SinkTask {
     await this.#topics.require(topic);
     this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax });
     try {
-      await this.#deadLetters.send(topic, record);
+      await this.#deadLetters.send(topic, { ...record, isCopy: true });
     } catch (error) {
       if (!isRecordRejectedError(error)) throw error;
       this.#context.logger.warn(`A dead letter is written without its data: ${error.message}`);

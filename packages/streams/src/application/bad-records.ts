@@ -56,6 +56,7 @@ function deadLetter({ cause, message }: StepError, record: TopicRecord, topic: s
     key,
     value,
     timestamp,
+    isCopy: true,
     headers: [
       ...headers,
       header("exception", error?.name ?? "Error"),

@@ -22,4 +22,6 @@ export interface OutgoingRecord extends RecordBytes {
    * A function receives the topic's number of partitions. Undefined: the hash of the key decides, as in any producer.
    */
   readonly partition: number | ((partitionCount: number) => number | undefined) | undefined;
+  /** A dead letter stays in the trace of its record. */
+  readonly isCopy?: true;
 }

@@ -161,3 +161,32 @@ test("a trace follows a job through its retries, and has the error of each faile
     [SpanStatusCode.ERROR, SpanStatusCode.ERROR, SpanStatusCode.UNSET].map((code) => [traceId, code]),
   );
 });
+
+test("retries, delayed jobs and dead letters stay in their record's trace if the worker was started in a span", async () => {
+  await kafka
+    .admin()
+    .topics.create(["payments", "dead-of-run", "dead-of-loop", "dead-of-stream"].map((name) => ({ name })));
+  await using queue = kafka.queue("reports");
+  const refuse = (): never => assert.fail("bad record");
+  const options = { topics: "payments", from: "earliest" } as const;
+  await using running = kafka.consumer({ ...options, onBadRecord: { deadLetterTopic: "dead-of-run" } });
+  const value = { ...text, decode: refuse };
+  await using looping = kafka.consumer({ ...options, value, onBadRecord: { deadLetterTopic: "dead-of-loop" } });
+  const builder = new Builder({ key: text, value: text });
+  builder.stream("payments").forEach(refuse);
+  const onBadRecord = { deadLetterTopic: "dead-of-stream" };
+  await using _application = await tracer.startActiveSpan("start", (span) => {
+    void queue.work(refuse, { attempts: 2, backoffMs: 300 });
+    void running.run(refuse);
+    void Array.fromAsync(looping);
+    span.end();
+    return run(builder, { applicationId: "paying", brokers, logger: silentLogger, onBadRecord });
+  });
+  await tracer.startActiveSpan("request", async (span) => {
+    await Promise.all([queue.add("job"), producer.send("payments", { key: "ann", value: "1" })]);
+    span.end();
+  });
+  const copies = ["reports.dead", "reports.delayed", "dead-of-run", "dead-of-loop", "dead-of-stream"];
+  await waitUntil(kafka, () => copies.every((topic) => spansNamed(`send ${topic}`).length > 0));
+  for (const topic of copies) for (const path of pathsTo(`send ${topic}`)) assert.match(path, /^request > /, topic);
+});

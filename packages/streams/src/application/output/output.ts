@@ -257,12 +257,13 @@ function unlimitedProducer(kafka: Kafka, options: ProducerOptions<Bytes, Bytes>)
 
 function sendTo(
   to: Pick<Producer<Bytes, Bytes>, "send">,
-  { topic, partition, key, value, timestamp, headers }: OutgoingRecord,
+  { topic, partition, key, value, timestamp, headers, isCopy }: OutgoingRecord,
 ): Promise<SentRecord> {
   return to.send(topic, {
     key,
     value,
     timestamp,
+    isCopy,
     ...(partition === undefined ? {} : { partition }),
     ...(headers.length === 0 ? {} : { headers }),
   });
