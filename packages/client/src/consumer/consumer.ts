@@ -45,6 +45,7 @@ import type { Membership } from "./group/membership.ts";
 import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type TopicsOption } from "./group/subscribed-topics.ts";
+import { HandlerPacer } from "./handler-pacer.ts";
 import { HandlerTimeout } from "./handler-timeout.ts";
 import { ConsumerLoopContext } from "./loop-context.ts";
 import { PendingDeadLetters, type RefusedDeadLetter } from "./pending-dead-letters.ts";
@@ -107,6 +108,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   /** Undefined without the option `until`. */
   readonly #endWatch: EndOffsetWatcher | undefined;
   readonly #limit: HandlerTimeout;
+  readonly #pacer: HandlerPacer;
   readonly #loops = new ConsumerLoopContext<RecordInProgress>();
   /** True while the membership is running. After a failure the next loop restarts it. */
   #isMember = false;
@@ -185,6 +187,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       });
     const { clock } = context.cluster.world;
     this.#limit = new HandlerTimeout(clock, context.settings.handlerTimeoutMs, () => this.#leaveForNow());
+    this.#pacer = new HandlerPacer(clock);
   }
 
   /**
@@ -260,7 +263,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const letters = new PendingDeadLetters(() => this.#ready.wake(), markRecordProcessed);
     try {
       for (;;) {
-        const taken = await this.#ready.next(letters.mustSettle);
+        const taken = await this.#ready.next(this.#pacer, letters.mustSettle);
         if (taken === undefined && letters.isEmpty) return;
         if (taken === undefined) {
           await letters.stored();
@@ -268,7 +271,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         }
         const prepared = this.#prepared(taken);
         if (prepared !== undefined && !(await prepared)) return;
-        const record = await this.#decoded(taken, letters);
+        const decoded = this.#decoded(taken, letters);
+        const record = decoded instanceof Promise ? await decoded : decoded;
         // A record with a dead letter is finished when that is stored.
         if (!letters.isEmpty && (record === undefined || !(await this.#continuesAfterLetters(taken, letters))))
           continue;
@@ -293,7 +297,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const letters = new PendingDeadLetters(() => {});
     try {
       for (;;) {
-        const first = await this.#ready.next();
+        const first = await this.#ready.next(this.#pacer);
         if (first === undefined) return;
         const taken = this.#ready.takeConsecutive(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
@@ -305,8 +309,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           for (const each of taken) {
             const prepared = this.#prepared(each);
             if (prepared !== undefined && !(await prepared)) return;
-            const record = await this.#decoded(each, letters);
-            if (record !== undefined) records.push(record);
+            const record = this.#decoded(each, letters);
+            if (record instanceof Promise) await record;
+            else records.push(record);
             validCount++;
             if (letters.mustSettle()) refused = await letters.settle();
             if (refused !== undefined) break;
@@ -372,6 +377,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       world: cluster.world,
       logger,
       ready: this.#ready,
+      pacer: this.#pacer,
       closing: this.#ending.signal,
       handlerTimeoutMs: settings.handlerTimeoutMs,
       backlogMsMax: backlogMsMaxOf(handler, options, compatibility),
@@ -611,30 +617,26 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     return preparing === undefined ? undefined : waitUntilDeserializable(this.#ending.signal, preparing);
   }
 
-  /** Returns undefined if the record is skipped as a bad record. */
-  async #decoded(
-    taken: RecordInProgress,
-    letters?: PendingDeadLetters,
-  ): Promise<ConsumedRecord<Key, Value> | undefined> {
+  /** For a bad record it returns a promise, which resolves when the record is skipped. */
+  #decoded(taken: RecordInProgress, letters?: PendingDeadLetters): ConsumedRecord<Key, Value> | Promise<undefined> {
     const { state, raw } = taken;
     const { topic, partition } = state;
     const { offset, timestamp, leaderEpoch, headers } = raw;
     this.#context.cluster.activity.recordsReceived++;
     const { key: keyType, value: valueType } = this.#types;
-    const where = `of the record at offset ${offset} of ${state.name}`;
     try {
       const keyOrigin = createRecordOrigin(keyType as never, "key", headers);
-      const key = raw.key === null ? (null as Key) : decodeValue(keyType, raw.key, () => `the key ${where}`, keyOrigin);
+      const key =
+        raw.key === null ? (null as Key) : decodeValue(keyType, raw.key, () => describePart("key", taken), keyOrigin);
       const valueOrigin = createRecordOrigin(valueType as never, "value", headers);
-      const value = decodeValue(valueType, raw.value, () => `the value ${where}`, valueOrigin);
+      const value = decodeValue(valueType, raw.value, () => describePart("value", taken), valueOrigin);
       const fields = { topic, partition, offset, timestamp, key, value, leaderEpoch };
       return new ConsumedRecord(fields, raw, this.#commits, taken.topicId);
     } catch (error) {
       // A caller that has set `stop`, such as the command line, needs no hint.
       if (this.#options.onBadRecord === undefined && KafkaError.is(error))
         throw new KafkaError(error.code, `${error.message} (onBadRecord can skip the record)`, { cause: error.cause });
-      await this.#bad(taken, error, letters);
-      return undefined;
+      return this.#bad(taken, error, letters).then(() => undefined);
     }
   }
 
@@ -771,6 +773,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   #deadline({ timeoutMs = this.#context.timeoutMs, signal }: CallOptions): Deadline {
     return new Deadline(this.#context.cluster.world.clock, timeoutMs, signal);
   }
+}
+
+function describePart(part: "key" | "value", { raw, state }: RecordInProgress): string {
+  return `the ${part} of the record at offset ${raw.offset} of ${state.name}`;
 }
 
 /** Returns only the public fields. */

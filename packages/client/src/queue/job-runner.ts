@@ -8,6 +8,7 @@ import { type Logger, messageOf, type World } from "@samsa/env";
 import { CallContext } from "#callers";
 import { traceRecordHandler } from "#traced-processing";
 import { Deadline } from "../cluster/deadline.ts";
+import { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { ReceivedRecord } from "../consumer/received-record.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
 import { backoffAfter, isPermanentError, PermanentError } from "../consumer/running/retries.ts";
@@ -48,6 +49,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
   readonly #call: (record: StoredJob, running: Running) => unknown;
   readonly #callers = new CallContext<Attempt>();
   readonly #runs: JobRuns;
+  readonly #pacer: HandlerPacer;
   /** The jobs whose handlers are running. */
   readonly #running = new Map<Attempt, Running>();
   readonly #rescues = new Set<Promise<void>>();
@@ -63,6 +65,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     this.#consumer = consumer;
     this.#options = options;
     this.#runs = new JobRuns(context.world.clock);
+    this.#pacer = new HandlerPacer(context.world.clock);
     const call = (record: StoredJob, running: Running): Promise<unknown> => {
       const { attempt } = running.run;
       const handling = this.#callers.run(attempt, () => this.#handle(handler, record, running));
@@ -121,6 +124,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
   }
 
   async #run(taken: RecordInProgress): Promise<void> {
+    for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
     // While the job waited for its slot, its lock may have been lost, or another delivery of it may have started.
     if (taken.locked.isLost) return taken.supersede();
     if (this.absorb(taken)) return;
@@ -158,7 +162,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     const { taken, attempt } = run;
     if (taken.deliveryCount >= failingDelivery) throw new Error("the job's worker was lost twice while it had the job");
     const preparing = prepareDeserialization({ key: bytes, value: type }, taken.raw);
-    if (preparing !== undefined) await preparing;
+    for (let pause = preparing; pause !== undefined; pause = this.#pacer.pause()) await pause;
     let value: Value;
     try {
       value = decodeValue(type, record.value, () => "the job", createRecordOrigin(type, "value", taken.raw.headers));

@@ -8,6 +8,7 @@
 
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { Deadline } from "../cluster/deadline.ts";
+import type { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 export interface ReplayedRecord {
@@ -46,6 +47,8 @@ export interface ReplayedTopicOptions<Record> {
   readonly source: ReplaySource<Record>;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Needed if `replay` calls the application. */
+  readonly pacer?: HandlerPacer;
   /** If it throws, reading has failed. */
   readonly replay: (record: Record, partition: number) => void;
   /**
@@ -191,7 +194,14 @@ export class ReplayedTopic<Record = ReplayedRecord> {
             replayedId = topicId;
           });
         }
-        for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
+        for await (const part of source.read(signal)) {
+          for (let next = 0; !signal.aborted; ) {
+            const paused = this.#replay(part, next);
+            if (paused === undefined) break;
+            next = paused.index;
+            await paused.pause;
+          }
+        }
       } catch (error) {
         if (signal.aborted) return;
         const end = onFailure.stop?.(error);
@@ -205,8 +215,17 @@ export class ReplayedTopic<Record = ReplayedRecord> {
     }
   }
 
-  #replay({ partition, records, nextOffset }: ReplayedBatch<Record>): void {
-    for (const record of records) this.#options.replay(record, partition);
+  /** Replays the records from the index on. If it must pause before the end, it returns where to continue. */
+  #replay(
+    { partition, records, nextOffset }: ReplayedBatch<Record>,
+    first: number,
+  ): { readonly index: number; readonly pause: Promise<void> } | undefined {
+    const { pacer, replay } = this.#options;
+    for (let index = first; index < records.length; index++) {
+      const pause = pacer?.pauseSynchronous();
+      if (pause !== undefined) return { index, pause };
+      replay(records[index] as Record, partition);
+    }
     this.#positions.set(partition, Math.max(this.#positions.get(partition) ?? 0, nextOffset));
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -214,5 +233,6 @@ export class ReplayedTopic<Record = ReplayedRecord> {
       if (this.#hasReached(each.ends)) each.resolve();
       else this.#waiting.push(each);
     }
+    return undefined;
   }
 }

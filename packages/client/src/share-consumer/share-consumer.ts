@@ -21,6 +21,7 @@ import { withExpectedArguments } from "../compat/run-defaults.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
+import { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { ConsumerLoopContext } from "../consumer/loop-context.ts";
 import type { HandlerContext } from "../consumer/running/attempt.ts";
 import { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
@@ -68,6 +69,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #topics: SubscribedTopics;
   readonly #membership: HeartbeatMembership<PartitionWithTopicId>;
   readonly #fetcher: ShareFetcher;
+  readonly #pacer: HandlerPacer;
   readonly #loops = new ConsumerLoopContext<RecordInProgress>();
   /** The records that a loop or a handler works on now. */
   readonly #inWork = new Set<RecordInProgress>();
@@ -89,6 +91,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   ) {
     this.#context = context;
     this.#types = types;
+    this.#pacer = new HandlerPacer(context.cluster.world.clock);
     this.#refusals = new AcknowledgementFailures(context.logger, options.onRefused);
     this.#topics = new SubscribedTopics(options.topics, context.logger);
     this.#membership = createShareMembership({ ...context, topics: this.#topics });
@@ -117,7 +120,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     await this.#start();
     let taken: RecordInProgress | undefined;
     try {
-      for (taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
+      for (taken = await this.#next(this.#pacer); taken !== undefined; taken = await this.#next(this.#pacer)) {
         const prepared = this.#prepared(taken);
         if (prepared !== undefined && !(await prepared)) return;
         const record = this.#decoded(taken);
@@ -149,7 +152,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     const hasDefaultsOf05 = isReleaseUpTo(world.compatibility, "0.5");
     const readDeliveryLimit = (): Promise<number> => this.#readDeliveryLimit();
     const run = new ShareRun(
-      { world, logger, handlerTimeoutMs: settings.handlerTimeoutMs, readDeliveryLimit },
+      { world, logger, pacer: this.#pacer, handlerTimeoutMs: settings.handlerTimeoutMs, readDeliveryLimit },
       hasDefaultsOf05 ? { ...options, backoffMs: options.backoffMs ?? 0 } : options,
     );
     const runner = new KeyOrderedRunner(options.concurrency ?? defaultConcurrency, () => {});
@@ -225,7 +228,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
         // Handlers that end in this turn free their slots first, so that one fetch fills them all.
         if (this.#recordsWanted !== undefined && !this.#fetcher.hasReady)
           await new Promise<void>((resolve) => clock.defer(resolve));
-        const taken = await this.#next(stopping);
+        const taken = await this.#next(undefined, stopping);
         if (taken === undefined) break;
         await add(taken);
       }
@@ -340,8 +343,9 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Returns undefined after `close`, and after `stopping` has aborted and all acquired records are taken. */
-  async #next(stopping?: AbortSignal): Promise<RecordInProgress | undefined> {
+  async #next(pacer: HandlerPacer | undefined, stopping?: AbortSignal): Promise<RecordInProgress | undefined> {
     for (;;) {
+      for (let pause = pacer?.pause(); pause !== undefined; pause = pacer?.pause()) await pause;
       if (this.#closing !== undefined) return undefined;
       if (stopping?.aborted === true) {
         await this.#fetcher.stopFetching();

@@ -4,6 +4,7 @@
  * Invariant: a record that waits for a retry has no slot, so failing records do not stop the others.
  */
 import type { Logger, World } from "@samsa/env";
+import type { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
 import type { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
 import {
@@ -18,6 +19,7 @@ import type { RecordInProgress } from "./locked-records.ts";
 export interface ShareRunContext {
   readonly world: World;
   readonly logger: Logger;
+  readonly pacer: HandlerPacer;
   readonly handlerTimeoutMs: number;
   /** Resolves with the group's `share.delivery.count.limit`, or with Infinity if it is unknown. */
   readonly readDeliveryLimit: () => Promise<number>;
@@ -51,14 +53,15 @@ export class ShareRun {
     runner: KeyOrderedRunner,
     handle: (attempt: Attempt) => Promise<unknown>,
   ): Promise<boolean> {
-    const { world, handlerTimeoutMs } = this.#context;
+    const { world, pacer, handlerTimeoutMs } = this.#context;
     for (let number = taken.deliveryCount; ; number++) {
+      // The attempt has its own timeout, and the waits before it have none.
+      taken.sinceMs = Number.POSITIVE_INFINITY;
+      for (let pause = pacer.pause(); pause !== undefined; pause = pacer.pause()) await pause;
+      if (!this.#continues(taken)) break;
       const attempt = new Attempt(number);
       this.#attempts.add(attempt);
       taken.onLost = () => attempt.interrupt(lockLostReason);
-      if (this.#stopReason !== undefined) attempt.interrupt(this.#stopReason);
-      // The attempt has its own timeout, and the backoff has none.
-      taken.sinceMs = Number.POSITIVE_INFINITY;
       const startedMs = world.clock.monotonicMs();
       try {
         await attempt.within(world.clock, handlerTimeoutMs, handle(attempt), () => "the record");

@@ -1,4 +1,5 @@
 /** One loop over the changes of a table. It keeps only keys, so a slow loop gets the latest row of each. */
+import type { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { RowMap } from "./row-map.ts";
 
@@ -14,6 +15,7 @@ const deletedKeysMax = 100_000;
 
 export class TableChanges<Key, Row> implements AsyncIterableIterator<TableChange<Key, Row>> {
   readonly #rows: ReadonlyMap<Key, Row>;
+  readonly #pacer: HandlerPacer;
   readonly #ended: () => void;
   readonly #pending = new RowMap<Key, true>();
   /** It is never advanced to its end, so it also yields later keys. */
@@ -22,7 +24,8 @@ export class TableChanges<Key, Row> implements AsyncIterableIterator<TableChange
   #change: PromiseWithResolvers<void> | undefined;
   #end: { readonly error: unknown } | undefined;
 
-  constructor(rows: ReadonlyMap<Key, Row>, ended: () => void) {
+  constructor(rows: ReadonlyMap<Key, Row>, pacer: HandlerPacer, ended: () => void) {
+    this.#pacer = pacer;
     this.#rows = rows;
     this.#ended = ended;
   }
@@ -45,7 +48,9 @@ export class TableChanges<Key, Row> implements AsyncIterableIterator<TableChange
   }
 
   async next(): Promise<IteratorResult<TableChange<Key, Row>, undefined>> {
-    while (this.#pending.size === 0) {
+    for (;;) {
+      for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
+      if (this.#pending.size > 0) break;
       if (this.#end?.error !== undefined) throw this.#end.error;
       if (this.#end !== undefined) return { done: true, value: undefined };
       this.#change ??= Promise.withResolvers();

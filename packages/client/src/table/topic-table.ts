@@ -13,6 +13,7 @@ import { checkOption, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import type { PartitionLag } from "../consumer/consumer.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
+import { HandlerPacer } from "../consumer/handler-pacer.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -72,6 +73,7 @@ export class TopicTable<Key, Row> {
       source: this.#source,
       clock: kafka.cluster.world.clock,
       logger,
+      pacer: new HandlerPacer(kafka.cluster.world.clock),
       replay: (record, partition) => this.#rows.apply(record, partition),
       onFailure: { clear: () => this.#rows.clear(), stop: (error) => this.#failUnlessReplayable(error) },
       errorFor: (reason) =>
@@ -128,7 +130,8 @@ export class TopicTable<Key, Row> {
    */
   changes({ signal }: { readonly signal?: AbortSignal } = {}): AsyncIterableIterator<TableChange<Key, Row>> {
     const end = (): void => loop.end();
-    const loop: TableChanges<Key, Row> = new TableChanges(this.rows, () => {
+    const pacer = new HandlerPacer(this.#context.kafka.cluster.world.clock);
+    const loop: TableChanges<Key, Row> = new TableChanges(this.rows, pacer, () => {
       this.#loops.delete(loop);
       signal?.removeEventListener("abort", end);
     });

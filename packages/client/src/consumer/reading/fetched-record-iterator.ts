@@ -6,6 +6,7 @@
  * records of the others.
  */
 import { KafkaError } from "../../kafka-error.ts";
+import type { HandlerPacer } from "../handler-pacer.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
 import type { ConsumedPartitionState } from "./partition-state.ts";
 import type { PartitionProgress } from "./progress.ts";
@@ -64,10 +65,14 @@ export class FetchedRecordIterator {
     this.wake();
   }
 
-  /** Returns undefined after the end, or if the caller no longer wants a record. */
-  async next(isCancelled: () => boolean = () => false): Promise<RecordInProgress | undefined> {
+  /**
+   * Returns undefined after the end, or if the caller no longer wants a record. The pacer's pause comes before a record
+   * is taken, so that a `seek` or `close` during it applies to that record.
+   */
+  async next(pacer: HandlerPacer | undefined, isCancelled?: () => boolean): Promise<RecordInProgress | undefined> {
     for (;;) {
-      if (this.#isOver || isCancelled()) return undefined;
+      for (let pause = pacer?.pause(); pause !== undefined; pause = pacer?.pause()) await pause;
+      if (this.#isOver || isCancelled?.()) return undefined;
       const failure = this.#failure;
       this.#failure = undefined;
       if (failure !== undefined) throw failure.error;

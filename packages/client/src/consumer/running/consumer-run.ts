@@ -1,5 +1,6 @@
 /** One call of a consumer's `run`: starts the handlers, retries them in their key's order, and stops them. */
 import type { Logger, World } from "@samsa/env";
+import type { HandlerPacer } from "../handler-pacer.ts";
 import {
   type FetchedRecordIterator,
   markRecordProcessed,
@@ -20,14 +21,15 @@ export interface ConsumerRunContext<Record> {
   readonly world: World;
   readonly logger: Logger;
   readonly ready: FetchedRecordIterator;
+  readonly pacer: HandlerPacer;
   /** Aborts when the consumer is closed. */
   readonly closing: AbortSignal;
   readonly handlerTimeoutMs: number;
   readonly backlogMsMax: number;
   /** Resolves with false if the consumer is closed before the record can be deserialized. */
   readonly prepared: (taken: RecordInProgress) => Promise<boolean> | undefined;
-  /** Resolves with undefined if the record is skipped. */
-  readonly decoded: (taken: RecordInProgress) => Promise<Record | undefined>;
+  /** For a bad record it returns a promise, which resolves when the record is skipped. */
+  readonly decoded: (taken: RecordInProgress) => Record | Promise<void>;
   readonly handle: (taken: RecordInProgress, record: Record, attempt: Attempt) => Promise<unknown>;
   /** Called after the last attempt. Rejects if the run must end. */
   readonly failed: (taken: RecordInProgress, error: unknown) => Promise<void>;
@@ -61,7 +63,7 @@ export class ConsumerRun<Record> {
     closing.addEventListener("abort", close);
     try {
       for (;;) {
-        const taken = await ready.next(() => runner.hasFailed);
+        const taken = await ready.next(undefined, () => runner.hasFailed);
         if (taken === undefined) break;
         await this.#add(taken);
         while (!runner.hasFailed && this.#isOver(this.#records, waitingMax.records, this.#bytes, waitingMax.bytes))
@@ -131,20 +133,24 @@ export class ConsumerRun<Record> {
 
   /** Resolves with whether the record is finished. */
   async #process(taken: RecordInProgress, partition: PartitionRun, hasWaited: boolean): Promise<boolean> {
-    const { world, logger, handlerTimeoutMs, prepared, decoded, handle, failed } = this.#context;
+    const { world, logger, pacer, handlerTimeoutMs, prepared, decoded, handle, failed } = this.#context;
     const { state, raw } = taken;
     for (let number = 1; ; number++) {
-      while (state.isPaused && this.#continues(partition)) await this.#wait(partition, pauseCheckMs);
+      for (let pause = this.#pause(state, partition); pause !== undefined; pause = this.#pause(state, partition))
+        await pause;
       if (this.#runner.hasFailed || !partition.mayStart(taken)) return false;
       const attempt = partition.begin(taken, number);
       const startedMs = hasWaited ? world.clock.monotonicMs() : 0;
       let error: unknown;
       try {
         const preparing = prepared(taken);
-        if (preparing !== undefined && !(await preparing)) return false;
+        if (preparing !== undefined) {
+          if (!(await preparing)) return false;
+          for (let pause = pacer.pause(); pause !== undefined; pause = pacer.pause()) await pause;
+        }
         // Each attempt gets its own value, because a handler may change it.
-        const record = await decoded(taken);
-        if (record === undefined) return true;
+        const record = decoded(taken);
+        if (record instanceof Promise) return await record.then(() => true);
         try {
           const what = (): string => `the record at offset ${raw.offset} of ${state.name}`;
           await attempt.within(world.clock, handlerTimeoutMs, handle(taken, record, attempt), what);
@@ -165,6 +171,12 @@ export class ConsumerRun<Record> {
       await this.#wait(partition, backoffMs);
       if (!this.#continues(partition)) return false;
     }
+  }
+
+  /** Returns undefined if a handler for the partition may start now. */
+  #pause(state: ConsumedPartitionState, partition: PartitionRun): Promise<void> | undefined {
+    if (state.isPaused && this.#continues(partition)) return this.#wait(partition, pauseCheckMs);
+    return this.#context.pacer.pause();
   }
 
   #continues(partition: PartitionRun): boolean {
