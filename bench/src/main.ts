@@ -19,6 +19,7 @@
  *   npm run bench -- aged             starts, a failover and the memory of an old node with 1 TB; [gb=5] [broker=samsa]
  *   npm run bench -- security         records over TLS beside Apache Kafka; [quick]
  *   npm run bench -- client           what a record costs a program, by client; [quick]
+ *   npm run bench -- handlers COMMIT  each kind of consumer with an empty handler, beside another commit; [quick]
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
@@ -143,6 +144,12 @@ switch (name) {
     await runClientBench(words.includes("quick") ? "quick" : "full");
     break;
   }
+  case "handlers": {
+    const { runHandlersBench } = await import("./handlers.ts");
+    useTemporaryDirectory();
+    await runHandlersBench(words);
+    break;
+  }
   case "search": {
     const { runSearchBench } = await import("./search.ts");
     useTemporaryDirectory();
@@ -219,7 +226,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are steady, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are steady, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }
