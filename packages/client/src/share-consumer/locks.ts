@@ -56,6 +56,15 @@ export class AcquisitionLocks {
     return [...this.#locked].filter(({ isRenewable, lockedUntilMs }) => isRenewable && lockedUntilMs <= limitMs);
   }
 
+  /**
+   * Returns when a lock expires that the broker has granted by this time. A handler that blocks the event loop delays
+   * the response. But the request may have been late instead, so such a lock is renewed and not given up.
+   */
+  expiryOf(grantedMs: number): number {
+    const nowMs = this.#options.clock.monotonicMs();
+    return Math.max(Math.min(grantedMs, nowMs) + this.lockMs, nowMs + this.lockMs * renewedShare);
+  }
+
   renewed(locked: LockedRecords): void {
     locked.lockedUntilMs = this.#options.clock.monotonicMs() + this.lockMs;
   }

@@ -39,7 +39,7 @@ interface Play {
   /** The offsets that `onRefused` was called with. */
   readonly refused: number[];
   /** What happens next in the cluster. */
-  readonly cluster: { leaders: number[]; sessionError: number; acknowledgeError: number };
+  readonly cluster: { leaders: number[]; sessionError: number; acknowledgeError: number; fetchDelayMs: number };
 }
 
 /** Two brokers. Those that lead a partition give three records of it at a time. */
@@ -56,8 +56,9 @@ async function play(
 ): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("consumer");
-  const cluster = { leaders, sessionError: 0, acknowledgeError: 0 };
+  const cluster = { leaders, sessionError: 0, acknowledgeError: 0, fetchDelayMs: 0 };
   const received: string[] = [];
+  const sleep = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
   let nextOffset = 0;
 
   const receive = (broker: number, what: string, { shareSessionEpoch, topics }: ShareAcknowledgeRequest): void => {
@@ -122,7 +123,10 @@ async function play(
           topicPartitions: [{ topicId, partitions: leaders.map((_, index) => index) }],
         },
       }))
-      .on(shareFetchRequest, shareFetchResponse, (request) => fetched(broker, request))
+      .on(shareFetchRequest, shareFetchResponse, async (request) => {
+        if (cluster.fetchDelayMs > 0) await sleep(cluster.fetchDelayMs);
+        return fetched(broker, request);
+      })
       .on({ ...shareAcknowledgeRequest, highestVersion: acknowledgeVersion }, shareAcknowledgeResponse, (request) => {
         receive(broker, "acknowledge", request);
         const partitions = [{ partitionIndex: 0, errorCode: once("acknowledgeError") }];
@@ -139,7 +143,6 @@ async function play(
       onRefused: (records) => void refused.push(...records.map(({ offset }) => offset)),
       ...options,
     });
-    const sleep = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
     await producerFixture({ consumer, sleep, received, refused, cluster });
   };
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
@@ -222,6 +225,17 @@ test("a share consumer renews acquisition locks at half their timeout, until a r
     },
     { handlerTimeoutMs: 1800 },
   ));
+
+for (const fetchDelayMs of [lockMs, 2 * lockMs])
+  test(`a share consumer soon renews the locks of a response that it reads after ${fetchDelayMs} ms`, () =>
+    play(async ({ consumer, sleep, received, cluster }) => {
+      cluster.fetchDelayMs = fetchDelayMs;
+      for await (const _ of consumer) {
+        await sleep(0.2 * lockMs);
+        break;
+      }
+      assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: renew 0-2"]);
+    }));
 
 test("a share consumer that is not iterated releases prefetched records before their acquisition lock expires", () =>
   play(async ({ consumer, sleep, received }) => {

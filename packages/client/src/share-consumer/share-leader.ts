@@ -204,6 +204,7 @@ export class ShareLeaderFetcher {
     this.#idleFetches = isIdle ? this.#idleFetches + 1 : 0;
     this.#isWaitingLong = this.#options.settings.waitsLongWhenIdle && this.#idleFetches > fetchesUntilIdle;
     const waitMs = this.#waitMsOf(acknowledged);
+    const dueMs = this.#options.cluster.world.clock.monotonicMs() + waitMs;
     return this.#send(acknowledged, async () => {
       try {
         // Each step has its own timeout, and a response that is arriving takes as long as the link needs.
@@ -217,7 +218,7 @@ export class ShareLeaderFetcher {
           },
         );
         this.#locks.lockMs = response.lockMs > 0 ? response.lockMs : this.#locks.lockMs;
-        for (const partition of requested) this.#receive(partition, response);
+        for (const partition of requested) this.#receive(partition, response, dueMs);
         return response;
       } catch (error) {
         // If the session was lost, a new one is opened immediately.
@@ -242,7 +243,7 @@ export class ShareLeaderFetcher {
     return Math.floor(this.#isWaitingLong ? longestMs : Math.min(fetchWaitMsMax, longestMs));
   }
 
-  #receive(partition: PartitionWithTopicId, { partitions }: ShareFetchResult): void {
+  #receive(partition: PartitionWithTopicId, { partitions }: ShareFetchResult, dueMs: number): void {
     const data = partitions.get(topicIdPartitionKey(partition));
     if (data === undefined) return;
     const { errorCode: code, errorMessage, records, acquiredRecords } = data;
@@ -260,7 +261,7 @@ export class ShareLeaderFetcher {
           last: Number(lastOffset),
           deliveryCount,
         })),
-        lockedUntilMs: this.#options.cluster.world.clock.monotonicMs() + this.#locks.lockMs,
+        lockedUntilMs: this.#locks.expiryOf(dueMs),
         acknowledge: (range) => this.#acknowledge(locked, range),
       });
       this.#locks.add(locked);
