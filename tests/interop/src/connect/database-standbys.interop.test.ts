@@ -1,4 +1,4 @@
-/** The stream has a commit that waits for a synchronous standby, but queries do not see it yet. */
+/** A standby is down, so queries do not see a commit of the stream yet, or the stream is held back. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
@@ -39,6 +39,29 @@ test("the PostgreSQL source queries values after their commit is visible, or rep
     await update;
     await shop.untilCopied("items");
     assert.doesNotMatch(await shop.status(), /trace/);
+  });
+
+  await context.test("it names a standby that holds its slot back, until the wait ends", async () => {
+    const listSlots = async (names: string): Promise<void> => {
+      await shop.sql.unsafe(`ALTER SYSTEM SET synchronized_standby_slots = '${names}'`);
+      await shop.sql.unsafe("SELECT pg_reload_conf()");
+    };
+    await shop.sql.unsafe("SELECT pg_create_physical_replication_slot('stopped', true)");
+    await shop.sql.unsafe("CREATE TABLE others (id int PRIMARY KEY)");
+    const settings = { url: shop.url, "slot.failover": "false", "table.include.list": "public.others" };
+    await shop.request("PUT", "-plain/config", { "connector.class": "postgresql", ...settings });
+    await eventually(async () => assert.deepEqual(await shop.slots(), ["active", "active"]));
+    await listSlots('Stopped, "unknown"');
+    await shop.sql.unsafe("UPDATE items SET n = 4");
+    await shop.untilStatus(/standby with the slot stopped has them/);
+    assert.match(await shop.status(), /standby with the slot unknown has them/);
+    await listSlots("stopped");
+    await eventually(async () => assert.doesNotMatch(await shop.status(), /unknown/));
+    assert.doesNotMatch(JSON.stringify(await shop.request("GET", "-plain/status")), /trace/);
+    await listSlots("");
+    await shop.request("DELETE", "-plain");
+    await shop.untilCopied("items");
+    await eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
   });
 
   await context.test("it reports the values if it is the standby itself", async () => {

@@ -236,6 +236,13 @@ export const lockedTableProblem = (table: TableName): Problem =>
     `The changes of ${formatTableName(table)} wait, because a lock blocks the query of its large or generated values. Other tables continue.`,
   );
 
+export const absentStandbyProblem = (slot: string): Problem =>
+  createProblem(
+    "source-waiting",
+    "",
+    `PostgreSQL holds all changes back until the standby with the slot ${slot} has them, and that is not connected. Start the standby, or remove it from synchronized_standby_slots.`,
+  );
+
 export const alteredPublicationProblem = (name: string): Problem =>
   createProblem(
     "risky-setting",

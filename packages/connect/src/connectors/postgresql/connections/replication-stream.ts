@@ -24,7 +24,10 @@ const statusIntervalMs = 5000;
 
 const [walData, keepalive, standbyStatus] = [..."wkr"].map((letter) => letter.charCodeAt(0));
 const walDataHeaderBytes = 25;
-const objectNotInPrerequisiteState = "55000";
+
+/** Other warnings share the code, such as that of a stopped standby. Unlike the message, the routine is not translated. */
+const isMissingPublication = ({ code, routine }: { readonly code?: string; readonly routine?: string }): boolean =>
+  code === "55000" && routine === "LoadPublications";
 
 /** The part of Node's `Duplex` that is used. */
 interface ByteStream {
@@ -99,8 +102,8 @@ export class ReplicationStream {
     start: ReplicationStreamStart,
     clock: Clock,
   ): Promise<ReplicationStream> {
-    const { sql, connection } = await openReplicationConnection(address, name, ({ code }) => {
-      if (code === objectNotInPrerequisiteState) start.onMissingPublication();
+    const { sql, connection } = await openReplicationConnection(address, name, (notice) => {
+      if (isMissingPublication(notice)) start.onMissingPublication();
     });
     try {
       const stream = await connection

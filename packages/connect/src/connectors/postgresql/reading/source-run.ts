@@ -15,7 +15,6 @@ import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import { atOneMoment, openSourceSession } from "../connections/source-session.ts";
-import { parseLsn } from "../lsn.ts";
 import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSourceOffset } from "../position.ts";
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
@@ -178,8 +177,9 @@ export class PostgresSourceRun {
   }
 
   async #measureLag(running: Running): Promise<void> {
-    const [end] = await this.#options.database.query<{ lsn: string }>("SELECT pg_current_wal_flush_lsn()::text AS lsn");
-    this.#endLsn = parseLsn(end?.lsn ?? "0/0");
+    const { endLsn, absentStandbys } = await this.#replication.slot.progress();
+    this.#endLsn = endLsn;
+    running.survey.absentStandbys = absentStandbys;
     this.#reportLag(running);
   }
 

@@ -43,6 +43,7 @@ import type { Publication, PublicationEntry } from "../replication/publication.t
 import { resnapshotHint } from "../replication/start-position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
+  absentStandbyProblem,
   alteredPublicationProblem,
   droppedPrimaryKeyProblem,
   droppedTablePartitionProblem,
@@ -143,6 +144,8 @@ export class TableDiscovery {
   /** The ids of the tables whose new files a survey has reported. Their TRUNCATE may still be in the stream. */
   readonly #withNewFiles = new Set<number>();
   readonly labels = new EnumLabels();
+  /** The slots of the standbys that the stream waits for. The next survey reports them. */
+  absentStandbys: readonly string[] = [];
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -257,6 +260,7 @@ export class TableDiscovery {
     ]);
     const locked = this.#options.lockedTable();
     if (locked !== undefined) current.push(lockedTableProblem(locked));
+    current.push(...this.absentStandbys.map(absentStandbyProblem));
     const readable: DiscoveredTable[] = [];
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     const beforeReset = isFirst ? listTablesBeforeReset(this.#context, prefix) : undefined;

@@ -101,6 +101,22 @@ export class ReplicationSlot {
     }
   }
 
+  /**
+   * Returns the end of the log, and the slots of the standbys that PostgreSQL waits for before it sends that much. A
+   * connected standby is only a moment behind, so it does not count. Before version 17, slots have no column `failover`.
+   */
+  async progress(): Promise<{ readonly endLsn: bigint; readonly absentStandbys: readonly string[] }> {
+    const [row] = await this.#database.query<{ lsn: string; absent: string | null }>(
+      `SELECT pg_current_wal_flush_lsn()::text AS lsn, (SELECT string_agg(name, ',')
+         FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots', true)), '[[:space:],"]+') name
+        WHERE name <> '' AND EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = $1 AND to_jsonb(s)->>'failover' = 'true')
+          AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND slot_type = 'physical'
+                AND (active OR restart_lsn >= pg_current_wal_flush_lsn()))) AS absent`,
+      [this.name],
+    );
+    return { endLsn: parseLsn(row?.lsn ?? "0/0"), absentStandbys: row?.absent?.split(",") ?? [] };
+  }
+
   /** Whether the database has other slots that read publications. */
   async hasOthers(): Promise<boolean> {
     const others = await this.#database.query(
