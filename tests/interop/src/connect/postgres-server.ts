@@ -1,6 +1,6 @@
 /** A PostgreSQL server of the test, which can be killed and started again. */
-import { spawnSync } from "node:child_process";
-import { chownSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { appendFileSync, chownSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -61,7 +61,7 @@ export class PostgresServer {
   /** New connections can use TLS a moment later. `cert` and `key` are PEM. */
   async enableTls({ cert, key }: { readonly cert: string; readonly key: string }): Promise<void> {
     for (const [name, text] of Object.entries({ "server.crt": cert, "server.key": key })) {
-      const file = join(this.#directory, "data", name);
+      const file = this.pathOf(name);
       writeFileSync(file, text, { mode: 0o600 });
       if (process.getuid?.() === 0) chownSync(file, nobody, nobody);
     }
@@ -72,6 +72,32 @@ export class PostgresServer {
 
   async kill(): Promise<void> {
     await this.#daemon?.end("SIGKILL");
+  }
+
+  /** Keeps the current state with its slots under this name, like a standby that receives nothing from now on. */
+  async saveStandby(name: string): Promise<void> {
+    await this.#daemon?.end("SIGQUIT");
+    this.#copy("data", name);
+    await this.start();
+  }
+
+  /** Replaces the server with a saved state, which begins a new timeline. */
+  async promote(name: string): Promise<void> {
+    await this.#daemon?.end("SIGQUIT");
+    rmSync(join(this.#directory, "data"), { recursive: true });
+    this.#copy(name, "data");
+    appendFileSync(this.pathOf("postgresql.conf"), "restore_command = 'false'\nhot_standby = off\n");
+    writeFileSync(this.pathOf("recovery.signal"), "");
+    await this.start();
+  }
+
+  pathOf(file: string): string {
+    return join(this.#directory, "data", file);
+  }
+
+  /** Unlike `cpSync`, it keeps the owner. */
+  #copy(from: string, to: string): void {
+    execFileSync("cp", ["-a", from, to], { cwd: this.#directory });
   }
 
   async start(): Promise<void> {

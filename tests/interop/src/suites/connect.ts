@@ -85,6 +85,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-names", needs: ["postgres-server"] },
       { name: "database-truncates", needs: ["postgres-server"] },
       { name: "database-standbys", needs: ["postgres-server"] },
+      { name: "database-failovers", needs: ["postgres-server"] },
       { name: "database-alters", needs: ["postgres-server"] },
       { name: "database-starts", needs: ["postgres-server"] },
       { name: "database-unseen-changes", needs: ["postgres-server"] },

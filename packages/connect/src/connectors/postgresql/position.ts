@@ -58,6 +58,11 @@ export type PostgresOffset = {
   readonly samsa_slot?: string;
   /** The system identifier and the database's id. Missing in earlier versions, and if the user may not read them. */
   readonly samsa_database?: string;
+  /** The server's timeline when the position was read, and where that begins. Missing in earlier versions. */
+  readonly samsa_timeline?: number;
+  readonly samsa_timeline_start?: number;
+  /** Records depend on the log up to here. The position also passes log without any. Missing in earlier versions. */
+  readonly samsa_written_lsn?: number;
 };
 
 export const isOffsetWrittenBySamsa = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
@@ -82,6 +87,33 @@ export function sourceOffsetToWalPosition(offset: PostgresOffset | undefined): P
     lsn: BigInt(commit ?? lsn),
     partial: processed === undefined ? undefined : { lsn: BigInt(processed), changesAtLsn },
     unfinished: [],
+  };
+}
+
+/** The end of the log that the position depends on. */
+export function furthestLsnOf({ lsn, partial, ahead }: PostgresSourcePosition): bigint {
+  return [endOfPartial(partial), endOfAhead(ahead)].reduce((a, b) => (a > b ? a : b), lsn);
+}
+
+/** It depends on its commit even without `changes`, since those do not count a TRUNCATE. */
+function endOfPartial(partial: PartialTransaction | undefined): bigint {
+  if (partial === undefined) return 0n;
+  return "commitLsn" in partial ? partial.commitLsn + 1n : partial.lsn;
+}
+
+function endOfAhead(ahead: AheadPosition | undefined): bigint {
+  if (ahead === undefined) return 0n;
+  return ahead.changes > 0 ? ahead.commitLsn + 1n : ahead.commitLsn;
+}
+
+/** Returns a position that skips nothing from `endLsn` on. */
+export function rewindPosition(position: PostgresSourcePosition, endLsn: bigint): PostgresSourcePosition {
+  const { lsn, partial, ahead } = position;
+  return {
+    ...position,
+    lsn: lsn < endLsn ? lsn : endLsn,
+    partial: endOfPartial(partial) > endLsn ? undefined : partial,
+    ...(ahead && endOfAhead(ahead) > endLsn && { ahead: { ...ahead, commitLsn: endLsn, changes: 0 } }),
   };
 }
 

@@ -13,7 +13,7 @@ export async function openReplicationConnection(
   address: PostgresAddress,
   name: string,
   onnotice: NonNullable<Options["onnotice"]> = false,
-): Promise<{ readonly sql: Sql; readonly connection: ReservedSql }> {
+): Promise<{ readonly sql: Sql; readonly connection: ReservedSql; readonly timelineId: number }> {
   const sql = await createPool(address, name, {
     idle_timeout: null,
     onnotice,
@@ -22,9 +22,9 @@ export async function openReplicationConnection(
   try {
     const connection = await sql.reserve();
     // It comes first, since settings would stay in a pooler's session, which other clients get.
-    await connection.unsafe("IDENTIFY_SYSTEM");
+    const [system] = await connection.unsafe("IDENTIFY_SYSTEM");
     await configureDirectSession(connection, { ...withoutTimeouts, client_min_messages: "warning" });
-    return { sql, connection };
+    return { sql, connection, timelineId: Number(system?.timeline) };
   } catch (error) {
     await sql.end({ timeout: 0 });
     if (!isOfPooler(error as Error)) throw error;

@@ -53,6 +53,8 @@ export interface ReplicationStreamStart {
   readonly publication: string;
   /** PostgreSQL begins at the slot's confirmed position if that is later. */
   readonly lsn: bigint;
+  /** The timeline that `lsn` was checked against. */
+  readonly timelineId: number;
   /** PostgreSQL 18 skips the changes that are older than the publication. Its warning precedes later messages. */
   onMissingPublication(): void;
 }
@@ -95,17 +97,18 @@ export class ReplicationStream {
     this.#statusLater();
   }
 
-  /** Rejects if the slot does not exist or is in use. */
+  /** Rejects if the slot does not exist or is in use, or after a failover. */
   static async open(
     address: PostgresAddress,
     name: string,
     start: ReplicationStreamStart,
     clock: Clock,
   ): Promise<ReplicationStream> {
-    const { sql, connection } = await openReplicationConnection(address, name, (notice) => {
+    const { sql, connection, timelineId } = await openReplicationConnection(address, name, (notice) => {
       if (isMissingPublication(notice)) start.onMissingPublication();
     });
     try {
+      if (timelineId !== start.timelineId) throw new Error("PostgreSQL has changed its timeline during the start");
       const stream = await connection
         .unsafe(
           `START_REPLICATION SLOT ${start.slot} LOGICAL ${formatLsn(start.lsn)} ` +

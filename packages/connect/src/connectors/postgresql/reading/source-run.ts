@@ -15,16 +15,22 @@ import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import { atOneMoment, openSourceSession } from "../connections/source-session.ts";
-import { type PostgresSourcePosition, sourceOffsetToWalPosition, walPositionToSourceOffset } from "../position.ts";
+import {
+  furthestLsnOf,
+  type PostgresOffset,
+  type PostgresSourcePosition,
+  sourceOffsetToWalPosition,
+  walPositionToSourceOffset,
+} from "../position.ts";
 import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
 import { ReplicationSlot } from "../replication/slot.ts";
 import {
-  migrationProblems,
   prepareInitialPosition,
   type ReplicationContext,
   readDatabaseIdentity,
   resolveStoredPosition,
 } from "../replication/start-position.ts";
+import { readTimelineHistory, timelineToSourceOffset } from "../replication/timelines.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import { missingPublicationProblem } from "../table-problems.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
@@ -64,7 +70,10 @@ export class PostgresSourceRun {
   readonly #replication: ReplicationContext;
   readonly #partition: { readonly server: string };
   #committedUnfinished: ReadonlySet<string> = new Set();
-  #identity: string | undefined;
+  /** The fields of each offset that say which log its position refers to. */
+  #origin: PostgresOffset = {};
+  /** The records so far depend on the log up to here. A failover that keeps this much has lost none of them. */
+  #writtenLsn = 0n;
   #stream: ReplicationStream | undefined;
   #snapshotSession: PostgresSession | undefined;
   #yieldedMs: number;
@@ -95,20 +104,27 @@ export class PostgresSourceRun {
       this.#committedUnfinished = new Set(position.unfinished);
       this.#stream?.confirm(position.lsn);
     });
-    this.#identity = await readDatabaseIdentity(this.#options.database);
+    const database = await readDatabaseIdentity(this.#options.database);
+    const timelines = await readTimelineHistory(this.#options.address, context.name);
+    this.#origin = {
+      samsa_slot: this.#replication.slot.name,
+      ...(database !== undefined && { samsa_database: database }),
+      ...timelineToSourceOffset(timelines.current),
+    };
     const offset = context.offsetOf(this.#partition);
-    const stored = await resolveStoredPosition(context, this.#replication, offset, this.#identity);
-    const { position, warnings } =
-      stored === undefined
-        ? await prepareInitialPosition(context, this.#replication)
-        : { position: stored, warnings: await migrationProblems(context, this.#replication, offset) };
+    const { position, origin, writtenLsn, warnings } =
+      (await resolveStoredPosition(context, this.#replication, offset, { database, timelines })) ??
+      (await prepareInitialPosition(context, this.#replication));
+    this.#writtenLsn = writtenLsn;
     this.#committedUnfinished = new Set(position.unfinished);
     try {
-      const isFirst = stored === undefined;
+      const isFirst = origin === "new";
       const parts = createPostgresReaderComponents(context, this.#replication, { ...this.#options, position });
       for (const warning of warnings) parts.problems.raise(warning);
+      // A verification would take the stored position for progress on the new timeline.
+      if (origin === "rewound") yield this.#batch([], position);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
-      yield* this.#follow(parts);
+      yield* this.#follow(parts, timelines.current.id);
     } finally {
       if (context.signal.aborted && context.config["slot.drop.on.stop"]) {
         await this.#replication.slot.drop(context.name, (delayMs) => sleep(context.clock, delayMs));
@@ -116,7 +132,7 @@ export class PostgresSourceRun {
     }
   }
 
-  async *#follow(parts: PostgresReaderComponents): AsyncGenerator<SourceBatch> {
+  async *#follow(parts: PostgresReaderComponents, timelineId: number): AsyncGenerator<SourceBatch> {
     const { config, clock, name, signal } = this.#context;
     const { slot, publication } = this.#replication;
     const items = new AsyncIteratorMerger<Item>();
@@ -128,6 +144,7 @@ export class PostgresSourceRun {
       slot: slot.name,
       publication: publication.name,
       lsn: parts.changes.position.lsn,
+      timelineId,
       onMissingPublication,
     };
     const stream = await ReplicationStream.open(this.#options.address, name, start, clock);
@@ -160,6 +177,8 @@ export class PostgresSourceRun {
     if (item.type === "survey" || hasNewTable) yield* this.#survey(running);
     if (item.type === "rows") {
       const records = item.entries.flatMap((entry) => recordsOf(entry, running));
+      // A copy also depends on the absence of rows.
+      this.#writtenLsn = furthestLsnOf(changes.position);
       yield this.#batch(records, changes.position);
     }
     if (item.type !== "changes") return;
@@ -194,8 +213,12 @@ export class PostgresSourceRun {
 
   #batch(records: readonly SourceRecord[], position: PostgresSourcePosition): SourceBatch {
     this.#yieldedMs = this.#context.clock.monotonicMs();
-    const identity = this.#identity === undefined ? {} : { samsa_database: this.#identity };
-    const offset = { ...walPositionToSourceOffset(position), samsa_slot: this.#replication.slot.name, ...identity };
+    if (records.length > 0) this.#writtenLsn = furthestLsnOf(position);
+    const offset = {
+      ...walPositionToSourceOffset(position),
+      ...this.#origin,
+      samsa_written_lsn: Number(this.#writtenLsn),
+    };
     return { records, offset, partition: this.#partition };
   }
 

@@ -10,11 +10,13 @@ import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catal
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import type { Queries } from "../connections/statements.ts";
-import { parseLsn } from "../lsn.ts";
+import { formatLsn, parseLsn } from "../lsn.ts";
 import {
+  furthestLsnOf,
   isOffsetWrittenBySamsa,
   type PostgresOffset,
   type PostgresSourcePosition,
+  rewindPosition,
   sourceOffsetToWalPosition,
 } from "../position.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
@@ -26,6 +28,7 @@ import {
 } from "../table-problems.ts";
 import { type Publication, waitForRunningTransactions } from "./publication.ts";
 import type { ReplicationSlot } from "./slot.ts";
+import { findSharedLogEnd, type TimelineHistory } from "./timelines.ts";
 
 export const resnapshotHint =
   "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
@@ -38,6 +41,21 @@ export interface ReplicationContext {
 }
 
 type Context = SourceContext<typeof postgresSettingDefinitions>;
+
+export interface StartPosition {
+  readonly position: PostgresSourcePosition;
+  /** `rewound`: the stored position was behind the fork of a failover. */
+  readonly origin: "new" | "stored" | "rewound";
+  /** The records so far depend on the log up to here. */
+  readonly writtenLsn: bigint;
+  readonly warnings: readonly Problem[];
+}
+
+export interface ServerIdentity {
+  /** The result of `readDatabaseIdentity`. */
+  readonly database: string | undefined;
+  readonly timelines: TimelineHistory;
+}
 
 /** A standby has the same identity as its primary. Undefined if the user may not read it. */
 export async function readDatabaseIdentity(database: Queries): Promise<string | undefined> {
@@ -52,13 +70,15 @@ export async function readDatabaseIdentity(database: Queries): Promise<string | 
 
 /** Returns undefined if the connector starts from the beginning. */
 export async function resolveStoredPosition(
-  { config }: Context,
-  { database, slot }: ReplicationContext,
+  context: Context,
+  replication: ReplicationContext,
   offset: PostgresOffset | undefined,
-  identity: string | undefined,
-): Promise<PostgresSourcePosition | undefined> {
-  const position = sourceOffsetToWalPosition(offset);
-  if (offset === undefined || position === undefined) return undefined;
+  { database: identity, timelines }: ServerIdentity,
+): Promise<StartPosition | undefined> {
+  const { config } = context;
+  const { database, slot } = replication;
+  const stored = sourceOffsetToWalPosition(offset);
+  if (offset === undefined || stored === undefined) return undefined;
   const state = await slot.state();
   if (state === undefined && config["slot.drop.on.stop"]) return undefined;
   if (identity !== undefined && (offset.samsa_database ?? identity) !== identity) {
@@ -67,27 +87,53 @@ export async function resolveStoredPosition(
   if (state === undefined) {
     throw new PositionLost(`the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`);
   }
-  if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > position.lsn)) {
+  const writtenLsn = BigInt(offset.samsa_written_lsn ?? furthestLsnOf(stored));
+  const sharedLsn = findSharedLogEnd(offset, timelines, state.confirmedLsn);
+  const start: StartPosition =
+    sharedLsn !== undefined && furthestLsnOf(stored) > sharedLsn
+      ? startAfterFailover(context, { position: stored, writtenLsn }, sharedLsn)
+      : { position: stored, origin: "stored", writtenLsn, warnings: [] };
+  const { lsn } = start.position;
+  if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > lsn)) {
     throw new PositionLost(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
   }
   const [end] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
-  if (position.lsn > parseLsn(end?.lsn ?? "")) {
+  if (lsn > parseLsn(end?.lsn ?? "")) {
     throw new PositionLost(
       `the stored position is past the end of the write-ahead log, so the database was replaced or restored. ${resnapshotHint}`,
     );
   }
-  return position;
+  return { ...start, warnings: [...start.warnings, ...(await migrationProblems(context, replication, offset))] };
+}
+
+/** Continues at `sharedLsn`, from where the server's log differs from the one that was read. */
+function startAfterFailover(
+  { config }: Context,
+  stored: Pick<StartPosition, "position" | "writtenLsn">,
+  sharedLsn: bigint,
+): StartPosition {
+  const position = rewindPosition(stored.position, sharedLsn);
+  if (stored.writtenLsn <= sharedLsn) return { ...stored, position, origin: "rewound", warnings: [] };
+  const detail = `After a failover or a restore, the source continues at ${formatLsn(sharedLsn)}, but it had read up to ${formatLsn(stored.writtenLsn)}. Copies can have changes that only the earlier server had.`;
+  if (config["snapshot.on.lost.position"]) throw new PositionLost(detail);
+  return {
+    // The rows of an interrupted snapshot can have such changes too, so it begins again.
+    position: { ...position, lastKeys: {} },
+    origin: "rewound",
+    writtenLsn: sharedLsn,
+    warnings: [createProblem("changes-missing", "", detail)],
+  };
 }
 
 /** Empty unless the offset is Debezium's. */
-export async function migrationProblems(
+async function migrationProblems(
   { config }: Context,
   { database, slot }: ReplicationContext,
-  offset: PostgresOffset | undefined,
+  offset: PostgresOffset,
 ): Promise<Problem[]> {
-  if (offset?.lsn === undefined || isOffsetWrittenBySamsa(offset)) return [];
+  if (offset.lsn === undefined || isOffsetWrittenBySamsa(offset)) return [];
   const warnings: Problem[] = [];
   // Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss.
   const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
@@ -112,7 +158,7 @@ export async function migrationProblems(
 export async function prepareInitialPosition(
   context: Context,
   { database, publication, slot, user }: ReplicationContext,
-): Promise<{ readonly position: PostgresSourcePosition; readonly warnings: readonly Problem[] }> {
+): Promise<StartPosition> {
   const { config: settings, name, sleep } = context;
   const state = await slot.state();
   if (state?.isActive) {
@@ -144,8 +190,10 @@ export async function prepareInitialPosition(
   await waitForRunningTransactions(database, sleep);
   // A slot that PostgreSQL has invalidated cannot advance.
   if (state?.isLost) await slot.drop(name, sleep);
-  const startAt = (lsn: bigint, warnings: readonly Problem[] = []) => ({
+  const startAt = (lsn: bigint, warnings: readonly Problem[] = []): StartPosition => ({
     position: { lsn, partial: undefined, unfinished: [] },
+    origin: "new",
+    writtenLsn: 0n,
     warnings: [...dropped, ...warnings],
   });
   if (state === undefined) return startAt(await slot.create(settings));
