@@ -3,7 +3,8 @@
  * Each kind may take a share of the heap, so that a client with a bug cannot end the node.
  *
  * Invariants: only new entries are refused; at the limit only the clients that have created many are refused, and the
- * others have a reserve above it.
+ * others have a reserve above it. What was stored before never exceeds the limit: it may come from a release without
+ * limits, from a larger heap, or from a coordinator that has failed.
  */
 import type { ClientStateKind, ClientStateUsage } from "@samsa/client/connections";
 import type { Clock, Logger, World } from "@samsa/env";
@@ -19,6 +20,8 @@ const heapShares: Readonly<Record<ClientStateKind, number>> = {
 const watchedShare = 0.5;
 /** From this share of the limit on, all clients are refused. */
 const reserveShare = 1.1;
+/** The limit leaves this room above the stored entries. Each start grants it anew, so it ends at a multiple of the share. */
+const roomAboveStored = { share: 1.1, sharesMax: 2 };
 /** How long a refusal is reported, and the time between two lines in the log. */
 const refusingMs = 60_000;
 
@@ -31,13 +34,16 @@ export interface ClientStateSize {
   readonly entries: number;
   /** An estimate. */
   readonly heapBytes: number;
+  /** The size after the load from the log. Undefined for entries that can be evicted. */
+  readonly loadedBytes?: number;
 }
 
 export function totalClientStateSize(parts: Iterable<{ readonly size: ClientStateSize }>): ClientStateSize {
-  const total = { entries: 0, heapBytes: 0 };
+  const total = { entries: 0, heapBytes: 0, loadedBytes: 0 };
   for (const { size } of parts) {
     total.entries += size.entries;
     total.heapBytes += size.heapBytes;
+    total.loadedBytes += size.loadedBytes ?? 0;
   }
   return total;
 }
@@ -46,7 +52,7 @@ export class ClientStateLimit {
   readonly #kind: ClientStateKind;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #limitBytes: number;
+  readonly #shareBytes: number;
   readonly #size: () => ClientStateSize;
   readonly #creators = new TopClients();
   #refused = 0;
@@ -61,8 +67,14 @@ export class ClientStateLimit {
     this.#kind = kind;
     this.#clock = world.clock;
     this.#logger = world.logger.child("ClientState");
-    this.#limitBytes = clientStateLimitBytes(kind, config);
+    this.#shareBytes = clientStateLimitBytes(kind, config);
     this.#size = size;
+  }
+
+  get #limitBytes(): number {
+    const { loadedBytes = 0 } = this.#size();
+    const withRoom = Math.min(loadedBytes * roomAboveStored.share, this.#shareBytes * roomAboveStored.sharesMax);
+    return Math.max(this.#shareBytes, loadedBytes, Math.floor(withRoom));
   }
 
   /** While this is false, `admit` need not be called. */

@@ -44,6 +44,7 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   readonly groups = new Map<string, CoordinatedGroup>();
   readonly offsets = new CommittedOffsets();
   #image = emptyMetadataImage;
+  #loadedBytes = 0;
 
   constructor(services: CoordinatorServices<GroupRecord>, settings: () => GroupSettings) {
     this.services = services;
@@ -51,9 +52,9 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   }
 
   /** The groups, and an estimate of their size with their offsets. */
-  get size(): { readonly entries: number; readonly heapBytes: number } {
+  get size(): { readonly entries: number; readonly heapBytes: number; readonly loadedBytes: number } {
     const entries = this.groups.size;
-    return { entries, heapBytes: entries * groupBytes + this.offsets.stable.heapBytes };
+    return { entries, heapBytes: entries * groupBytes + this.offsets.stable.heapBytes, loadedBytes: this.#loadedBytes };
   }
 
   replay(record: GroupRecord, context: ReplayContext): void {
@@ -65,6 +66,7 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   }
 
   loaded(): void {
+    this.#loadedBytes = this.size.heapBytes;
     this.#image = this.services.image();
     for (const part of parts) part.loaded?.(this);
   }

@@ -22,6 +22,7 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   readonly #transactions = new Map<string, TransactionMetadata>();
   readonly #markers: TransactionMarkerWriter;
   #heapBytes = 0;
+  #loadedBytes = 0;
 
   constructor(services: CoordinatorServices<TransactionRecord>, outside: TransactionServices) {
     this.services = services;
@@ -40,8 +41,8 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   }
 
   /** The transactional ids, and an estimate of their size. */
-  get size(): { readonly entries: number; readonly heapBytes: number } {
-    return { entries: this.#transactions.size, heapBytes: this.#heapBytes };
+  get size(): { readonly entries: number; readonly heapBytes: number; readonly loadedBytes: number } {
+    return { entries: this.#transactions.size, heapBytes: this.#heapBytes, loadedBytes: this.#loadedBytes };
   }
 
   /** The finalized level in the cluster. Clients may use an older version. */
@@ -79,6 +80,7 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   endTransaction(): void {}
 
   loaded(): void {
+    this.#loadedBytes = this.#heapBytes;
     for (const transaction of this.all()) if (isWritingMarkers(transaction)) this.#markers.write(transaction);
     const { timeoutCheckIntervalMs, expirationCheckIntervalMs } = this.outside.settings();
     this.#every("timeouts", timeoutCheckIntervalMs, () => abortTimedOutTransactions(this));
