@@ -283,6 +283,8 @@ export class Cluster {
   #learnFrom(error: KafkaError, target: RequestTarget | undefined): void {
     if (target !== undefined) this.#forgetCoordinator(target);
     if (movedCodes.has(error.code)) this.#source.doubt();
+    const subject = target !== undefined && error.code === "COORDINATOR_NOT_AVAILABLE" && coordinatorKey(target);
+    if (subject) this.activity.outages.coordinatorUnavailable(subject);
   }
 
   #forgetCoordinator(target: RequestTarget): void {

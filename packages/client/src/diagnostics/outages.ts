@@ -9,6 +9,11 @@ const outageGapMs = 60_000;
 /** The first request may fail only because the client, or its connection, was being closed. */
 const metadataFailuresUntilOutage = 2;
 
+/** A new cluster needs some seconds for the topic of its coordinators. */
+const coordinatorLogAfterMs = 8000;
+/** Requests to a coordinator are retried about every second. */
+const refusalGapMs = 5000;
+
 interface Outage {
   readonly sinceMs: number;
   readonly isLogged: boolean;
@@ -21,6 +26,8 @@ export class OutageLog {
   readonly #logger: Logger;
   /** By the broker's address. */
   readonly #outages = new Map<string, Outage>();
+  /** By group or transactional id. `logAtMs` is infinite when the refusal is logged. */
+  readonly #refusals = new Map<string, { readonly logAtMs: number; readonly refusedMs: number }>();
   /** The number of metadata requests without a response since the last successful one. */
   #metadataFailures = 0;
 
@@ -62,6 +69,23 @@ export class OutageLog {
   metadataFailed(error: KafkaError): void {
     if (++this.#metadataFailures === metadataFailuresUntilOutage)
       this.#logger.warn("No broker is reachable; retrying until one is", { error: error.message });
+  }
+
+  /** Called for each COORDINATOR_NOT_AVAILABLE. `subject` is such as `group billing`. */
+  coordinatorUnavailable(subject: string): void {
+    const refusedMs = this.#clock.monotonicMs();
+    for (const [key, earlier] of this.#refusals) {
+      if (refusedMs - earlier.refusedMs <= refusalGapMs) break;
+      this.#refusals.delete(key);
+    }
+    const { logAtMs = refusedMs + coordinatorLogAfterMs } = this.#refusals.get(subject) ?? {};
+    const isDue = refusedMs >= logAtMs;
+    if (isDue)
+      this.#logger.warn(
+        `The cluster has no coordinator for the ${subject}; retrying. Either the coordinator's partition has no leader, or its broker refuses new groups and transactional ids at their limit. samsa health names the cause`,
+      );
+    this.#refusals.delete(subject);
+    this.#refusals.set(subject, { logAtMs: isDue ? Number.POSITIVE_INFINITY : logAtMs, refusedMs });
   }
 
   #forgetOld(): void {
