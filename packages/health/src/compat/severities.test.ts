@@ -43,9 +43,14 @@ test("a failed table and refused rows are a failed connector for the releases in
   assert.deepEqual(reported("0.7"), ["critical table-failed", "critical rows-refused"]);
 });
 
+test("a refusal of new groups is critical for every release", () => {
+  const full = createFinding("client-state-full", "critical", { cause: "", advice: "" });
+  assert.deepEqual(withCompatibleSeverities([full], { brokerConfigs: new Map() }, "0.7"), [full]);
+});
+
 test("a release gets no further codes after it was released", () => {
-  const counts = ["0.4", "0.5", "0.6", "0.7"].map(
+  const counts = ["0.4", "0.5", "0.6", "0.7", "0.8"].map(
     (release) => findingCodes.filter((code) => releaseOfFinding(code) === release).length,
   );
-  assert.deepEqual(counts, [0, 28, 45, 5], "a new code names the release that is in development");
+  assert.deepEqual(counts, [0, 28, 45, 5, 4], "a new code names the release that is in development");
 });

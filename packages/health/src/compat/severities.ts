@@ -13,6 +13,9 @@ const formerCodes: Readonly<Partial<Record<FindingCode, FindingCode>>> = {
   "rows-refused": "connector-failed",
 };
 
+/** Earlier releases served the clients that this refuses, so it is a failure for their scripts too. */
+const refusalCode: FindingCode = "client-state-full";
+
 /** The caller's own release has precedence over those of the brokers, of which the earliest applies. */
 export function withCompatibleSeverities(
   findings: readonly HealthFinding[],
@@ -23,7 +26,7 @@ export function withCompatibleSeverities(
   const selected = own === undefined ? settings.flatMap(({ value }) => parseRelease(value ?? "") ?? []) : [own];
   const isKnown = (since: Release) => since === firstRelease || selected.every((each) => isReleaseUpTo(since, each));
   const compatible = (finding: HealthFinding): HealthFinding => {
-    if (isKnown(releaseOfFinding(finding.code))) return finding;
+    if (finding.code === refusalCode || isKnown(releaseOfFinding(finding.code))) return finding;
     const code = formerCodes[finding.code];
     return code === undefined ? { ...finding, severity: "notice" } : { ...finding, code };
   };
