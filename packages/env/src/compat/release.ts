@@ -3,6 +3,8 @@ export const releases = ["0.4", "0.5", "0.6", "0.7", "0.8", "0.9"] as const;
 export type Release = (typeof releases)[number];
 
 export const compatibilityKey = "samsa.compatibility";
+/** Replaces `samsa.compatibility` for the findings of `samsa health`. */
+export const healthCompatibilityKey = "samsa.health.compatibility";
 
 /** Returns undefined for an unknown release. */
 export function parseRelease(text: string): Release | undefined {

@@ -1,8 +1,8 @@
 /** Findings of a later release than `samsa.compatibility` are notices, so they fail no script of that release. */
-import { compatibilityKey, isReleaseUpTo, parseRelease, type Release } from "@samsa/env";
+import { compatibilityKey, healthCompatibilityKey, isReleaseUpTo, parseRelease, type Release } from "@samsa/env";
 import { type FindingCode, type HealthFinding, releaseOfFinding } from "../checks/finding.ts";
 import { compareSeverities } from "../problems/problem.ts";
-import type { ClusterState } from "../state/cluster-state.ts";
+import type { ClusterState, ConfigEntry } from "../state/cluster-state.ts";
 
 /** The first release with `samsa health`. Its findings also count for earlier releases. */
 const firstRelease: Release = "0.5";
@@ -22,8 +22,7 @@ export function withCompatibleSeverities(
   { brokerConfigs }: Pick<ClusterState, "brokerConfigs">,
   own: Release | undefined,
 ): HealthFinding[] {
-  const settings = [...brokerConfigs.values()].flat().filter(({ name }) => name === compatibilityKey);
-  const selected = own === undefined ? settings.flatMap(({ value }) => parseRelease(value ?? "") ?? []) : [own];
+  const selected = own === undefined ? [...brokerConfigs.values()].flatMap((each) => releaseOf(each) ?? []) : [own];
   const isKnown = (since: Release) => since === firstRelease || selected.every((each) => isReleaseUpTo(since, each));
   const compatible = (finding: HealthFinding): HealthFinding => {
     if (finding.code === refusalCode || isKnown(releaseOfFinding(finding.code))) return finding;
@@ -31,4 +30,9 @@ export function withCompatibleSeverities(
     return code === undefined ? { ...finding, severity: "notice" } : { ...finding, code };
   };
   return findings.map(compatible).sort(compareSeverities);
+}
+
+function releaseOf(configs: readonly ConfigEntry[]): Release | undefined {
+  const read = (key: string) => parseRelease(configs.find(({ name }) => name === key)?.value ?? "");
+  return read(healthCompatibilityKey) ?? read(compatibilityKey);
 }

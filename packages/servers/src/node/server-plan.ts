@@ -3,7 +3,7 @@
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/env";
 import { type BrokerConfig, configuredLogDirectories, readListeners } from "@samsa/metadata/configuration";
-import { compatibilitySetting, readCompatibility } from "../compat/setting.ts";
+import { compatibilitySetting, healthCompatibilitySetting, readRelease } from "../compat/setting.ts";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
@@ -25,6 +25,7 @@ export const commonServerSettingKeys: readonly SettingDefinition[] = [
     description: "The address on which all servers listen; `0.0.0.0` for all addresses.",
   },
   compatibilitySetting,
+  healthCompatibilitySetting,
   ...metricsKeyDefinitions,
 ];
 
@@ -112,7 +113,7 @@ function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedSer
 /** Throws `StartError` for an invalid value. */
 export function checkServerSettings(config: BrokerConfig): void {
   planServers(config, []);
-  readCompatibility(config.layers.fixed);
+  for (const { key } of [compatibilitySetting, healthCompatibilitySetting]) readRelease(config.layers.fixed, key);
   metricsSettingsOf(config.layers.fixed);
 }
 

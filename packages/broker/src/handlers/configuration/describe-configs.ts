@@ -4,7 +4,7 @@
  *
  * 3: types and documentation, in our own words; 4: flexible.
  */
-import { compatibilityKey } from "@samsa/env";
+import { compatibilityKey, healthCompatibilityKey } from "@samsa/env";
 import { effectiveNodeConfig, invalidTopicNameReason } from "@samsa/metadata";
 import { isBalancerKey } from "@samsa/metadata/balancing";
 import {
@@ -197,6 +197,7 @@ function brokerConfigs(
   const publicValues = new Map([
     ["samsa.tables.location", tablesFolder],
     [compatibilityKey, broker.layers.fixed.get(compatibilityKey)],
+    [healthCompatibilityKey, broker.layers.fixed.get(healthCompatibilityKey)],
     [groupsClaimKey, broker.layers.fixed.get(groupsClaimKey)],
   ]);
   const withPublicValue = (config: DescribedConfig): DescribedConfig => {
