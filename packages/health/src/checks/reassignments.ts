@@ -8,7 +8,7 @@ import { downBrokerIds } from "./replicas.ts";
 
 const followerRate = "follower.replication.throttled.rate";
 const rates = ["leader.replication.throttled.rate", followerRate];
-const throttledReplicas = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
+const throttledReplicas = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"] as const;
 /** A copy that needs longer than a week is slower than the default retention. */
 const copyMsMax = 7 * 86_400_000;
 

@@ -4,6 +4,7 @@ import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
 import type { QueueState } from "@samsa/client/internals";
 import type { OwnedProblem } from "../problems/problem-source.ts";
+import type { TopicSettings } from "./topic-settings.ts";
 
 type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
 
@@ -62,8 +63,8 @@ export interface HangingTransactionState extends TopicPartition {
 
 export interface ClusterState extends ReplicationState {
   readonly nowMs: number;
-  /** By topic: the settings that the checks need. */
-  readonly topicConfigs: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** By topic. */
+  readonly topicConfigs: ReadonlyMap<string, TopicSettings>;
   /** By broker. */
   readonly brokerConfigs: ReadonlyMap<number, readonly ConfigEntry[]>;
   /** By broker. */

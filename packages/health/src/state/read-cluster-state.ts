@@ -5,7 +5,7 @@
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
 import { Deadline, findQueueNames, permittedTopics, type QueueState, readQueueState } from "@samsa/client/internals";
-import { standbySourceKey, standbyStateKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { standbySourceKey } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type {
   ClusterState,
@@ -15,6 +15,7 @@ import type {
   ReplicationState,
 } from "./cluster-state.ts";
 import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
+import { topicKeys } from "./topic-settings.ts";
 
 export interface ReadClusterStateOptions {
   /** How long a broker or the controller may take to respond before it counts as down; 5 s by default. */
@@ -24,18 +25,16 @@ export interface ReadClusterStateOptions {
 }
 
 const defaultNodeTimeoutMs = 5000;
-const topicKeys = [
-  ...["min.insync.replicas", "cleanup.policy", "segment.bytes", "remote.storage.enable", unfinishedRestoreKey],
-  ...[standbySourceKey, standbyStateKey, "samsa.table.name"],
-  ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
-];
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */
 const transactionAgeMsMax = 900_000;
 /** SQL servers report their queries themselves. */
 const queryGroupPrefix = "_samsa-sql-";
 
-/** Rejects with the client's error if no broker responds. */
-export async function readClusterState(kafka: Kafka, options: ReadClusterStateOptions = {}): Promise<ClusterState> {
+/** Rejects with the client's error if no broker responds. Only tests may leave out a field, so all are required here. */
+export async function readClusterState(
+  kafka: Kafka,
+  options: ReadClusterStateOptions = {},
+): Promise<Required<ClusterState>> {
   const reader = new StateReader(kafka, options);
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);

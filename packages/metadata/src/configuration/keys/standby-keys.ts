@@ -78,7 +78,10 @@ export function isFollowerRunning({ reportedMs }: FollowerReport, nowMs: number)
 }
 
 /** Returns undefined if the topic has never been a standby topic. `completeMs` includes the follower's report. */
-export function standbyTopicOf(topicConfigs: Properties, reports: readonly FollowerReport[]): StandbyTopic | undefined {
+export function standbyTopicOf(
+  topicConfigs: { readonly get: (key: typeof standbySourceKey | typeof standbyStateKey) => string | undefined },
+  reports: readonly FollowerReport[],
+): StandbyTopic | undefined {
   const source = topicConfigs.get(standbySourceKey) || undefined;
   const state = topicConfigs.get(standbyStateKey) || undefined;
   if (source === undefined && state === undefined) return undefined;
