@@ -49,6 +49,12 @@ interface RemovalPlan {
   readonly deleteBelow: number;
 }
 
+export interface Removal {
+  readonly action: "retry" | "discard";
+  /** Clients of 0.7 do not know markers. `keptBytes` would be written again without them. */
+  readonly allowsMarkers?: (keptBytes: number) => boolean;
+}
+
 const shownValueBytesMax = 2000;
 /** Writing so much again is as fast as a marker, and needs no further topic. */
 const rewrittenBytesMax = 65_536;
@@ -84,9 +90,9 @@ export class DeadJobs {
   }
 
   /** Resolves with the number of removed jobs. */
-  remove(ids: readonly string[] | "all", action: "retry" | "discard", deadline: Deadline): Promise<number> {
+  remove(ids: readonly string[] | "all", removal: Removal, deadline: Deadline): Promise<number> {
     const wanted = ids === "all" ? undefined : new Set(ids);
-    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, action, deadline));
+    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, removal, deadline));
     lastChanges.set(
       this.#kafka,
       removing.catch(() => {}),
@@ -94,9 +100,22 @@ export class DeadJobs {
     return removing;
   }
 
+  /** Deletes the jobs with markers from the log, and writes the others again. Resolves with the number deleted. */
+  async purge(deadline: Deadline): Promise<number> {
+    if (await isSamsaCluster(this.#kafka.cluster)) this.#writer.useLargeBatches();
+    const ranges = (await this.#readRanges()).filter(({ removed }) => removed.size > 0);
+    for (const range of ranges) await this.#apply({ range, deleteBelow: range.end }, () => false, "discard", deadline);
+    if (ranges.length > 0) await deleteObsoleteMarkers(this.#kafka, this.#queue);
+    return ranges.reduce((sum, { removed }) => sum + removed.size, 0);
+  }
+
+  async countMarked(): Promise<number> {
+    return (await this.#readRanges()).reduce((sum, { removed }) => sum + removed.size, 0);
+  }
+
   async #remove(
     ids: ReadonlySet<string> | undefined,
-    action: "retry" | "discard",
+    { action, allowsMarkers = (keptBytes) => keptBytes > rewrittenBytesMax }: Removal,
     deadline: Deadline,
   ): Promise<number> {
     const isChosen = (record: StoredJob): boolean => ids?.has(readJobFields(record).id) ?? true;
@@ -105,7 +124,10 @@ export class DeadJobs {
     let count = 0;
     for (const range of ranges) {
       if (range.start === range.end) continue;
-      const plan = ids === undefined ? { range, deleteBelow: range.end } : await this.#plan(range, isChosen, deadline);
+      const plan =
+        ids === undefined
+          ? { range, deleteBelow: range.end }
+          : await this.#plan(range, isChosen, allowsMarkers, deadline);
       if (plan !== undefined) count += await this.#apply(plan, isChosen, action, deadline);
     }
     // Obsolete markers do no harm, so a failure is left to the next call.
@@ -118,6 +140,7 @@ export class DeadJobs {
   async #plan(
     range: DeadRange,
     isChosen: (record: StoredJob) => boolean,
+    allowsMarkers: (keptBytes: number) => boolean,
     deadline: Deadline,
   ): Promise<RemovalPlan | undefined> {
     let chosen: { readonly start: number; readonly end: number } | undefined;
@@ -133,7 +156,7 @@ export class DeadJobs {
     if (chosen === undefined) return undefined;
     const keepsOthers =
       chosen.end <= firstKept ||
-      (keptBytes > rewrittenBytesMax && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
+      (allowsMarkers(keptBytes) && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
     return keepsOthers ? { range: { ...range, ...chosen }, deleteBelow: firstKept } : { range, deleteBelow: range.end };
   }
 

@@ -21,7 +21,7 @@ import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/pla
 import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
-import { type DeadJob, DeadJobs, type DeadJobsOptions } from "./dead-jobs.ts";
+import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
 import { deadTopicOf, delayedTopicOf, type JobToWrite, withoutJobHeaders } from "./job-record.ts";
 import { errorCharactersMax } from "./job-runner.ts";
 import { JobWriter, jobProducerOptions } from "./job-writer.ts";
@@ -173,17 +173,37 @@ export class Queue<Value, Input = never> {
 
   /** Makes the jobs that are dead now pending again, with all their attempts. Resolves with their number. */
   redrive(options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", "retry", deadline));
+    return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", { action: "retry" }, deadline));
   }
 
   /** Makes the dead jobs with these ids pending again, with all their attempts. Resolves with the number found. */
   retry(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "retried", (deadline) => this.#dead.remove([ids].flat(), "retry", deadline));
+    return this.#within(options, "retried", (deadline) =>
+      this.#dead.remove([ids].flat(), { action: "retry" }, deadline),
+    );
   }
 
   /** Deletes the dead jobs with these ids. Resolves with the number found. */
   discard(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "discarded", (deadline) => this.#dead.remove([ids].flat(), "discard", deadline));
+    return this.#within(options, "discarded", (deadline) =>
+      this.#dead.remove([ids].flat(), { action: "discard" }, deadline),
+    );
+  }
+
+  /**
+   * Like `retry` or `discard`, for a tool that does not know the release of the queue's application.
+   * @internal
+   */
+  removeDeadJobs(ids: readonly string[], removal: Required<Removal>): Promise<number> {
+    return this.#dead.remove(ids, removal, this.#deadline({}));
+  }
+
+  /**
+   * Deletes the dead jobs with removal markers from their log, and resolves with their number.
+   * @internal
+   */
+  purgeMarkedJobs({ dryRun }: { readonly dryRun: boolean }): Promise<number> {
+    return dryRun ? this.#dead.countMarked() : this.#dead.purge(this.#deadline({}));
   }
 
   /** Deletes the pending, delayed and dead jobs, and resolves with their numbers. Running jobs continue. */

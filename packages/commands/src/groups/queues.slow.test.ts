@@ -63,3 +63,31 @@ test("samsa queues shows, retries and discards single jobs and empties a queue, 
   assert.equal(await samsa("queues", "empty", "mails", "--only", "dead"), "Deleted jobs of mails: 1 dead.\n");
   assert.equal(await samsa("queues", "empty", "mails"), "Deleted jobs of mails: 1 pending, 0 delayed, 0 dead.\n");
 });
+
+test("a reader without markers sees no discarded job, or the command says so and purge removes it", async () => {
+  await using node = await startNode();
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, ["queues", ...args]);
+  const addDead = async (name: string, bytes: number): Promise<void> => {
+    await kafka.queue(name).add("pending");
+    const jobs = Array.from("0123456789", (id) => ({ value: "v".repeat(bytes), headers: { "samsa.job.id": id } }));
+    await kafka.producer().send(`${name}.dead`, jobs);
+  };
+  const storedIds = async (name: string): Promise<string> => {
+    const consumer = kafka.consumer({ topics: `${name}.dead`, from: "earliest", until: "end" });
+    let ids = "";
+    for await (const { headers } of consumer) ids += headers["samsa.job.id"];
+    return ids;
+  };
+  await addDead("small", 100_000);
+  assert.doesNotMatch(JSON.stringify(await call("discard", "small", "4")), /Warning/);
+  assert.equal(await storedIds("small"), "012356789");
+
+  await addDead("large", 600_000);
+  assert.match(JSON.stringify(await call("discard", "large", "4")), /Warning: .* samsa queues purge large/);
+  assert.equal(String((await call("purge", "large", "--dry-run")).output), "Would purge 1 marked job of large.\n");
+  assert.equal(await storedIds("large"), "0123456789");
+  assert.equal(String((await call("purge", "large")).output), "Purged 1 marked job of large.\n");
+  assert.equal(await storedIds("large"), "012356789");
+  assert.equal(String((await call("purge", "large")).output), "Purged 0 marked jobs of large.\n");
+});

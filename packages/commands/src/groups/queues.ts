@@ -19,6 +19,8 @@ type QueuesOptions = AddJobsOptions & DryRunOptions & { readonly only?: keyof Qu
 
 const states = ["pending", "delayed", "dead"] as const;
 const deadJobsMax = 100;
+/** Up to so much of the other dead jobs is written again, so that clients of every release see a removal. */
+const rewrittenBytesMax = 4 * 1024 * 1024;
 const jobArguments = { "<name>": "the queue", "<ids...>": "the ids of dead jobs" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
@@ -54,6 +56,14 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       },
       retry: removeAction(terminal, "retry"),
       discard: removeAction(terminal, "discard"),
+      purge: {
+        description: "delete the retried and discarded jobs that clients of release 0.7 still see as dead",
+        arguments: { "<name>": "the queue" },
+        options: [dryRunOption()],
+        example: "samsa queues purge mails",
+        changes: true,
+        run: ([name = ""], options) => withQueues([name], options, (kafka) => purge(terminal, kafka, name, options)),
+      },
       empty: {
         description: "delete the pending, delayed and dead jobs of a queue",
         arguments: { "<name>": "the queue" },
@@ -95,6 +105,13 @@ async function redrive(terminal: Terminal, kafka: Kafka, name: string, options: 
   else printResult(terminal, options, { name, jobs }, () => `Redrove ${what}.\n`);
 }
 
+async function purge(terminal: Terminal, kafka: Kafka, name: string, options: QueuesOptions): Promise<void> {
+  const jobs = await kafka.queue(name).purgeMarkedJobs({ dryRun: options.dryRun === true });
+  const what = `${jobs} marked job${jobs === 1 ? "" : "s"} of ${name}`;
+  if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`purge ${what}`]);
+  else printResult(terminal, options, { name, jobs }, () => `Purged ${what}.\n`);
+}
+
 function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<QueuesOptions> {
   return {
     description: action === "retry" ? "move some dead jobs back into their queue" : "delete some dead jobs",
@@ -106,7 +123,16 @@ function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<Q
       withQueues([name], options, async (kafka) => {
         const found = await findDeadJobs(terminal, kafka, name, ids);
         if (found.length === 0) return;
-        const jobs = options.dryRun ? found.length : await kafka.queue(name)[action](ids);
+        const allowsMarkers = (keptBytes: number): boolean => {
+          if (keptBytes <= rewrittenBytesMax) return false;
+          terminal.writeMessage(
+            `Warning: ${name} has many dead jobs, so these only get a marker. A client of release 0.7 would still redrive them, unless you run: samsa queues purge ${name}`,
+          );
+          return true;
+        };
+        const jobs = options.dryRun
+          ? found.length
+          : await kafka.queue(name).removeDeadJobs(ids, { action, allowsMarkers });
         const what = countDeadJobs(jobs, name);
         if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`${action} ${what}`]);
         else
