@@ -41,10 +41,10 @@ function supervise() {
   const { clock } = simulation.world("host");
   const started: FakeNode[] = [];
   const startedMs: number[] = [];
-  const reported = { ready: 0 };
+  const reported = { ready: 0, warnings: [] as string[] };
   const supervisor = new NodeProcessSupervisor({
     clock,
-    logger: silentLogger,
+    logger: { ...silentLogger, warn: (message) => void reported.warnings.push(message) },
     nodes: [1, 2],
     nameOf: (id) => `Node ${id}`,
     start(id) {
@@ -81,6 +81,19 @@ test("the supervisor restarts a crashing node after 1, 2 and 4 s, and leaves the
   assert.equal(reported.ready, 1);
   supervisor.stop();
   assert.equal(await run, true);
+});
+
+test("an abort names the limit of threads only before the process was ready", async () => {
+  const { settle, supervisor, started, reported } = supervise();
+  started[0]?.serve();
+  await settle();
+  for (const node of [...started]) node.end(null, "SIGABRT");
+  await settle();
+  assert.deepEqual(
+    reported.warnings.map((line) => line.includes("UV_THREADPOOL_SIZE")),
+    [false, true],
+  );
+  supervisor.stop();
 });
 
 test("a node that fails to start stops the other nodes and is not retried", async () => {

@@ -38,6 +38,9 @@ export interface NodeProcessSupervisorOptions {
 const pauseMs = { min: 1000, max: 30_000 };
 /** After this uptime the restart pauses start again from the shortest. */
 const stableMs = 60_000;
+/** Node aborts without a message if it cannot create a thread. */
+const abortAdvice =
+  ". It aborted at its start, probably at a limit of processes and threads: raise that (--pids-limit, TasksMax, ulimit -u), or lower UV_THREADPOOL_SIZE";
 
 export class NodeProcessSupervisor {
   readonly #options: NodeProcessSupervisorOptions;
@@ -79,7 +82,8 @@ export class NodeProcessSupervisor {
       if (clock.monotonicMs() - startedMs >= stableMs) restarts = 0;
       const nextPauseMs = backoffMs(pauseMs, restarts++);
       const how = ending.code === null ? `by ${ending.signal}` : `with exit code ${ending.code}`;
-      logger.warn(`${nameOf(node)} exited ${how}; restarting it in ${nextPauseMs / 1000} s`);
+      const advice = ending.signal === "SIGABRT" && !this.#served.has(node) ? abortAdvice : "";
+      logger.warn(`${nameOf(node)} exited ${how}; restarting it in ${nextPauseMs / 1000} s${advice}`);
       await sleep(clock, nextPauseMs, { signal: this.#stopped.signal });
     }
   }
