@@ -134,6 +134,41 @@ test("a producer that was refused at the limit stores its records once and in or
     await kafka.close();
   }));
 
+for (const kind of ["transactional-ids", "groups"] as const)
+  test(`a node that loads more ${kind} than their share serves new ones, and the client logs a later refusal`, () => {
+    let heapBytesMax = 1e9;
+    return SimulatedCommands.run(
+      { nodes: 1, configure: (config) => ({ ...config, heapBytesMax }) },
+      async (cluster) => {
+        await cluster.kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
+        for (let index = 0; index < 80; index++) await creators[kind](cluster.kafka, `stored-${index}`);
+        await cluster.stop(1);
+        heapBytesMax = { "transactional-ids": 80_000, groups: 260_000 }[kind];
+        await cluster.start();
+        await cluster.pause(2000);
+        for (let index = 0; index < 7; index++) await createAs(cluster, kind, `new-${index}`);
+        await assert.rejects(async () => {
+          for (let index = 7; index < 15; index++) await createAs(cluster, kind, `new-${index}`);
+        });
+
+        const warnings: string[] = [];
+        const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+        const world = cluster.simulation.world("client");
+        await using kafka = new Kafka({ brokers: cluster.bootstrapServers, clientId: "new-99", world, logger });
+        if (kind === "groups") void kafka.consumer({ group: "late", topics: "orders" }).run(() => {});
+        else
+          kafka
+            .admin()
+            .transactions.fence("late", { timeoutMs: 45_000 })
+            .catch(() => {});
+        await cluster.pause(10_000);
+        assert.match(warnings.join(), /^The cluster has no coordinator for the \w+ late; .* at their limit/);
+        await cluster.pause(40_000);
+        assert.equal(warnings.length, 1);
+      },
+    );
+  });
+
 test("deleted groups free their share of the limit", () =>
   withFullNode("groups", async (cluster) => {
     const { groups } = cluster.kafka.admin();

@@ -1,7 +1,7 @@
 /** The severity of a finding for a script that asks for an earlier release. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compatibilityKey, type Release } from "@samsa/env";
+import { compatibilityKey, healthCompatibilityKey, type Release } from "@samsa/env";
 import { createFinding, findingCodes, isActionableFinding, releaseOfFinding } from "../checks/finding.ts";
 import type { ConfigEntry } from "../state/cluster-state.ts";
 import { withCompatibleSeverities } from "./severities.ts";
@@ -28,6 +28,15 @@ test("findings of a later release than the selected one are notices", () => {
 test("the earliest release of the brokers applies, unless the caller selects one", () => {
   assert.equal(actionableCodes(undefined, "0.7", "", "0.6"), "records-skipped node-down");
   assert.equal(actionableCodes("0.7", "0.5"), "disk-slow records-skipped node-down");
+});
+
+test("samsa.health.compatibility turns on the findings that samsa.compatibility would make notices", () => {
+  const configs = [
+    { name: compatibilityKey, value: "0.5" },
+    { name: healthCompatibilityKey, value: "0.9" },
+  ] as ConfigEntry[];
+  const all = withCompatibleSeverities(findings, { brokerConfigs: new Map([[1, configs]]) }, undefined);
+  assert(all.every(isActionableFinding));
 });
 
 test("a failed table and refused rows are a failed connector for the releases in which they failed it", () => {

@@ -9,6 +9,15 @@ test("an unknown release in samsa.compatibility fails the start", async () => {
   await assert.rejects(startNode({ properties: { "samsa.compatibility": "4" } }), /expected one of 0.4, 0.5, 0.6/);
 });
 
+test("samsa.health.compatibility is validated, and visible to samsa health", async () => {
+  const key = "samsa.health.compatibility";
+  await assert.rejects(startNode({ properties: { [key]: "4" } }), /samsa.health.compatibility: expected one of/);
+  await using node = await startNode({ logger: silentLogger, properties: { [key]: "0.9" } });
+  await using kafka = new Kafka(node.clientOptions);
+  const [broker] = await kafka.admin().configs.describe([{ type: "broker", name: "1" }]);
+  assert.equal(broker?.configs?.find(({ name }) => name === key)?.value, "0.9");
+});
+
 test("with samsa.compatibility=0.4, tables, SQL and Connect behave as in that release", async (context) => {
   const properties = { "samsa.compatibility": "0.4" };
   await using node = await startNode({ logger: silentLogger, tables: true, sql: true, connect: true, properties });
