@@ -16,6 +16,7 @@ export {
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
 export { stalledMemberTag } from "./admin/groups/describe-streams-group.ts";
+export { explainGroupWaits, explainMissingTopics, subscriptionOf } from "./admin/groups/group-waits.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
 export {
   checkCall,
@@ -48,7 +49,9 @@ export {
   HeartbeatMembership,
   type HeartbeatProtocol,
 } from "./consumer/group/epochs/heartbeat-membership.ts";
+export { IdleMemberLog } from "./consumer/group/idle-member-log.ts";
 export type { AssignmentListener } from "./consumer/group/membership.ts";
+export { explainMissingTopic, missingTopicLogAfterMs } from "./consumer/group/missing-topic-log.ts";
 export {
   findEndOfLastOffsetGap,
   findOriginalBatchCrc,

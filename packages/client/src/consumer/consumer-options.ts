@@ -172,6 +172,8 @@ export interface ConsumerSettings {
   readonly fetchBytesMax: number;
   readonly fetchPartitionBytesMax: number;
   fetchWaitMsMax: number;
+  /** Whether a member of a classic group is without partitions by design, so that it logs nothing about that. */
+  mayBeIdle?: boolean;
   readonly rack: string;
 }
 

@@ -42,6 +42,7 @@ import { AssignedPartitions } from "./group/assigned-partitions.ts";
 import { OffsetCommitter } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
 import type { Membership } from "./group/membership.ts";
+import { MissingTopicLog } from "./group/missing-topic-log.ts";
 import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type TopicsOption } from "./group/subscribed-topics.ts";
@@ -104,6 +105,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #membership: Membership;
   /** Undefined if the application assigns the partitions itself. */
   readonly #topics: SubscribedTopics | undefined;
+  readonly #missingTopics: MissingTopicLog;
   readonly #ready: FetchedRecordIterator;
   /** Undefined without the option `until`. */
   readonly #endWatch: EndOffsetWatcher | undefined;
@@ -131,6 +133,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const membershipOptions = { ...context, topics: this.#topics };
     this.#membership = createMembership(membershipOptions, options as unknown as ConsumerOptions<never, never>);
     const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
+    // The search for a start position logs the missing topics of the other partitions.
+    const withOffset = (options.partitions ?? []).flatMap(({ topic, offset }) => (offset === undefined ? [] : topic));
+    this.#missingTopics = new MissingTopicLog(context, () => this.#topics?.names ?? [...new Set(withOffset)]);
     const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
     const { from } = context.settings;
     this.#newPartitions =
@@ -209,6 +214,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    */
   set intervals(intervals: Pick<ConsumerSettings, "heartbeatIntervalMs" | "fetchWaitMsMax">) {
     Object.assign(this.#context.settings, intervals);
+  }
+
+  /** @internal */
+  allowIdling(): void {
+    this.#context.settings.mayBeIdle = true;
   }
 
   /** The partitions that are currently assigned to the consumer. */
@@ -471,6 +481,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         "subscribe() is not allowed on a consumer with manually assigned `partitions`",
       );
     this.#topics.change(topics);
+    if (this.#isStarted && this.#closing === undefined) this.#missingTopics.check();
     if (this.#isConnected) void this.#newPartitions?.takeSnapshot(this.#deadline({ signal: this.#ending.signal }));
     this.#membership.expedite();
   }
@@ -526,7 +537,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the consumer is closed");
     if (!this.#isStarted) await this.#reachCluster();
     if (this.#closing !== undefined) return;
-    if (!this.#isStarted) this.#commits.start();
+    if (!this.#isStarted) {
+      this.#commits.start();
+      this.#missingTopics.check();
+    }
     this.#checkTopics();
     this.#isStarted = true;
     this.#endWatch?.start();
@@ -757,6 +771,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   async #close(deadline: Deadline): Promise<void> {
     this.#ending.abort();
     this.#commits.stop();
+    this.#missingTopics.stop();
     this.#ready.end();
     if (this.#isStarted) await this.#membership.leave(deadline);
     if (this.#context.settings.group === undefined && this.#context.isClosingOthers()) {

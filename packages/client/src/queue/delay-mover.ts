@@ -98,6 +98,8 @@ export class DelayMover {
       onRevoked: () => this.#stopMoving(),
       onLost: () => void this.#stopMoving(),
     });
+    // A queue may have more workers than levels.
+    this.#consumer.allowIdling();
   }
 
   /** Resolves after `close`, or when the topic was created again. */

@@ -20,6 +20,7 @@ import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { withExpectedArguments } from "../compat/run-defaults.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
+import { MissingTopicLog } from "../consumer/group/missing-topic-log.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { ConsumerLoopContext } from "../consumer/loop-context.ts";
@@ -67,6 +68,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #context: ShareConsumerContext;
   readonly #types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> };
   readonly #topics: SubscribedTopics;
+  readonly #missingTopics: MissingTopicLog;
   readonly #membership: HeartbeatMembership<PartitionWithTopicId>;
   readonly #fetcher: ShareFetcher;
   readonly #pacer: HandlerPacer;
@@ -94,6 +96,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     this.#pacer = new HandlerPacer(context.cluster.world.clock);
     this.#refusals = new AcknowledgementFailures(context.logger, options.onRefused);
     this.#topics = new SubscribedTopics(options.topics, context.logger);
+    this.#missingTopics = new MissingTopicLog(context, () => this.#topics.names);
     this.#membership = createShareMembership({ ...context, topics: this.#topics });
     this.#fetcher = new ShareFetcher({
       ...context,
@@ -295,6 +298,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   async #close(deadline: Deadline): Promise<void> {
     this.#ending.abort();
+    this.#missingTopics.stop();
     this.#fetcher.release();
     this.#wake();
     while (this.#inWork.size > 0 && !deadline.hasEnded) await deadline.wait(this.#change());
@@ -313,6 +317,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     // The first loop throws the error of a topic that is refused for good; a later one reads the others.
     const isAll = refusals.length === this.#topics.names.length;
     if (refusals.length > 0 && (!this.#isStarted || isAll)) this.#fail(refusals[0]);
+    if (!this.#isStarted && this.#closing === undefined) this.#missingTopics.check();
     this.#isStarted = true;
     this.#fetcher.startOver();
   }

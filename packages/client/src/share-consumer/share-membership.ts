@@ -21,7 +21,7 @@ const api = { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeat
  */
 const firstIntervalMs = 50;
 /** Each member gets a partition, as soon as the brokers have stored the state of the group. */
-const assignmentMsMax = 15_000;
+const assignmentMsMax = 9000;
 
 export interface ShareMembershipOptions {
   readonly cluster: Cluster;
@@ -85,11 +85,12 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
       const assigned = response.assignment?.topicPartitions;
       hasPartitions ||= assigned !== undefined && assigned.length > 0;
       warnIfUnassigned(names);
+      const untilWarningMs = (warnAtMs ?? Number.POSITIVE_INFINITY) - cluster.world.clock.monotonicMs();
       if (isJoining) intervalMs = firstIntervalMs;
       intervalMs = assigned !== undefined && assigned.length > 0 ? response.heartbeatIntervalMs : 2 * intervalMs;
       return {
         memberEpoch: response.memberEpoch,
-        heartbeatIntervalMs: Math.min(intervalMs, response.heartbeatIntervalMs),
+        heartbeatIntervalMs: Math.min(intervalMs, response.heartbeatIntervalMs, untilWarningMs),
         assignment: assigned === undefined ? null : () => resolveAssignedPartitions(cluster, assigned),
       };
     },

@@ -1,5 +1,6 @@
 /** `samsa groups describe`: shows the partitions, the members or the state of groups. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
+import { explainGroupWaits } from "@samsa/client/internals";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
 import { formatGroupMembers, formatGroupOffsets, formatGroupState } from "../kafka-output/groups.ts";
 import { compareTopicPartitions } from "../terminal/by-partition.ts";
@@ -7,6 +8,7 @@ import { type OutputOptions, printErrors, printResult, resultOrKafkaError } from
 import { readableDuration } from "../terminal/readable.ts";
 import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { printGroupWaits } from "./group-waits.ts";
 
 export interface DescribeGroupOptions extends OutputOptions {
   readonly offsets?: true;
@@ -50,6 +52,7 @@ export async function describeGroups(
   const described = await admin.groups.describe(groupIds);
   const groups = described.filter((group): group is Group => group.error === undefined);
   const failed = described.flatMap(({ groupId, error }) => (error === undefined ? [] : [{ group: groupId, error }]));
+  await printGroupWaits(terminal, groups, (group) => explainGroupWaits(admin, group));
   if (options.members === true) return showMembers(terminal, groups, failed, options);
   if (options.state !== undefined) return showStates(terminal, groups, failed, options);
   const positions: Position[] = [];

@@ -1,5 +1,6 @@
 /** `samsa share-groups`: shows the lag of all share groups, or the partitions, members or state of some. */
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
+import { explainMissingTopics } from "@samsa/client/internals";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
 import {
   type OutputOptions,
@@ -11,6 +12,7 @@ import {
 } from "../terminal/output.ts";
 import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { printGroupWaits } from "./group-waits.ts";
 
 export interface DescribeShareGroupOptions extends OutputOptions {
   readonly offsets?: true;
@@ -27,6 +29,8 @@ interface Position extends TopicPartition {
   readonly lag: number | null;
   readonly error?: KafkaError | undefined;
 }
+
+type Described = Awaited<ReturnType<Admin["shareGroups"]["describe"]>>;
 
 const dash = (value: number | null) => (value === null || value < 0 ? "-" : value);
 
@@ -67,8 +71,11 @@ export async function describeShareGroups(
   groupIds: readonly string[],
   options: DescribeShareGroupOptions,
 ): Promise<void> {
-  if (options.members === true) return showMembers(terminal, admin, groupIds, options);
-  if (options.state !== undefined) return showStates(terminal, admin, groupIds, options);
+  const outcomes = await admin.shareGroups.describe(groupIds);
+  const groups = outcomes.filter((group) => group.error === undefined);
+  await printGroupWaits(terminal, groups, ({ members }) => explainMissingTopics(admin, members));
+  if (options.members === true) return showMembers(terminal, outcomes, options);
+  if (options.state !== undefined) return showStates(terminal, outcomes, options);
   const found = await Promise.all(
     groupIds.map(async (group) => {
       const offsets = await resultOrKafkaError(admin.shareGroups.offsets(group));
@@ -92,13 +99,7 @@ export async function describeShareGroups(
   );
 }
 
-async function showMembers(
-  terminal: Terminal,
-  admin: Admin,
-  groupIds: readonly string[],
-  options: DescribeShareGroupOptions,
-): Promise<void> {
-  const outcomes = await admin.shareGroups.describe(groupIds);
+function showMembers(terminal: Terminal, outcomes: Described, options: DescribeShareGroupOptions): void {
   const members = successfulOutcomes(terminal, outcomes).flatMap(({ groupId: group, members: all }) =>
     all.map((member) => ({ group, ...member })),
   );
@@ -117,13 +118,7 @@ async function showMembers(
   );
 }
 
-async function showStates(
-  terminal: Terminal,
-  admin: Admin,
-  groupIds: readonly string[],
-  options: DescribeShareGroupOptions,
-): Promise<void> {
-  const outcomes = await admin.shareGroups.describe(groupIds);
+function showStates(terminal: Terminal, outcomes: Described, options: DescribeShareGroupOptions): void {
   const groups = successfulOutcomes(terminal, outcomes);
   type Group = (typeof groups)[number];
   const epochs = {

@@ -413,6 +413,19 @@ test("a streams application refuses to start if a generated store name now belon
   assert.deepEqual(counts, ["a 1", "a 2", "a 3", "b 1", "a 1"]);
 });
 
+test("a streams application names a missing topic once, and starts when it is created", async () => {
+  const warnings: string[] = [];
+  const warned = Promise.withResolvers<void>();
+  const logger: Logger = { ...silentLogger, warn: (message) => warned.resolve(void warnings.push(message)) };
+  const starting = start("late", counting("late"), { logger });
+  await Promise.race([warned.promise, starting]);
+  await createTopics("late", 1);
+  await using _ = await starting;
+  assert.deepEqual(warnings, [
+    "The application waits for a topic. The topic late-in does not exist. Check its name, or create it",
+  ]);
+});
+
 test("a streams application with an invalid configuration is rejected at the start", async () => {
   await assert.rejects(
     start("nothing", counting("nothing"), { startTimeoutMs: 1000 }),

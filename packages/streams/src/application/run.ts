@@ -1,7 +1,15 @@
 /** Starts an instance of an application. */
 
 import { Kafka, KafkaError } from "@samsa/client";
-import { checkCall, Deadline, loggerFromOptions, pickKafkaOptions, type TopicInfo } from "@samsa/client/internals";
+import {
+  checkCall,
+  Deadline,
+  explainMissingTopic,
+  loggerFromOptions,
+  missingTopicLogAfterMs,
+  pickKafkaOptions,
+  type TopicInfo,
+} from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Builder } from "../dsl/builder.ts";
 import { checkDeciders } from "../event-sourcing/start-checks.ts";
@@ -145,7 +153,9 @@ async function checkTopics(
   deadline: Deadline,
   logger: Logger,
 ): Promise<ReadonlyMap<string, TopicInfo>> {
+  const { clock } = kafka.cluster.world;
   let refused: readonly string[] | undefined;
+  let logAtMs = clock.monotonicMs() + missingTopicLogAfterMs;
   for (;;) {
     const { topics } = await kafka.cluster.allTopics(deadline);
     const missing = findMissingTopics(topology, (topic) => topics.has(topic));
@@ -164,6 +174,11 @@ async function checkTopics(
         logger.warn(`The application waits for a permission. The user needs READ on the topic ${topic}`);
     }
     const hidden = refused.filter((topic) => missing.includes(topic));
+    if (clock.monotonicMs() >= logAtMs) {
+      logAtMs = Number.POSITIVE_INFINITY;
+      for (const topic of missing.filter((each) => !hidden.includes(each)))
+        logger.warn(`The application waits for a topic. ${explainMissingTopic(topic)}`);
+    }
     const hint = hidden.length === 0 ? "" : `. The user needs READ on ${hidden.join(", ")}`;
     const are = missing.length === 1 ? "a topic that is" : "topics that are";
     if (deadline.leftMs <= lookAgainMs)

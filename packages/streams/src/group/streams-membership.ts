@@ -8,6 +8,7 @@ import {
   type Deadline,
   type HeartbeatMemberState,
   HeartbeatMembership,
+  IdleMemberLog,
   stalledMemberTag,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
@@ -77,6 +78,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     logger,
     groupId,
     instanceId: undefined,
+    idleLog: new IdleMemberLog(options),
     nameOf: (task) => `${task.role} ${formatTaskId(task)}`,
     waitsFor({ code }) {
       // A closed application that used the classic protocol remains a member until its session expires.

@@ -29,6 +29,10 @@ export interface GroupMember {
   readonly host: string;
   /** The epoch of the member; -1 in classic groups, where all members have the same generation. */
   readonly epoch: number;
+  /** The topics that the member subscribes to by name. A classic group reports none while it rebalances. */
+  readonly topics: readonly string[];
+  /** The pattern of a member with the protocol `consumer`; absent otherwise. */
+  readonly topicPattern?: string;
   readonly partitions: readonly TopicPartition[];
   /**
    * The partitions that the member will have when other members have given them up. In classic groups these are its
@@ -166,6 +170,8 @@ function consumerMember(member: ConsumerGroupDescribeResponseMember): GroupMembe
     clientId,
     host: clientHost,
     epoch: memberEpoch,
+    topics: member.subscribedTopicNames,
+    ...(member.subscribedTopicRegex ? { topicPattern: member.subscribedTopicRegex } : {}),
     partitions: partitionsOf(member.assignment),
     targetPartitions: partitionsOf(member.targetAssignment),
     isClassic: memberType === 0,
@@ -200,15 +206,15 @@ async function classicGroup(
   const [group] = response.groups;
   if (group === undefined || group.groupState === deadState)
     throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
-  const isOfConsumers = group.protocolType === consumerProtocol;
+  const members = group.members.map((member) => classicMember(member, group.protocolType === consumerProtocol));
   return {
     type: "classic",
     state: group.groupState,
     assignor: group.protocolData,
     epoch: -1,
     targetEpoch: -1,
-    topics: isOfConsumers ? group.members.flatMap(({ memberMetadata }) => decodeSubscribedTopics(memberMetadata)) : [],
-    members: group.members.map((member) => classicMember(member, isOfConsumers)),
+    topics: members.flatMap(({ topics }) => topics),
+    members,
   };
 }
 
@@ -224,6 +230,7 @@ function classicMember(member: DescribeGroupsResponseDescribedGroupMember, isOfC
     clientId: member.clientId,
     host: member.clientHost,
     epoch: -1,
+    topics: isOfConsumers ? decodeSubscribedTopics(member.memberMetadata) : [],
     partitions,
     targetPartitions: partitions,
     isClassic: true,

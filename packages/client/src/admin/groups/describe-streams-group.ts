@@ -57,6 +57,7 @@ export async function describeStreamsGroup(
         host,
         epoch,
         isClassic,
+        topics: (group.topology?.subtopologies ?? []).flatMap(({ sourceTopics }) => sourceTopics),
         partitions: partitionsOf(member.assignment),
         targetPartitions: partitionsOf(member.targetAssignment),
         tasks: tasksOf(member.assignment),

@@ -155,3 +155,12 @@ test("deleting a share group's offset for one partition keeps those of the topic
     [[0, 2]],
   );
 });
+
+test("the page of a group shows its subscription, and names a missing topic", async () => {
+  const topics = ["order", "orders"];
+  await using consumer = running.context.kafka.consumer({ group: "misspelled", topics, from: "earliest" });
+  for await (const _ of consumer) break;
+  const { subscription, waits } = await progressOf("misspelled");
+  assert.deepEqual(subscription, topics);
+  assert.deepEqual(waits, ["The topic order does not exist. Check its name, or create it"]);
+});

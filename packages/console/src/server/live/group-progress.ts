@@ -1,6 +1,6 @@
 /** The live state of a group: its members, its offset in each partition, and its read rate. */
 import { KafkaError, type TopicPartition } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
+import { Deadline, explainGroupWaits, subscriptionOf } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
@@ -25,6 +25,10 @@ export interface PartitionProgress extends GroupPosition {
 export interface GroupProgress {
   /** Null if the coordinator does not respond; `trouble` has the reason. */
   readonly group: GroupDescriptionOfAnyType | null;
+  /** The names and patterns that the members subscribe to. */
+  readonly subscription: readonly string[];
+  /** Why members get no records. */
+  readonly waits: readonly string[];
   readonly partitions: readonly PartitionProgress[];
   /** The rates over all partitions together; null until there is enough data. */
   readonly rates: ConsumeAndProduceRates | null;
@@ -53,20 +57,21 @@ export const groupProgress = defineLiveFeed({
         endOffset,
       }));
       rates.add(clock.monotonicMs(), progress);
-      const [waitingMs, shared] = await Promise.all([
+      const [waitingMs, shared, waits] = await Promise.all([
         waiting.waitingMs(positions),
         isShared ? sharedRecords(context, name, positions) : undefined,
+        explainGroupWaits(admin, group),
       ]);
       const names = new Set(read.map(partitionName));
       const partitions = positions.map((position, index): PartitionProgress => {
         const rest = partitionName(position);
-        const waits = waitingMs[index] ?? null;
+        const ageMs = waitingMs[index] ?? null;
         const known = rates.of(position);
         return {
           ...position,
-          waitingMs: waits,
+          waitingMs: ageMs,
           rates: known,
-          outlook: position.lag === null ? null : outlookFor(names.has(rest), position.lag, waits, known),
+          outlook: position.lag === null ? null : outlookFor(names.has(rest), position.lag, ageMs, known),
           shared: shared?.get(rest) ?? null,
         };
       });
@@ -75,7 +80,8 @@ export const groupProgress = defineLiveFeed({
         ? null
         : Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
-      return { group, partitions, rates: rates.whole, outlook, trouble: null };
+      const subscription = subscriptionOf(group.members);
+      return { group, subscription, waits, partitions, rates: rates.whole, outlook, trouble: null };
     };
     await pollEverySecond(clock, signal, async () => {
       try {
@@ -83,7 +89,15 @@ export const groupProgress = defineLiveFeed({
       } catch (error) {
         // A coordinator may recover, but a deleted group does not come back.
         if (!KafkaError.is(error) || error.code === "GROUP_ID_NOT_FOUND") throw error;
-        push({ group: null, partitions: [], rates: null, outlook: null, trouble: errorMessageOf(error) });
+        push({
+          group: null,
+          subscription: [],
+          waits: [],
+          partitions: [],
+          rates: null,
+          outlook: null,
+          trouble: errorMessageOf(error),
+        });
       }
     });
   },

@@ -28,6 +28,7 @@ import { isRetriableGroupError, isRetriablePartitionError } from "../../../offse
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
+import { IdleMemberLog } from "../idle-member-log.ts";
 import type { AssignmentListener, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
@@ -90,11 +91,13 @@ export class ClassicMembership implements Membership {
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
   readonly #pause: InterruptibleHeartbeatWait;
+  readonly #idleLog: IdleMemberLog;
   #owner: AssignmentListener | undefined;
 
   constructor(options: ClassicMembershipOptions) {
     this.#options = options;
     this.#pause = new InterruptibleHeartbeatWait(options.cluster.world.clock);
+    this.#idleLog = new IdleMemberLog(options);
     this.#isCooperative = options.assignors.every((each) => "isCooperative" in each && each.isCooperative);
   }
 
@@ -119,6 +122,7 @@ export class ClassicMembership implements Membership {
 
   abandon(): void {
     this.#leaving.abort();
+    this.#idleLog.update("left", this);
     this.#pause.end();
     if (this.#owner !== undefined) this.#lose(this.#owner);
     const { clock } = this.#options.cluster.world;
@@ -128,6 +132,7 @@ export class ClassicMembership implements Membership {
   async leave(deadline: Deadline): Promise<void> {
     this.#isOver = true;
     this.#leaving.abort();
+    this.#idleLog.update("left", this);
     this.#pause.end();
     await deadline.wait(this.#running);
     await deadline.wait(this.#revoke(this.#owned));
@@ -202,6 +207,7 @@ export class ClassicMembership implements Membership {
     const { cluster, settings, groupId, topics, assignors } = this.#options;
     const deadline = this.#deadline(settings.rebalanceTimeoutMs + responseMsMax);
     if (!this.#isCooperative) await this.#revoke(this.#owned);
+    this.#noteActivity("joining");
     this.#joinedChanges = topics.changes;
     this.#subscribed = await this.#topicsNow(deadline);
     const metadata = encodeSubscription({
@@ -293,9 +299,15 @@ export class ClassicMembership implements Membership {
       this.#owned = [...this.#owned, ...added];
       owner.assigned(added);
     }
+    this.#noteActivity("idle");
     if (gone.length === 0) return;
     await this.#aliveDuring(owner.revoked(gone));
     throw KafkaError.ofCode(errorCode.REBALANCE_IN_PROGRESS, "a partition was revoked");
+  }
+
+  #noteActivity(withoutPartitions: "joining" | "idle"): void {
+    if (this.#isLeaving || this.#options.settings.mayBeIdle) return;
+    this.#idleLog.update(this.#owned.length > 0 ? "working" : withoutPartitions, this);
   }
 
   async #revoke(partitions: readonly TopicPartition[]): Promise<void> {

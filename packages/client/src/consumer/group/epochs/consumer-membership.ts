@@ -4,6 +4,7 @@ import { consumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer
 import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
+import { IdleMemberLog } from "../idle-member-log.ts";
 import { type SubscribedTopics, toRe2Pattern } from "../subscribed-topics.ts";
 import { type HeartbeatMemberState, HeartbeatMembership, type HeartbeatProtocol } from "./heartbeat-membership.ts";
 import { type PartitionWithTopicId, resolveAssignedPartitions, topicIdPartitionKey } from "./partitions-by-id.ts";
@@ -29,6 +30,7 @@ export function createConsumerMembership(
     groupId,
     instanceId: settings.instanceId,
     capability: "the consumer group protocol",
+    idleLog: new IdleMemberLog(options),
     nameOf: topicIdPartitionKey,
     // The group has not removed the last member with this instance id yet.
     waitsFor: ({ code }) => code === "UNRELEASED_INSTANCE_ID",

@@ -14,6 +14,7 @@ import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
+import type { IdleMemberLog } from "../idle-member-log.ts";
 import type { AssignmentListener, Membership } from "../membership.ts";
 
 const joiningEpoch = 0;
@@ -54,6 +55,7 @@ export interface HeartbeatProtocol<Part> {
   readonly instanceId: string | undefined;
   /** It explains a heartbeat that the cluster does not support. */
   readonly capability?: Capability;
+  readonly idleLog?: IdleMemberLog;
   readonly nameOf: (part: Part) => string;
   /** Whether to retry after this error, although it is not a temporary one. */
   readonly waitsFor: (error: KafkaError) => boolean;
@@ -104,6 +106,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
 
   abandon(): void {
     this.#leaving.abort();
+    this.#group.idleLog?.update("left", this);
     this.#pause.end();
     const lost = this.#owned;
     this.#owned = [];
@@ -115,6 +118,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   async leave(deadline: Deadline): Promise<void> {
     this.#isOver = true;
     this.#leaving.abort();
+    this.#group.idleLog?.update("left", this);
     this.#pause.end();
     await deadline.wait(this.#running);
     if (this.#owned.length > 0 && this.#owner !== undefined) await deadline.wait(this.#owner.revoked(this.#owned));
@@ -126,6 +130,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     if (this.#isOver) return;
     this.#leaving = new AbortController();
     this.#mustSendOwned = true;
+    this.#noteActivity();
     try {
       await this.#run(owner);
     } catch (error) {
@@ -173,6 +178,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
       this.#owned = [];
       this.#epoch = joiningEpoch;
       this.#mayBeMember = false;
+      this.#noteActivity();
       if (lost.length > 0) owner.lost(lost);
       return;
     }
@@ -191,8 +197,13 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     const added = assigned.filter((part) => !owned.has(nameOf(part)));
     if (gone.length > 0) await this.#aliveDuring(owner.revoked(gone));
     this.#owned = assigned;
+    this.#noteActivity();
     if (added.length > 0) owner.assigned(added);
     this.#mustSendOwned = gone.length > 0 || added.length > 0;
+  }
+
+  #noteActivity(): void {
+    if (!this.#isLeaving) this.#group.idleLog?.update(this.#owned.length > 0 ? "working" : "idle", this);
   }
 
   /** Sends heartbeats during longer work, such as the current records. */

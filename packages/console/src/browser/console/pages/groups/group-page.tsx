@@ -30,13 +30,14 @@ import "./groups.css";
 type Partition = GroupProgress["partitions"][number];
 
 const worstFirst = { by: "lag", isDown: true };
+const topicsShownMax = 10;
 
 export function GroupPage() {
   const name = resourceNameFromUrl();
   const { state, error } = useFeed("groupProgress", { group: name });
   return (
     <>
-      <PageHeading title={name} about={state?.group && <About group={state.group} />}>
+      <PageHeading title={name} about={state?.group && <About group={state.group} subscription={state.subscription} />}>
         <Actions name={name} state={state} />
       </PageHeading>
       <DataFlowNeighbours kind="group" name={name} />
@@ -48,7 +49,11 @@ export function GroupPage() {
   );
 }
 
-function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> }) {
+interface AboutProps extends Pick<GroupProgress, "subscription"> {
+  readonly group: NonNullable<GroupProgress["group"]>;
+}
+
+function About({ group, subscription }: AboutProps) {
   const { type, state, members, assignor, coordinator } = group;
   return (
     <>
@@ -56,6 +61,9 @@ function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> 
       member
       {members.length === 1 ? "" : "s"}
       {assignor !== "" && `, assignor ${assignor}`}, coordinated by broker {coordinator.id}.
+      {subscription.length > 0 && ` It subscribes to ${subscription.slice(0, topicsShownMax).join(", ")}`}
+      {subscription.length > topicsShownMax && ` and ${formatCount(subscription.length - topicsShownMax)} more`}
+      {subscription.length > 0 && "."}
     </>
   );
 }
@@ -111,11 +119,17 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
   );
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
+  const forecast = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
   const errors = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
   return (
     <>
       {errors.map((message) => (
         <ErrorNotice key={message} error={{ message }} />
+      ))}
+      {state.waits.map((message) => (
+        <p key={message} className="notice warning" role="status">
+          {message}.
+        </p>
       ))}
       <dl className="figures">
         <div>
@@ -132,7 +146,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
         </div>
         <div>
           <dt>Outlook</dt>
-          <dd>{outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook)}</dd>
+          <dd>{partitions.length === 0 ? "reads nothing" : forecast}</dd>
         </div>
       </dl>
       <OffsetsNote figures="Lag and trend" />

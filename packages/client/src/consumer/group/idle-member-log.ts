@@ -1,0 +1,74 @@
+/** Logs why a member has had no partitions for some time: each cause once, until the member gets some. */
+import { type Logger, sleep } from "@samsa/env";
+import { describeGroupWithTopics } from "../../admin/groups/describe-group.ts";
+import {
+  explainMemberWait,
+  explainRebalance,
+  explainTakenInstanceId,
+  type MemberWait,
+} from "../../admin/groups/group-waits.ts";
+import { AdminRequestSender } from "../../admin/requests/requests.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { KafkaError } from "../../kafka-error.ts";
+import type { GroupIdentity } from "../../offsets/group-identity.ts";
+
+/** In an ordinary rebalance the other members respond with their next heartbeat, within about six seconds. */
+const logAfterMs = 8000;
+const describeMsMax = 5000;
+
+/** `joining`: a classic group has not responded to the member's join yet. */
+export type MemberActivity = "joining" | "idle" | "working" | "left";
+
+export class IdleMemberLog {
+  readonly #cluster: Cluster;
+  readonly #logger: Logger;
+  readonly #logged = new Set<MemberWait["cause"]>();
+  #activity: MemberActivity = "left";
+  /** Set while a check is pending. */
+  #checking: AbortController | undefined;
+
+  constructor({ cluster, logger }: { readonly cluster: Cluster; readonly logger: Logger }) {
+    this.#cluster = cluster;
+    this.#logger = logger;
+  }
+
+  update(activity: MemberActivity, member: { readonly identity: GroupIdentity }): void {
+    this.#activity = activity;
+    // The time of the join counts for a member that gets nothing.
+    if (activity === "idle" && this.#checking !== undefined) return;
+    this.#checking?.abort();
+    this.#checking = undefined;
+    if (activity === "working") this.#logged.clear();
+    if (activity === "working" || activity === "left") return;
+    this.#checking = new AbortController();
+    void this.#check(member, this.#checking.signal);
+  }
+
+  /** Never rejects. */
+  async #check(member: { readonly identity: GroupIdentity }, signal: AbortSignal): Promise<void> {
+    for (let isSettled = false; !isSettled; ) {
+      await sleep(this.#cluster.world.clock, logAfterMs, { signal, background: true });
+      if (signal.aborted) return;
+      isSettled = await this.#explain(member.identity, signal).catch((error: unknown) => !isTemporary(error));
+    }
+    if (!signal.aborted) this.#checking = undefined;
+  }
+
+  /** Resolves with false if a later description of the group may show more. */
+  async #explain({ groupId, memberId, instanceId }: GroupIdentity, signal: AbortSignal): Promise<boolean> {
+    const requests = new AdminRequestSender(this.#cluster, { timeoutMs: describeMsMax });
+    const group = await describeGroupWithTopics(requests, groupId, requests.deadline({ signal }));
+    const own = group.members.find((member) => member.memberId === memberId);
+    const ofMember = own === undefined ? explainTakenInstanceId(group, instanceId) : explainMemberWait(group, own);
+    const wait = this.#activity === "joining" ? explainRebalance(group) : ofMember;
+    if (wait === undefined) return group.state === "Stable";
+    if (!signal.aborted && !this.#logged.has(wait.cause))
+      this.#logger.warn(`No records arrive in the group ${groupId}. ${wait.message}`);
+    this.#logged.add(wait.cause);
+    return true;
+  }
+}
+
+function isTemporary(error: unknown): boolean {
+  return KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
+}
