@@ -135,3 +135,15 @@ test("a search uses the remaining entries of an index that another program has t
     assert.deepStrictEqual([below(index, 4999), below(index, 300)], [left, Math.min(left, 300)]);
   }
 });
+
+test("a search for a recent entry reads at most two pages, whatever the size of the index", () => {
+  for (const count of [10_000, 100_000]) {
+    const { simulation, cache, index } = open();
+    for (const value of numbers(0, count)) add(index, value);
+    index.persistNow();
+    simulation.startCounting();
+    assert.strictEqual(below(newIndex(cache, count), count - 900), count - 900);
+    const { fileBytesRead } = simulation.costs("disk");
+    assert(fileBytesRead > 0 && fileBytesRead <= 8192, `${fileBytesRead} bytes for ${count} entries`);
+  }
+});
