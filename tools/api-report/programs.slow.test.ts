@@ -4,6 +4,15 @@ import { describe, test } from "node:test";
 import { runProgram } from "./run-program.ts";
 
 describe("released programs", { concurrency: 2 }, () => {
+  test("0.8: a declared topic refuses a bigint, and a group at latest reads an added partition", async () => {
+    assert.deepEqual(await runProgram("0.8/topics.mjs"), { refusal: "refused", added: { item: "new" } });
+  });
+
+  test("0.8: commands write a key, print the newest records and add jobs", async () => {
+    const expected = { exitCodes: [0, 0, 1], newest: "anna\tb\nanna\tc\n", pending: 2 };
+    assert.deepEqual(await runProgram("0.8/commands.mjs"), expected);
+  });
+
   test("0.7: tables have their own writes, and waiting for a group that is behind exits with 1", async () => {
     const expected = { prices: [["book", 900]], sold: 5, billed: [2, 3], exitCodes: [0, 1] };
     assert.deepEqual(await runProgram("0.7/tables.mjs"), expected);

@@ -1,7 +1,7 @@
 /** What earlier releases have stored opens whole. Each record.sh in testdata writes the files of a release. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { after, test } from "node:test";
@@ -312,5 +312,77 @@ for (const archive of globSync("testdata/services/*.json.gz", { cwd: import.meta
     assert.deepEqual(await readValues(to, "moved"), ["a", "b", "own"]);
     assert.deepEqual(await readValues(to, "staying"), ["a", "b", "late", "own"]);
     assert.partialDeepStrictEqual(await to.admin().groups.offsets("billing"), [{ topic: "moved", offset: 1 }]);
+  });
+}
+
+/** A replay point names its snapshot by the time of modification, which an archive lacks. */
+function restoreSnapshotTimes(directory: string): void {
+  for (const line of readFileSync(join(directory, ".samsa_replay_points"), "utf8").trim().split("\n").slice(1)) {
+    const [partition = "", offset = "", ...fields] = line.split(" ");
+    const seconds = (Number(fields.at(-2)) + 0.5) / 1000;
+    utimesSync(join(directory, partition, `${offset.padStart(20, "0")}.snapshot`), seconds, seconds);
+  }
+}
+
+for (const archive of globSync("testdata/crashes/*.json.gz", { cwd: import.meta.dirname })) {
+  const release = basename(archive, ".json.gz");
+  const open = (damage = (_directory: string): void => {}) => {
+    const directory = join(unpack(join(import.meta.dirname, archive)), "data");
+    restoreSnapshotTimes(directory);
+    damage(directory);
+    const settings = { ...properties, "log.retention.ms": "-1", "group.initial.rebalance.delay.ms": "0" };
+    return startNode({ logger: silentLogger, directory, properties: settings });
+  };
+
+  test(`a killed node of ${release} recovers from its replay point, and scans nothing below it`, async () => {
+    // A scan would truncate the log at this batch.
+    await using node = await open((directory) => {
+      const path = join(directory, "events-0", `${"0".repeat(20)}.log`);
+      writeFileSync(path, readFileSync(path, "latin1").replace("event 0", "damaged"), "latin1");
+    });
+    await using kafka = new Kafka(node.clientOptions);
+    const values: string[] = [];
+    const partitions = [{ topic: "events", partition: 0, offset: 9 }];
+    for await (const { value } of kafka.consumer({ partitions, until: "end" })) values.push(`${value}`.trim());
+    assert.deepEqual(values, ["event 9", "after the point"]);
+  });
+
+  test(`the markers of ${release} hide a discarded and a retried job`, async (context) => {
+    await using node = await open();
+    await using kafka = new Kafka(node.clientOptions);
+    const mails = kafka.queue<string>("mails");
+    assert.deepEqual(await mails.counts(), { pending: 2, delayed: 0, dead: 2 });
+    assert.equal(await mails.redrive(), 2);
+    const jobs: string[] = [];
+    void mails.work(({ value }) => jobs.push(value));
+    const expected = ["first", "last", "pending", "retried"];
+    await context.waitFor(() => assert.deepEqual(jobs.sort(), expected), { timeout: 60_000 });
+  });
+
+  test(`with the commit metadata of ${release}, a group at latest reads an added partition from its start`, async (context) => {
+    await using node = await open();
+    await using kafka = new Kafka(node.clientOptions);
+    await kafka.admin().topics.addPartitions([{ name: "clicks", partitions: 2 }]);
+    await kafka.producer().send("clicks", { value: "new", partition: 1 });
+    const values: string[] = [];
+    const consumer = kafka.consumer({ group: "billing", topics: "clicks", from: "latest" });
+    void consumer.run(({ value }) => values.push(`${value}`));
+    await context.waitFor(() => assert(values.includes("new")), { timeout: 60_000 });
+  });
+
+  test(`an unchanged SQL script is stored as in ${release}, so that release can still read it`, async () => {
+    const readStatements = async (kafka: Kafka) =>
+      (await readValues(kafka, "_samsa-sql-default_-statements")).map((value) => {
+        const statement = JSON.parse(value);
+        return { ...statement, id: typeof statement.id, topicIds: Object.keys(statement.topicIds ?? {}) };
+      });
+    await using stored = await open();
+    await using node = await startNode({ logger: silentLogger, sql: true, topics: { orders: 1 } });
+    await using ofRelease = new Kafka(stored.clientOptions);
+    await using kafka = new Kafka(node.clientOptions);
+    await kafka.producer().send("orders", { value: '{"item":"book"}' });
+    const ksql = readFileSync(join(import.meta.dirname, "testdata/crashes/script.sql"), "utf8");
+    await fetch(`${node.sqlAddress}/ksql`, { method: "POST", body: JSON.stringify({ ksql }) });
+    assert.deepEqual(await readStatements(kafka), await readStatements(ofRelease));
   });
 }

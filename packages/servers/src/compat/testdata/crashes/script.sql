@@ -1,0 +1,4 @@
+CREATE STREAM orders WITH (KAFKA_TOPIC='orders');
+CREATE TABLE prices (item STRING PRIMARY KEY, cents INT) WITH (KAFKA_TOPIC='prices', VALUE_FORMAT='JSON', PARTITIONS=1);
+CREATE STREAM billed AS SELECT o.item, p.cents FROM orders o JOIN prices p ON o.item = p.item;
+CREATE TABLE sold AS SELECT item, COUNT(*) AS n FROM orders WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY item;
