@@ -1,8 +1,8 @@
 /**
  * Restores the recent batches of producers, because a snapshot contains only the last batch of each. After a restart a
  * producer may retry an earlier batch; if that is unknown, it gets an out-of-order error and sends the records again as
- * new ones, which duplicates them. So the earlier batches are read from the log, for producers that wrote within the
- * delivery timeout. (Kafka does not do this.)
+ * new ones, which duplicates them. So the earlier batches are read from the log, if its file was written recently.
+ * Clients choose the timestamps of records, so these do not tell. (Kafka does not do this.)
  */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
@@ -14,8 +14,8 @@ import type { ProducerStateUpdate } from "./producer-entry.ts";
 import { readProducerStateUpdate } from "./producer-state.ts";
 import type { ProducerTable } from "./producer-table.ts";
 
-/** Longer than the default `delivery.timeout.ms` of Kafka's producers. */
-const recentMs = 300_000;
+/** The default `delivery.timeout.ms` of Kafka's producers, with room for a clock that was set forward meanwhile. */
+const recentMs = 3_600_000;
 /** The most bytes that are read at the end of each partition's log. */
 const bytesMax = 131_072;
 /** How many offsets before the end the first attempt starts. */
@@ -28,11 +28,9 @@ export async function restoreProducerBatchHistory(
   producers: ProducerTable,
   endOffset: number,
 ): Promise<void> {
-  const nowMs = context.world.clock.nowMs();
-  const isRecent = (timestamp: number): boolean => nowMs - timestamp < recentMs;
-  const hasRecent = producers.withTimestamp(isRecent).next().done !== true;
   const segment = segments.at(segments.floorIndex(endOffset - 1));
-  if (!hasRecent || segment === undefined || endOffset <= segment.baseOffset) return;
+  if (producers.size === 0 || segment === undefined || endOffset <= segment.baseOffset) return;
+  if (context.world.clock.nowMs() - segment.modifiedMs >= recentMs) return;
   let from = 0;
   for (let back = offsetsBack; back > 0; back = back >> 2) {
     from = endOffset - back;
@@ -42,7 +40,7 @@ export async function restoreProducerBatchHistory(
   const visit = (b: Buffer, at: number): string | undefined => {
     if (batchLastOffset(b, at) >= endOffset) return stopScanSignal;
     const entry = hasProducerId(b, at) ? producers.get(recordBatch.producerId(b, at)) : undefined;
-    if (entry === undefined || !isRecent(Number(entry.lastTimestamp))) return undefined;
+    if (entry === undefined) return undefined;
     const change = readProducerStateUpdate(b, at, recordBatch.baseOffset(b, at));
     if (change?.kind !== "data" || change.epoch !== entry.epoch) return undefined;
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []).slice(-earlierBatchesMax), change]);
