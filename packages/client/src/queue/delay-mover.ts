@@ -12,7 +12,15 @@ import type { Consumer } from "../consumer/consumer.ts";
 import { Sleepers } from "../consumer/running/retries.ts";
 import type { Kafka } from "../kafka.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
-import { copyJob, delayedTopicOf, holdMsOf, readJobFields, type StoredJob } from "./job-record.ts";
+import {
+  copyJob,
+  delayedTopicOf,
+  delayLevels,
+  holdMsOf,
+  levelOf,
+  readJobFields,
+  type StoredJob,
+} from "./job-record.ts";
 import type { JobWriter } from "./job-writer.ts";
 
 /** Jobs that are due within this time are moved together. */
@@ -50,16 +58,37 @@ interface Level {
   moved: number;
   committed: number;
   deleted: number;
+  /** The least by which the broker's clock is ahead of the monotonic one, as the timestamps of the jobs show. */
+  brokerAheadMs: number;
 }
 
 function newLevel(): Level {
   const [moving, start] = [Promise.resolve(true), Promise.resolve(0)];
-  return { batches: 0, isWaiting: false, moving, start, moved: 0, committed: 0, deleted: 0 };
+  return {
+    batches: 0,
+    isWaiting: false,
+    moving,
+    start,
+    moved: 0,
+    committed: 0,
+    deleted: 0,
+    brokerAheadMs: Number.NEGATIVE_INFINITY,
+  };
 }
 
-/** When the job leaves its level. */
-const leavesAt = (record: StoredJob): number =>
-  Math.min(readJobFields(record).at, record.timestamp + holdMsOf(record.partition));
+/**
+ * How long the job stays in its level. Its timestamp is from the broker's clock, which is at `brokerMs` or later. If
+ * this clock is ahead, the level's time seems over too early, so the job stays until it belongs in another level. Only
+ * the last level takes a job again.
+ */
+function stayMsOf(record: StoredJob, nowMs: number, brokerMs: number): number {
+  const { partition: level, timestamp } = record;
+  const leftMs = readJobFields(record).at - nowMs;
+  const holdMs = holdMsOf(level);
+  const stayMs = Math.min(leftMs, timestamp + holdMs - Math.max(nowMs, brokerMs));
+  if (levelOf(leftMs) !== level || level === delayLevels - 1) return stayMs;
+  return level === 0 ? leftMs : Math.max(stayMs, leftMs - holdMs + 1);
+}
 
 export class DelayMover {
   readonly #context: DelayMoverContext;
@@ -142,13 +171,16 @@ export class DelayMover {
   ): Promise<boolean> {
     const { world, writer } = this.#context;
     const isOwned = (): boolean => this.#levels.get(partition) === level;
+    const readMs = world.clock.monotonicMs();
+    for (const { timestamp } of records) level.brokerAheadMs = Math.max(level.brokerAheadMs, timestamp - readMs);
     for (let left = records; left[0] !== undefined; ) {
       if (!isOwned()) return false;
       const nowMs = world.clock.nowMs();
-      const count = left.findIndex((record) => leavesAt(record) > nowMs);
+      const brokerMs = world.clock.monotonicMs() + level.brokerAheadMs;
+      const count = left.findIndex((record) => stayMsOf(record, nowMs, brokerMs) > 0);
       level.isWaiting = count >= 0;
       if (count === 0) {
-        await this.#sleepers.sleep(Math.min(sleepMsMax, Math.max(sleepMsMin, leavesAt(left[0]) - nowMs)));
+        await this.#sleepers.sleep(Math.min(sleepMsMax, Math.max(sleepMsMin, stayMsOf(left[0], nowMs, brokerMs))));
         continue;
       }
       const due = count < 0 ? left : left.slice(0, count);
