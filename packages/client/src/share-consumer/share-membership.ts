@@ -4,6 +4,7 @@ import { errorCode } from "@samsa/protocol";
 import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { Cluster } from "../cluster/cluster.ts";
+import { Deadline } from "../cluster/deadline.ts";
 import { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import {
   type PartitionWithTopicId,
@@ -22,6 +23,8 @@ const api = { request: shareGroupHeartbeatRequest, response: shareGroupHeartbeat
 const firstIntervalMs = 50;
 /** Each member gets a partition, as soon as the brokers have stored the state of the group. */
 const assignmentMsMax = 9000;
+const shareStateTopic = "__share_group_state";
+const lookUpMsMax = 1000;
 
 export interface ShareMembershipOptions {
   readonly cluster: Cluster;
@@ -45,9 +48,11 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
     warnAtMs = isExpected ? (warnAtMs ?? nowMs + assignmentMsMax) : undefined;
     if (warnAtMs === undefined || nowMs < warnAtMs) return;
     warnAtMs = Number.POSITIVE_INFINITY;
-    logger.warn(
-      `The share group ${groupId} has assigned no partition in ${assignmentMsMax} ms, so no record arrives. Apache Kafka with fewer than three brokers needs share.coordinator.state.topic.replication.factor=1 and share.coordinator.state.topic.min.isr=1`,
-    );
+    void adviceFor(cluster).then((advice) => {
+      logger.warn(
+        `The share group ${groupId} has assigned no partition in ${assignmentMsMax} ms, so no record arrives. ${advice}`,
+      );
+    });
   };
   return new HeartbeatMembership<PartitionWithTopicId>({
     cluster,
@@ -95,4 +100,13 @@ export function createShareMembership(options: ShareMembershipOptions): Heartbea
       };
     },
   });
+}
+
+/** The replication factor is not the cause if the topic for the state exists. Never rejects. */
+async function adviceFor(cluster: Cluster): Promise<string> {
+  const deadline = new Deadline(cluster.world.clock, lookUpMsMax);
+  const metadata = await cluster.uncachedMetadata([shareStateTopic], deadline).catch(() => undefined);
+  return metadata?.topics.has(shareStateTopic) === true
+    ? "See the log of the group's coordinator"
+    : "Apache Kafka with fewer than three brokers needs share.coordinator.state.topic.replication.factor=1 and share.coordinator.state.topic.min.isr=1";
 }

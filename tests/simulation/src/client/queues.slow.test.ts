@@ -339,6 +339,23 @@ test("an idle worker sends less than a request a second, starts jobs on time, an
     assert(clock.nowMs() - stopMs < 500, `${clock.nowMs() - stopMs} ms`);
   }));
 
+test("a worker that gets no partition does not blame replication if the topic for the state exists", async () => {
+  const slow = new OneNode({
+    "share.coordinator.state.topic.num.partitions": "1",
+    "group.share.max.assignment.interval.ms": "60000",
+    "group.share.assignment.interval.ms": "60000",
+  });
+  await slow.start();
+  await slow.play(async () => {
+    const warnings: string[] = [];
+    await using kafka = slow.connect({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+    void kafka.queue("mails").work(() => {});
+    await slow.until("the warning", () => warnings.join().includes("assigned no partition"));
+    assert.doesNotMatch(warnings.join(), /replication/);
+  });
+  await slow.stop();
+});
+
 test("a worker that gets no partition names the setting that a small cluster needs", async () => {
   const small = new OneNode({ "share.coordinator.state.topic.replication.factor": "3" });
   await small.start();
