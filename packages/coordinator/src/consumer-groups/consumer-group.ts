@@ -35,6 +35,8 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   checkedTopics: TopicsImage | undefined;
   /** Not in the log: the topics for which the regular expressions were last resolved. */
   searchedTopics: TopicsImage | undefined;
+  /** Not in the log: when this coordinator last resolved the expressions, by the monotonic clock. */
+  searchedMs: number = Number.NEGATIVE_INFINITY;
   #subscribed: ReadonlySet<string> | undefined;
   /**
    * The topics of the last member with a changed subscription. Most members have the same subscription, so they share

@@ -11,6 +11,7 @@ import type { GroupRecord } from "./group-record.ts";
 
 interface GroupWithTarget<Work> extends CoordinatedGroup {
   readonly target: { readonly timestampMs: number };
+  readonly assignedMs: number;
   /** By member id. */
   readonly targets: ReadonlyMap<string, Work>;
 }
@@ -31,14 +32,14 @@ export interface NewTargetAssignment<Work> {
   readonly assignment: ReadonlyMap<string, Work>;
 }
 
-/** Whether the assignment interval has passed since the last target. */
+/** Whether the assignment interval has passed since the last target. One that was loaded from the log delays nothing. */
 export function isAssignmentDue(
   state: GroupCoordinatorState,
-  { target }: GroupWithTarget<unknown>,
+  { target, assignedMs }: GroupWithTarget<unknown>,
   intervalMs: number,
 ): boolean {
-  const isFirst = target.timestampMs === 0 || intervalMs === 0;
-  return isFirst || state.services.nowMs() >= target.timestampMs + intervalMs;
+  const isFirst = target.timestampMs === 0;
+  return isFirst || state.services.monotonicMs() >= assignedMs + intervalMs;
 }
 
 export function recordTargetAssignment<Work>(
@@ -54,5 +55,10 @@ export function recordTargetAssignment<Work>(
   }
   change.records.push(form.ofGroup(group.id, epoch, state.services.nowMs()));
   const fields = { groupId: group.id, epoch, members: members.length };
-  change.whenAppended(() => state.services.logger.info(`A ${group.type} group has a new assignment`, fields));
+  change.whenAppended(() => {
+    // A new group is created by the replay of its records.
+    const replayed = state.groups.get(group.id);
+    if (replayed !== undefined && "assignedMs" in replayed) replayed.assignedMs = state.services.monotonicMs();
+    state.services.logger.info(`A ${group.type} group has a new assignment`, fields);
+  });
 }

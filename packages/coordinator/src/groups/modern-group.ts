@@ -59,6 +59,8 @@ export abstract class ModernGroup<Member extends ModernGroupMember> implements C
   epoch: number = initialGroupEpoch;
   metadataHash: Int64 = 0;
   target: { readonly epoch: number; readonly timestampMs: number } = { epoch: initialGroupEpoch, timestampMs: 0 };
+  /** Not in the log: when this coordinator last computed the target, by the monotonic clock. */
+  assignedMs: number = Number.NEGATIVE_INFINITY;
   readonly members: Map<string, Member> = new Map();
   abstract readonly owners: Owners<Member>;
 

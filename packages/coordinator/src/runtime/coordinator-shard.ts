@@ -364,6 +364,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       logger,
       random,
       nowMs: () => clock.nowMs(),
+      monotonicMs: () => clock.monotonicMs(),
       image,
       perform: (work) => perform(`refused ${this.#refusedWorks++}`, work),
       isScheduled,

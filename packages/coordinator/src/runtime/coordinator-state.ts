@@ -37,8 +37,10 @@ export interface CoordinatorState<Record> {
 export interface CoordinatorServices<Record> {
   readonly logger: Logger;
   readonly random: Random;
-  /** Wall clock. */
+  /** The wall clock, for times in records and responses. It can step back and forward. */
   nowMs(): number;
+  /** For intervals. */
+  monotonicMs(): number;
   /** The newest metadata. */
   image(): MetadataImage;
   /**

@@ -13,7 +13,7 @@ function replay({ groups, services }: GroupCoordinatorState, record: ShareGroupR
   const isPresent = present instanceof ShareGroup;
   if (!isPresent && record.value === null) return;
   const group = isPresent ? present : new ShareGroup(groupId);
-  group.replay(record, services.nowMs());
+  group.replay(record, services.monotonicMs());
   if (record.type === "ShareGroupMetadata" && record.value === null) groups.delete(groupId);
   else groups.set(groupId, group);
 }

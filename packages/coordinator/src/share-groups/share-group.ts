@@ -30,6 +30,8 @@ export class ShareGroup implements CoordinatedGroup {
   epoch: number = initialGroupEpoch;
   metadataHash: Int64 = 0;
   target: { readonly epoch: number; readonly timestampMs: number } = { epoch: initialGroupEpoch, timestampMs: 0 };
+  /** Not in the log: when this coordinator last computed the target, by the monotonic clock. */
+  assignedMs: number = Number.NEGATIVE_INFINITY;
   readonly members = new Map<string, ShareMember>();
   readonly targets = new Map<string, Assignment>();
   /** Undefined if nothing was initialized yet, or everything is deleted. */
@@ -71,7 +73,7 @@ export class ShareGroup implements CoordinatedGroup {
     return this.#hasUnassigned;
   }
 
-  /** `nowMs`: wall clock. */
+  /** `nowMs`: monotonic clock. */
   replay(record: ShareGroupRecord, nowMs: number): void {
     this.#hasUnassigned = undefined;
     switch (record.type) {

@@ -102,7 +102,8 @@ export class ShareCoordinatorState implements CoordinatorState<ShareStateRecord>
     const isAtRest = all.every(({ createdMs, writtenMs }) => createdMs !== writtenMs);
     const nowMs = this.services.nowMs();
     const { coldSnapshotIntervalMs } = this.outside.settings();
-    const cold = isAtRest ? [] : all.filter(({ writtenMs }) => nowMs - writtenMs >= coldSnapshotIntervalMs);
+    // A snapshot is from the future if the clock was set back.
+    const cold = isAtRest ? [] : all.filter(({ writtenMs }) => Math.abs(nowMs - writtenMs) >= coldSnapshotIntervalMs);
     const records = cold.map((state) => nextShareSnapshotRecord({ ...state, writtenMs: nowMs }));
     return { records, response: undefined, isDivisible: true };
   }

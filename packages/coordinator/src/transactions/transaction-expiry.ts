@@ -8,11 +8,11 @@ import type { TransactionCoordinatorState } from "./transaction-state.ts";
 export function abortTimedOutTransactions(
   state: TransactionCoordinatorState,
 ): CoordinatorResult<TransactionRecord, void> {
-  const nowMs = state.services.nowMs();
   const aborted: TransactionMetadata[] = [];
   for (const transaction of state.all()) {
-    const { status, startMs, timeoutMs, transactionalId } = transaction;
-    if (status !== "Ongoing" || startMs + timeoutMs >= nowMs) continue;
+    const { timeoutMs, transactionalId } = transaction;
+    const ongoingMs = state.ongoingMs(transactionalId);
+    if (ongoingMs === undefined || ongoingMs <= timeoutMs) continue;
     const next = abortAndFenceProducer(state, transaction);
     // No producer id is available yet, so the next run aborts it.
     if (next === undefined) continue;

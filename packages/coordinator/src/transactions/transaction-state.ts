@@ -20,6 +20,8 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   readonly services: CoordinatorServices<TransactionRecord>;
   readonly outside: TransactionServices;
   readonly #transactions = new Map<string, TransactionMetadata>();
+  /** When each ongoing transaction began, by the monotonic clock. */
+  readonly #begunMs = new Map<string, number>();
   readonly #markers: TransactionMarkerWriter;
   #heapBytes = 0;
   #loadedBytes = 0;
@@ -38,6 +40,12 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
 
   all(): IterableIterator<TransactionMetadata> {
     return this.#transactions.values();
+  }
+
+  /** How long the transaction has been ongoing; undefined if it is not. */
+  ongoingMs(transactionalId: string): number | undefined {
+    const begunMs = this.#begunMs.get(transactionalId);
+    return begunMs === undefined ? undefined : this.services.monotonicMs() - begunMs;
   }
 
   /** The transactional ids, and an estimate of their size. */
@@ -71,9 +79,22 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {
     const before = this.#transactions.size;
+    const formerStartMs = this.#transactions.get(transactionalId)?.startMs;
     if (value === null) this.#transactions.delete(transactionalId);
     else this.#transactions.set(transactionalId, transactionFromRecord(transactionalId, value));
     this.#heapBytes += (this.#transactions.size - before) * (transactionBytes + transactionalId.length);
+    this.#trackBegin(transactionalId, formerStartMs);
+  }
+
+  /** The wall clock counts only for the time before the replay. A start in the future is taken as now. */
+  #trackBegin(transactionalId: string, formerStartMs: number | undefined): void {
+    const transaction = this.#transactions.get(transactionalId);
+    if (transaction?.status !== "Ongoing") this.#begunMs.delete(transactionalId);
+    // Compaction can remove the records between two ongoing transactions.
+    else if (!this.#begunMs.has(transactionalId) || transaction.startMs !== formerStartMs) {
+      const ageMs = Math.max(0, this.services.nowMs() - transaction.startMs);
+      this.#begunMs.set(transactionalId, this.services.monotonicMs() - ageMs);
+    }
   }
 
   /** This topic has no transactional records. */

@@ -90,6 +90,7 @@ function resolved(state: GroupCoordinatorState, { groupId, found, topics, versio
   change.records.push(...newEpoch(state, group, regexes, hasChanged));
   change.whenAppended(() => {
     group.searchedTopics = topics;
+    group.searchedMs = state.services.monotonicMs();
   });
   return change.result(undefined);
 }

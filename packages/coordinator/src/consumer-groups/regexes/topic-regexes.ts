@@ -49,8 +49,8 @@ export function updateRegexSubscription(
 function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: PendingGroupChange): void {
   const { state, group, member, mayDescribe } = subscription;
   if (isResolvingRegexes(state, group)) return;
-  const lastMs = group.regexes.values().next().value?.timestampMs ?? Number.NEGATIVE_INFINITY;
-  const now = state.services.nowMs();
+  const lastMs = group.regexes.size > 0 ? group.searchedMs : Number.NEGATIVE_INFINITY;
+  const now = state.services.monotonicMs();
   if (now <= lastMs + lookUpIntervalMinMs) return;
   const regexes = new Set(listMembersWithUpdate(group, member).map(({ topicRegex }) => topicRegex));
   regexes.delete("");

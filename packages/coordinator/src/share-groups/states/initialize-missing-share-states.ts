@@ -58,7 +58,7 @@ function missingStates(
   { states = emptyStatePartitionMetadata }: ShareGroup,
   topicNames: ReadonlySet<string>,
 ): PartitionsWithShareState {
-  const isFresh = services.nowMs() - states.sinceMs < settings().shareInitializeRetryMs;
+  const isFresh = services.monotonicMs() - states.sinceMs < settings().shareInitializeRetryMs;
   const missing = new Map<string, TopicWithShareState>();
   for (const name of topicNames) {
     const topic = services.image().topics.topic(name);

@@ -21,7 +21,7 @@ export interface StatePartitionMetadata {
   readonly initialized: PartitionsWithShareState;
   /** Ids of topics whose state is being deleted. */
   readonly deleting: ReadonlySet<string>;
-  /** Wall clock: when this was recorded, or loaded from the log. */
+  /** Monotonic clock: when this was recorded, or loaded from the log. */
   readonly sinceMs: number;
 }
 
