@@ -43,3 +43,15 @@ test("a processor's cancelled timer does not fire again, but a timer that throws
   assert.throws(() => timers.run(6), /refused/);
   assert.deepEqual(emitted, ["b5"]);
 });
+
+test("wall-clock timers keep their intervals when the clock is set back, and aligned ones their times", () => {
+  const { emitted, timer } = recorded();
+  const timers = new ProcessorTimers();
+  timers.set(timer("plain", { everyMs: 10, by: "clock" }), 1001);
+  timers.set(timer("aligned", { everyMs: 10, by: "clock", firstMs: 0 }), 1001);
+  timers.set(timer("rare", { everyMs: 1000, by: "clock", firstMs: 1005 }), 1001);
+  timers.set(timer("later", { everyMs: 10, by: "clock", firstMs: 1100 }), 1001);
+  timers.run(1005);
+  for (let nowMs = 502; nowMs <= 520; nowMs++) timers.run(nowMs);
+  assert.deepEqual(emitted, ["rare1005", "plain508", "aligned510", "plain518", "aligned520"]);
+});

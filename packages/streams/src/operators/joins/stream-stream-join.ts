@@ -117,7 +117,8 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
    */
   #emitUnmatched(unmatched: UnmatchedRecordStore<Key, Own | Other>, record: StreamRecord): void {
     const { graceMs } = this.#side.windows;
-    const { nowMs, emitIntervalMs } = this.#context;
+    const { clock, emitIntervalMs } = this.#context;
+    const nowMs = clock.monotonicMs();
     if (unmatched.earliestMs + this.#afterMs + graceMs >= record.timestamp || nowMs < unmatched.nextLookMs) return;
     unmatched.earliestMs = Number.POSITIVE_INFINITY;
     const open = new Set<JoinSide>();

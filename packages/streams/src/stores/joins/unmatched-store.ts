@@ -38,8 +38,8 @@ const firstPartRows = 64;
 export class UnmatchedRecordStore<Key, Value> {
   /** A lower bound for the timestamps in the store, from the last check. */
   earliestMs: number = Number.NEGATIVE_INFINITY;
-  /** The clock time of the next check for expired records. */
-  nextLookMs = 0;
+  /** The monotonic time of the next check for expired records. */
+  nextLookMs: number = Number.NEGATIVE_INFINITY;
   readonly #bytes: StoreSerde<UnmatchedRecordKey<Key>, readonly UnmatchedRecordValue<Value>[]>;
   readonly #context: StoreContext;
 
