@@ -10,7 +10,7 @@ export interface Timer {
 }
 
 export interface Clock {
-  /** Wall-clock time in whole milliseconds since the Unix epoch. */
+  /** Wall-clock time in whole milliseconds since the Unix epoch. It can step, so it measures no intervals. */
   nowMs(): number;
   /** The time of other processes, if `nowMs` follows a test's fake `Date`. */
   realNowMs?(): number;

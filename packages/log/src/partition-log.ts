@@ -425,7 +425,7 @@ export class PartitionLog {
     this.#flusher.flush(done);
   }
 
-  /** Returns whether there is unflushed data and `flush.ms` has passed since the last flush. */
+  /** Returns whether there is unflushed data and `flush.ms` has passed since the last flush, by the monotonic clock. */
   isFlushDue(nowMs: number): boolean {
     return this.#flusher.unflushedOffsets > 0 && nowMs - this.#flusher.lastFlushMs >= this.#state.config.flushMs;
   }

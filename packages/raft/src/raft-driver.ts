@@ -331,7 +331,7 @@ class RaftDriver<T> implements RaftClient<T>, RaftReplicaContext {
   }
 
   describeQuorum(): QuorumDescription | undefined {
-    return describeQuorum(this.#state, this.#now());
+    return describeQuorum(this.#state, this.#now(), this.world.clock.monotonicMs());
   }
 
   handOverLeadership(): void {

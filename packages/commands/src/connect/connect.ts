@@ -219,11 +219,12 @@ async function opened(called: Command, terminal: Terminal) {
 
 /** Waits until the connector runs, or until it is known why not. */
 async function startedStatus(service: ConnectRestClient, name: string): Promise<ConnectorStatus> {
-  const endMs = Date.now() + startMsMax;
+  const endMs = performance.now() + startMsMax;
   for (;;) {
     const status = await service.request<ConnectorStatus>("GET", `${connectorPath(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
-    if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
+    if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || performance.now() > endMs)
+      return status;
     await sleep(pollIntervalMs);
   }
 }

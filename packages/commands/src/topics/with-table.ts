@@ -132,7 +132,7 @@ export async function waitForIcebergTable(
     return undefined;
   }
   const service = new TablesRestClient(found.url, found.access);
-  const endMs = Date.now() + waitMsMax;
+  const endMs = performance.now() + waitMsMax;
   let isReplaced = false;
   // The server may still list a deleted topic of the same name.
   const [described] = await admin.topics.describe([topic]);
@@ -152,7 +152,7 @@ export async function waitForIcebergTable(
       const hasOtherRows = (state.isLatest === true) !== (options.latest === true);
       const needsTypes = options.replaceTable === true || options.columns !== undefined;
       if (!hasOtherRows && !(needsTypes && state.hasOutdatedColumns === true)) return state;
-      if (options.replaceTable !== true || Date.now() > endMs) {
+      if (options.replaceTable !== true || performance.now() > endMs) {
         terminal.writeMessage(hasOtherRows ? otherRows(state) : otherTypes(state));
         return state;
       }
@@ -168,7 +168,7 @@ export async function waitForIcebergTable(
         throw new StartError(`No table was created for topic ${topic}: ${refusal}`);
       }
       isReplaced = true;
-    } else if (Date.now() > endMs) {
+    } else if (performance.now() > endMs) {
       const reason = state?.problem ?? `no catalog of tables responds at ${service.address}`;
       terminal.writeMessage(
         `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandLinePrefix()} tables shows when it does.`,

@@ -97,8 +97,9 @@ export class RunningTask {
 
   /** A task that fails again soon after each start has not recovered. */
   #reportRetry(reason: string): void {
-    const nowMs = this.#options.clock.nowMs();
-    if (nowMs - (this.#recoveredMs ?? nowMs) >= stalledMsMin) this.#failingSinceMs = nowMs;
+    const { clock } = this.#options;
+    const hasRecovered = this.#recoveredMs !== undefined && clock.monotonicMs() - this.#recoveredMs >= stalledMsMin;
+    if (hasRecovered) this.#failingSinceMs = clock.nowMs();
     this.#recoveredMs = undefined;
     this.#options.report("RESTARTING", reason, this.#failingSinceMs);
   }
@@ -114,7 +115,7 @@ export class RunningTask {
       isRunning = true;
       retryReason = undefined;
       this.#hasFailed = false;
-      this.#recoveredMs ??= clock.nowMs();
+      this.#recoveredMs ??= clock.monotonicMs();
       report("RUNNING");
     };
     return {

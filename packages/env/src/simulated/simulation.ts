@@ -182,7 +182,7 @@ export class Simulation {
     return this.#host(host).threads;
   }
 
-  /** Changes the host's wall clock: `aheadMs` may be negative. Durations remain correct. */
+  /** Sets the error of the host's wall clock, which steps there at once. Its monotonic clock and timers are unaffected. */
   skewClock(host: string, aheadMs: number): void {
     this.#host(host).clockError.aheadMs = aheadMs;
   }

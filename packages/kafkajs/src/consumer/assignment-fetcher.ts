@@ -82,11 +82,15 @@ export class AssignmentFetcher {
       partitions: () => this.#fetchable(),
       fetching: (nodeId) => {
         this.#fetchingBrokers.add(nodeId);
-        const startedMs = Date.now();
+        const startedMs = performance.now();
         events.emit("FETCH_START", () => ({ nodeId }));
         return () => {
           this.#fetchingBrokers.delete(nodeId);
-          events.emit("FETCH", () => ({ numberOfBatches: 0, duration: Date.now() - startedMs, nodeId }));
+          events.emit("FETCH", () => ({
+            numberOfBatches: 0,
+            duration: Math.round(performance.now() - startedMs),
+            nodeId,
+          }));
         };
       },
       arrived: (state) => options.arrived(assigned(state)),

@@ -42,7 +42,7 @@ export interface BatchHandlerContext {
 export async function runBatchHandler(context: BatchHandlerContext): Promise<void> {
   const { run, events, generation, partition } = context;
   const batch = new FetchedBatch(partition, context.session.retry);
-  const startedMs = Date.now();
+  const startedMs = performance.now();
   const summary = {
     topic: batch.topic,
     partition: batch.partition,
@@ -60,7 +60,7 @@ export async function runBatchHandler(context: BatchHandlerContext): Promise<voi
     if (generation.isCommitDue(performance.now())) await generation.autoCommit();
   } else if (run.eachMessage !== undefined) await handleMessages(context, batch, run.eachMessage);
   else if (run.eachBatch !== undefined) await handleWhole(context, batch, run.eachBatch);
-  events.emit("END_BATCH_PROCESS", () => ({ ...summary, duration: Date.now() - startedMs }));
+  events.emit("END_BATCH_PROCESS", () => ({ ...summary, duration: Math.round(performance.now() - startedMs) }));
   if (summary.batchSize > 0) await generation.autoCommit();
 }
 

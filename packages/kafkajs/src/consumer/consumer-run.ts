@@ -59,7 +59,7 @@ export class RunningConsumer {
   #positionsTimer: NodeJS.Timeout | undefined;
   #member: { readonly membership: Membership; readonly fetcher: AssignmentFetcher; leave(): Promise<void> } | undefined;
   #generation: GroupGeneration | undefined;
-  #joiningSinceMs = Date.now();
+  #joiningSinceMs = performance.now();
 
   constructor(options: RunningConsumerOptions) {
     this.#options = options;
@@ -226,7 +226,7 @@ export class RunningConsumer {
     if (partitions.length === 0) this.#endStart();
     else if (!this.#isStarted) this.#positionsTimer ??= setTimeout(() => this.#endStart(), positionsMsMax);
     const memberAssignment = toKafkaJSAssignment(partitions.toSorted((a, b) => a.partition - b.partition));
-    const duration = Date.now() - this.#joiningSinceMs;
+    const duration = Math.round(performance.now() - this.#joiningSinceMs);
     const payload = {
       groupId,
       memberId,
@@ -243,7 +243,7 @@ export class RunningConsumer {
   #heartbeatResponded(isRebalancing: boolean): void {
     const { events, group } = this.#options;
     const { memberId = "", generation = -1 } = this.#generation?.identity ?? {};
-    this.#joiningSinceMs = Date.now();
+    this.#joiningSinceMs = performance.now();
     if (!this.#isRunning) return;
     if (isRebalancing) events.emit("REBALANCING", () => ({ groupId: group.group, memberId }));
     else {

@@ -25,7 +25,7 @@ export class LogFlusher {
 
   constructor(state: PartitionLogState) {
     this.#state = state;
-    this.lastFlushMs = state.context.world.clock.nowMs();
+    this.lastFlushMs = state.context.world.clock.monotonicMs();
   }
 
   get isRunning(): boolean {
@@ -125,7 +125,7 @@ export class LogFlusher {
     }
     // If the log was truncated meanwhile, it may end before `target`.
     if (truncations === state.truncations) state.recoveryPoint = Math.max(state.recoveryPoint, target);
-    this.lastFlushMs = state.context.world.clock.nowMs();
+    this.lastFlushMs = state.context.world.clock.monotonicMs();
   }
 
   /** A segment that is removed meanwhile need not be durable. */

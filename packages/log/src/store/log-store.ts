@@ -588,7 +588,7 @@ export class LogStore {
   }
 
   async #flushDue(directory: LogDirectory): Promise<void> {
-    const nowMs = this.#world.clock.nowMs();
+    const nowMs = this.#world.clock.monotonicMs();
     for (const log of directory.partitions.values()) {
       if (!log.isFlushDue(nowMs)) continue;
       await new Promise<void>((resolve) => log.flush(() => resolve()));

@@ -57,7 +57,7 @@ class Transcript {
       case "step":
         return this.#step(given);
       case "describe":
-        return [JSON.stringify(describeQuorum(this.#state, 1_000)) ?? "nothing"];
+        return [JSON.stringify(describeQuorum(this.#state, 1_000, at(1_000).monotonicMs)) ?? "nothing"];
       default:
         throw new Error(`no such command: ${line}`);
     }

@@ -5,7 +5,7 @@ import { activeObservers, findReplicaProgress, reportedHighWatermark, voterEndOf
 import type { RaftState } from "./state.ts";
 
 /** Returns undefined if this replica is not the leader. The leader's own row is always up to date, as in Kafka. */
-export function describeQuorum(state: RaftState, nowMs: number): QuorumDescription | undefined {
+export function describeQuorum(state: RaftState, nowMs: number, monotonicMs: number): QuorumDescription | undefined {
   const { role } = state;
   if (role.name !== "leader") return undefined;
   const voters = latestVoterSet(state.history);
@@ -24,7 +24,7 @@ export function describeQuorum(state: RaftState, nowMs: number): QuorumDescripti
         lastCaughtUpTimestampMs: isLeader ? nowMs : (progress?.lastCaughtUpMs ?? -1),
       };
     }),
-    observers: activeObservers(state, role, nowMs).map(({ key, endOffset, lastFetchMs, lastCaughtUpMs }) => ({
+    observers: activeObservers(state, role, monotonicMs).map(({ key, endOffset, lastFetchMs, lastCaughtUpMs }) => ({
       replicaId: key.id,
       directoryId: key.directoryId,
       logEndOffset: endOffset,

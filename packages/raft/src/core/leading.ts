@@ -142,12 +142,12 @@ function progressed(
   const isCaughtUp = offset >= state.endOffset;
   // It has everything that was in the log at its previous fetch.
   const wasCaughtUp = before !== undefined && before.leaderEndOffset > 0 && offset >= before.leaderEndOffset;
-  const caughtUpMs = isCaughtUp ? nowMs : wasCaughtUp ? before.lastFetchMs : -1;
+  const caughtUpMs = isCaughtUp ? nowMs : wasCaughtUp ? before.lastFetchMs : (before?.lastCaughtUpMs ?? -1);
   return {
     key,
     endOffset: offset,
     lastFetchMs: nowMs,
-    lastCaughtUpMs: Math.max(before?.lastCaughtUpMs ?? -1, caughtUpMs),
+    lastCaughtUpMs: caughtUpMs,
     lastContactMs: moment.monotonicMs,
     leaderEndOffset: state.endOffset,
   };
@@ -198,11 +198,11 @@ export function findReplicaProgress({ replicas }: LeaderRole, key: ReplicaKey): 
 }
 
 /** Returns the replicas that fetch but do not vote. */
-export function activeObservers(state: RaftState, role: LeaderRole, nowMs: number): ReplicaProgress[] {
+export function activeObservers(state: RaftState, role: LeaderRole, monotonicMs: number): ReplicaProgress[] {
   const voters = latestVoterSet(state.history);
   return [...role.replicas.values()].filter(
-    ({ key, lastFetchMs }) =>
-      nowMs - lastFetchMs < observerSessionMs && !voters.some((voter) => isSameReplica(voter.key, key)),
+    ({ key, lastContactMs }) =>
+      monotonicMs - lastContactMs < observerSessionMs && !voters.some((voter) => isSameReplica(voter.key, key)),
   );
 }
 

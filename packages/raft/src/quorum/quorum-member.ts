@@ -135,7 +135,8 @@ export class QuorumMember implements QuorumRequestHandlers {
 
   describeQuorum(request: DescribeQuorumRequest, version: number) {
     const { state, world } = this.#replica;
-    return Promise.resolve(buildDescribeQuorumResponse(describeQuorum(state, world.clock.nowMs()), request, version));
+    const quorum = describeQuorum(state, world.clock.nowMs(), world.clock.monotonicMs());
+    return Promise.resolve(buildDescribeQuorumResponse(quorum, request, version));
   }
 
   updateRaftVoter(request: UpdateRaftVoterRequest, { listenerName }: QuorumRequestContext) {

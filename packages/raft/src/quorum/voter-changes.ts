@@ -244,9 +244,9 @@ export class VoterChangeHandler {
   #lagging(key: ReplicaKey): VoterChangeResult | undefined {
     const { role } = this.#replica.state;
     const progress = role.name === "leader" ? findReplicaProgress(role, key) : undefined;
-    const nowMs = this.#replica.world.clock.nowMs();
+    const nowMs = this.#replica.world.clock.monotonicMs();
     const hasCaughtUp = progress !== undefined && progress.lastCaughtUpMs > 0;
-    if (hasCaughtUp && nowMs - progress.lastFetchMs < caughtUpMsMax) return undefined;
+    if (hasCaughtUp && nowMs - progress.lastContactMs < caughtUpMsMax) return undefined;
     const message = `Aborted add voter operation for ${key.id} (${key.directoryId}) since it is lagging behind`;
     return refused(errorCode.REQUEST_TIMED_OUT, message);
   }

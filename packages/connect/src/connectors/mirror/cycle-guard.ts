@@ -65,8 +65,8 @@ export class MirrorCycleGuard {
   #hasEnded = false;
   /** When the previous read began. Unread heartbeats were written later. */
   #lastReadMs = 0;
-  /** When a heartbeat was last found that had expired before it was written. */
-  #lastLateMs = 0;
+  /** When a heartbeat was last found that had expired before it was written, by the monotonic clock. */
+  #lastLateMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: MirrorCycleGuardOptions) {
     this.#options = options;
@@ -146,7 +146,8 @@ export class MirrorCycleGuard {
     for (const route of [[own], ...forwarded])
       heartbeats.push({ ...common, source: route.map((hop) => `${hop.cluster}/${hop.connector}`).join(" "), route });
     const sourcesOf = (all: readonly MirrorHeartbeat[]): string => all.map(({ source }) => source).join();
-    const isDue = common.timestampMs - (this.#written[0]?.timestampMs ?? 0) >= heartbeatMs;
+    // Readers compare the timestamp with their clocks, so a step in either direction calls for a new one.
+    const isDue = Math.abs(common.timestampMs - (this.#written[0]?.timestampMs ?? 0)) >= heartbeatMs;
     if (isDue || sourcesOf(heartbeats) !== sourcesOf(this.#written)) await this.#write(heartbeats);
   }
 
@@ -171,7 +172,7 @@ export class MirrorCycleGuard {
       await this.#heartbeats.catchUp(signal);
     }
     if (found?.error === undefined) this.#lastReadMs = nowMs;
-    if (nowMs - this.#lastLateMs < silenceMsMax)
+    if (clock.monotonicMs() - this.#lastLateMs < silenceMsMax)
       this.problem ??= `Heartbeats of another mirror reach the source more than ${silenceMsMax / 1000} s late, so a cycle that copies the records again and again may not be noticed. Synchronize the clocks of the workers.`;
     for (const [name, heartbeat] of this.#incoming) if (this.#isExpired(heartbeat)) this.#incoming.delete(name);
     this.check(this.#topics);
@@ -183,7 +184,7 @@ export class MirrorCycleGuard {
       if (heartbeat.target !== this.#from) return;
       this.#rememberOpposite(heartbeat, offset);
       if (heartbeat.timestampMs > 0 && this.#lastReadMs - heartbeat.timestampMs > silenceMsMax)
-        this.#lastLateMs = this.#lastReadMs;
+        this.#lastLateMs = this.#options.clock.monotonicMs();
       if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
       else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
         this.#incoming.set(heartbeat.source, heartbeat);

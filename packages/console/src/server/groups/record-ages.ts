@@ -38,7 +38,7 @@ export class RecordAgeCache {
     );
     const requested = unknown.toSorted((a, b) => b.lag - a.lag).slice(0, concurrentRequestsMax);
     const responses = await this.#admin.groups.waitingMs(requested);
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#clock.monotonicMs();
     for (const [index, { waitingMs }] of responses.entries()) {
       const about = requested[index];
       if (about !== undefined && waitingMs !== undefined)

@@ -26,13 +26,21 @@ function setUp(first: IssuedTokens, responses: (IssuedTokens | Error)[]) {
     await simulation.run({ forMs: seconds * 1000, eventsMax: 100 });
     return (await Promise.all([tokens.token(), tokens.token()]))[1];
   };
-  return { tokens, used, revoked, after };
+  return { simulation, tokens, used, revoked, after };
 }
 
 test("concurrent callers share one renewal, and a refresh token is kept until the provider replaces it", async () => {
   const { used, after } = setUp(issued("a", "1"), [issued("b"), issued("c", "2"), issued("d")]);
   assert.deepEqual([await after(1), await after(11), await after(11), await after(60)], ["a", "b", "c", "d"]);
   assert.deepEqual(used, ["1", "1", "2"]);
+});
+
+test("a token is renewed in time after the clock was set back, and after the device has slept", async () => {
+  const { simulation, after } = setUp(issued("a", "1"), [issued("b"), issued("c")]);
+  simulation.skewClock("console", -3_600_000);
+  assert.deepEqual([await after(1), await after(11)], ["a", "b"]);
+  simulation.skewClock("console", 0);
+  assert.equal(await after(1), "c");
 });
 
 test("a renewal that fails is repeated after a pause", async () => {

@@ -30,37 +30,44 @@ interface TokenEndpoints {
   readonly revoke: (refreshToken: string) => Promise<void>;
 }
 
+/** The wall clock can be set back, and the monotonic one may stand still while the device sleeps. */
+function startAge(clock: Clock): () => number {
+  const [wallMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
+  return () => Math.max(clock.nowMs() - wallMs, clock.monotonicMs() - monotonicMs);
+}
+
 export function createAccessTokens(
   clock: Clock,
   first: IssuedTokens,
   { refresh, revoke }: TokenEndpoints,
 ): AccessTokens {
-  let { accessToken, refreshToken } = first;
-  let expiryMs = clock.nowMs() + first.lifetimeMs;
-  let renewalMs = expiryMs - first.lifetimeMs / 2;
+  let { accessToken, refreshToken, lifetimeMs } = first;
+  let ageMs = startAge(clock);
+  let renewalMs = lifetimeMs / 2;
   let renewal: Promise<void> | undefined;
   const renew = async (used: string): Promise<void> => {
     const issued = await refresh(used);
     refreshToken = issued && (issued.refreshToken ?? used);
     if (issued === undefined) return;
     accessToken = issued.accessToken;
-    expiryMs = clock.nowMs() + issued.lifetimeMs;
-    renewalMs = expiryMs - issued.lifetimeMs / 2;
+    lifetimeMs = issued.lifetimeMs;
+    ageMs = startAge(clock);
+    renewalMs = lifetimeMs / 2;
   };
   return {
     async token() {
-      if (refreshToken !== undefined && clock.nowMs() >= renewalMs)
+      if (refreshToken !== undefined && ageMs() >= renewalMs)
         renewal ??= renew(refreshToken)
           .catch(() => {
-            renewalMs = clock.nowMs() + retryPauseMs;
+            renewalMs = ageMs() + retryPauseMs;
           })
           .finally(() => {
             renewal = undefined;
           });
-      if (expiryMs - clock.nowMs() < urgentMs) await renewal;
+      if (lifetimeMs - ageMs() < urgentMs) await renewal;
       return accessToken;
     },
-    hasEnded: () => refreshToken === undefined && clock.nowMs() >= expiryMs,
+    hasEnded: () => refreshToken === undefined && ageMs() >= lifetimeMs,
     async revoke() {
       await renewal;
       const last = refreshToken;

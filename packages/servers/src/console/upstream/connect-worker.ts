@@ -131,7 +131,7 @@ function workerAt(
           type,
           config: info?.config ?? {},
         }));
-        const topics = await connectorTopics.of(configured, nowMs);
+        const topics = await connectorTopics.of(configured, performance.now());
         return connectors.map((connector) => shownConnector(connector, topics.get(connector.status.name) ?? [], nowMs));
       }),
     change: (connector, action) =>
