@@ -9,6 +9,7 @@
 import assert from "node:assert";
 import type { FaultKind, Simulation } from "@samsa/env/simulated";
 import type { LogAuditor } from "./auditor.ts";
+import { stepClocks } from "./clock-steps.ts";
 import type { SimulatedNode, UnsyncedDataOutcome } from "./simulated-node.ts";
 import type { Workload } from "./workload.ts";
 
@@ -58,6 +59,7 @@ export class FaultSchedule {
     () => this.#roughNetwork(),
     () => this.#partition(),
     () => this.#narrowWindows(),
+    () => this.#stepClocks(),
     () => this.#slowDisk(),
     () => this.#fullDisk(),
     () => this.#failingCalls("write"),
@@ -220,6 +222,12 @@ export class FaultSchedule {
     conditions.windowBytes = 600 + this.#integer(3000);
     await this.work({ min: 200, max: 1500 });
     conditions.windowBytes = windowBytes;
+  }
+
+  async #stepClocks(): Promise<void> {
+    const { simulation, node, clientHosts, workload } = this.#stage;
+    stepClocks(simulation, [node.host, ...clientHosts], workload.random);
+    await this.work({ min: 200, max: 1500 });
   }
 
   async #slowDisk(): Promise<void> {

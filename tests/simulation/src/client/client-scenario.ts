@@ -13,6 +13,7 @@ import { createBufferPool, type Logger, silentLogger, type World } from "@samsa/
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { randomApiVersions } from "../apis.ts";
 import { Client } from "../client.ts";
+import { stepClocks } from "../clock-steps.ts";
 import { openGate } from "../gate.ts";
 import { nothingLeftHanging } from "../invariants.ts";
 import { PendingPromises } from "../pending.ts";
@@ -24,6 +25,7 @@ import { TopicChurnClient } from "../topic-churn-client.ts";
 import { Workload } from "../workload.ts";
 
 const nodeHost = "node";
+const clientHosts = ["producer", "reader-0", "reader-1"];
 const topic = "events";
 const partitions = 3;
 const records = 600;
@@ -238,6 +240,7 @@ class ClientScenario {
     while (disturbances.length > 0) {
       await this.#sleep(50 + random.integer(900_000) / 1000);
       const [next] = disturbances.splice(random.integer(disturbances.length), 1);
+      if (random.integer(3) === 0) stepClocks(this.#simulation, [nodeHost, ...clientHosts], random);
       await next?.();
     }
     this.#refusals.end();
@@ -275,7 +278,7 @@ class ClientScenario {
 
   async #cutOff(): Promise<void> {
     const { random } = this.#director;
-    const host = ["producer", "reader-0", "reader-1"][random.integer(3)] ?? "producer";
+    const host = clientHosts[random.integer(3)] ?? "producer";
     this.#simulation.network.partition(host, nodeHost);
     await this.#sleep(200 + random.integer(4000));
     this.#simulation.network.healAll();

@@ -10,6 +10,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { noLeader } from "@samsa/metadata/image";
+import { stepClocks } from "../clock-steps.ts";
 import { PendingPromises } from "../pending.ts";
 import {
   connect,
@@ -37,7 +38,8 @@ const looksEveryMs = 50;
 const timeoutMs = 20_000;
 /** The time to complete everything after the last fault. */
 const recoveryMsMax = 120_000;
-/** The largest error of the nodes' clocks. */
+const clientHosts = ["producer-a", "producer-b", "producer-of-transactions", "reader-1", "reader-2"];
+/** The largest error of the nodes' clocks at the start. */
 const clockErrorMsMax = 20_000;
 
 export interface ClusterResult {
@@ -233,6 +235,8 @@ class ClusterScenario {
         cut: (from, to, oneWay) =>
           simulation.network.partition(simulatedHostName(from), simulatedHostName(to), { oneWay }),
         slow: () => Object.assign(conditions, slowNetwork),
+        stepClocks: () =>
+          stepClocks(simulation, [...cluster.ids.map(simulatedHostName), ...clientHosts], this.#director.random),
         heal: () => {
           simulation.network.healAll();
           Object.assign(conditions, normal);

@@ -1,6 +1,6 @@
 /**
  * The faults of a cluster: nodes are killed, lose power, are stopped and started again; links are cut, sometimes in one
- * direction only, or slow; several nodes crash together, and one of them may return without its data.
+ * direction only, or slow; several nodes crash together, and one of them may return without its data. Clocks step.
  *
  * Invariant: a node only loses its data if all replicas have been in sync since the last such loss, because
  * acknowledged records do not survive the loss of `min.insync.replicas` replicas. Several nodes lose power together
@@ -27,6 +27,7 @@ export interface NodeFaults {
   start(id: number): Promise<void>;
   cut(from: number, to: number, oneWay: boolean): void;
   slow(): void;
+  stepClocks(): void;
   heal(): void;
   isWhole(): boolean;
   /** What an operator does when a partition has no leader for a long time. */
@@ -41,6 +42,7 @@ export async function injectFault(faults: NodeFaults, count: number): Promise<vo
   const { random } = faults.world;
   for (let index = 0; index < count; index++) {
     await sleep(faults, 200 + random.integer(3000));
+    if (random.integer(3) === 0) faults.stepClocks();
     await one(faults);
   }
   faults.heal();

@@ -12,6 +12,7 @@ import { KafkaError } from "@samsa/client";
 import type { Worker } from "@samsa/connect";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
+import { stepClocks } from "../clock-steps.ts";
 import { sleep, until } from "../cluster/node-faults.ts";
 import { OutsideSystem, parts } from "./outside-system.ts";
 import { SimulatedWorker } from "./simulated-worker.ts";
@@ -179,6 +180,7 @@ class ConnectScenario {
     const worker = this.#workers[random.integer(this.#workers.length)];
     const broker = this.#cluster.ids[random.integer(this.#cluster.ids.length)] ?? 1;
     assert(worker !== undefined);
+    if (random.integer(3) === 0) stepClocks(this.#simulation, [worker.host, simulatedHostName(broker)], random);
     const faults: readonly (readonly [name: string, begin: () => void | Promise<void>, end: () => unknown])[] = [
       ["killed", () => worker.kill(), () => worker.start()],
       ["stopped", () => worker.close(), () => worker.start()],

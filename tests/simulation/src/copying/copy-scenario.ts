@@ -12,6 +12,7 @@ import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { randomApiVersions } from "../apis.ts";
 import { Client, NoResponseError } from "../client.ts";
+import { stepClocks } from "../clock-steps.ts";
 import { openGate } from "../gate.ts";
 import { noBufferHeld, nothingLeftHanging } from "../invariants.ts";
 import { PendingPromises } from "../pending.ts";
@@ -205,6 +206,7 @@ class CopyScenario {
     while (disturbances.length > 0) {
       await this.#sleep(20 + random.integer(300_000) / 1000);
       const [next] = disturbances.splice(random.integer(disturbances.length), 1);
+      if (random.integer(3) === 0) stepClocks(this.#simulation, [nodeHost, this.#drawJob().host], random);
       await next?.();
     }
   }

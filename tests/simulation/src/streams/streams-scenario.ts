@@ -10,6 +10,7 @@ import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
+import { stepClocks } from "../clock-steps.ts";
 import { sleep, until } from "../cluster/node-faults.ts";
 import { compareWork, everythingIsDone, expectedWork, type Guarantee, writeEvents } from "./counted-work.ts";
 import { partitionsOf } from "./counting-application.ts";
@@ -173,6 +174,7 @@ class StreamsScenario {
     const instance = this.#instances[random.integer(this.#instances.length)];
     const broker = this.#cluster.ids[random.integer(this.#cluster.ids.length)] ?? 1;
     assert(instance !== undefined);
+    if (random.integer(3) === 0) stepClocks(this.#simulation, [instance.host, simulatedHostName(broker)], random);
     const kind = random.integer(9);
     this.#logger.info(`fate ${kind} of ${instance.host} or node ${broker}`);
     switch (kind) {
