@@ -111,7 +111,7 @@ export type {
 } from "./diagnostics/channels.ts";
 export type { ProcessTraceEvent, SendTraceEvent } from "./diagnostics/tracing.ts";
 export { type ClientStatistics, Kafka } from "./kafka.ts";
-export { KafkaError, type KafkaErrorCode } from "./kafka-error.ts";
+export { KafkaError, type KafkaErrorCode, type SchemaIssue } from "./kafka-error.ts";
 export type { KafkaOptions } from "./kafka-options.ts";
 export type { GroupIdentity, OffsetToCommit } from "./offsets/group-identity.ts";
 export type { TopicPartition, TopicPartitionOffset } from "./offsets/topic-partition.ts";

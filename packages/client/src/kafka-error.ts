@@ -27,6 +27,14 @@ export interface KafkaErrorOptions {
   readonly cause?: unknown;
 }
 
+/** A reason why a schema has rejected a value. It is the library's own object, which may have further fields. */
+export interface SchemaIssue {
+  /** What is wrong. */
+  readonly message: string;
+  /** The keys that lead to the rejected part. Some libraries wrap each in an object, as its `key`. */
+  readonly path?: readonly unknown[] | undefined;
+}
+
 const brand = "samsa.KafkaError";
 
 /** Every error of the client. `code` indicates what went wrong. `KafkaError.is(error)` recognizes it. */
@@ -39,6 +47,8 @@ export class KafkaError extends Error {
    * client.
    */
   readonly retriable: boolean;
+  /** With BAD_VALUE, the issues of the schema that has rejected the key or value. Otherwise undefined. */
+  declare readonly issues?: readonly SchemaIssue[];
   /** Identifies the errors of all copies of this package, and of all realms. */
   readonly brand: string = brand;
 
@@ -46,6 +56,9 @@ export class KafkaError extends Error {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.retriable = options.retriable ?? isRetriable(code);
+    const { issues }: { readonly issues?: unknown } = Object(options.cause);
+    // Not enumerable, because issues can contain the value, and loggers print enumerable fields.
+    if (code === "BAD_VALUE" && Array.isArray(issues)) Object.defineProperty(this, "issues", { value: issues });
   }
 
   /**

@@ -159,7 +159,8 @@ function reviveDates(parent: object, [key, ...rest]: readonly string[]): boolean
 function valueOrThrow<T>(result: SchemaResult<T>): T {
   if (result.issues === undefined) return result.value;
   const reasons = result.issues.map(({ message, path }) => `${pathOf(path)}${message}`);
-  throw new Error(reasons.join("; "));
+  // The KafkaError that wraps it takes the issues.
+  throw Object.defineProperty(new Error(reasons.join("; ")), "issues", { value: result.issues });
 }
 
 function pathOf(path: readonly unknown[] | undefined): string {

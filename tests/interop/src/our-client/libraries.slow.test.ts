@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { Console } from "node:console";
 import { PassThrough } from "node:stream";
 import { after, before, test } from "node:test";
-import { Kafka, silentLogger, type ValueType } from "@samsa/client";
+import { inspect } from "node:util";
+import { json, Kafka, KafkaError, silentLogger, type ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import Fastify from "fastify";
 import { pino } from "pino";
@@ -64,4 +65,30 @@ test("a subject with zod's internals, as 0.6 registered them, stays usable", asy
   const User = z.object({ name: z.string() });
   const earlier = await registry.json("users-value", JSON.parse(JSON.stringify(User)));
   assert.deepEqual(await read(await registry.json("users-value", User), earlier.encode({ name: "a" })), { name: "a" });
+});
+
+test("the errors of send, add and reading have the issues of a failed zod check, and logs do not print them", async () => {
+  const Payment = z.object({ cents: z.number(), card: z.string() });
+  const invalid = { cents: "5" } as never;
+  const hasIssues = (error: unknown): boolean => {
+    assert(KafkaError.is(error) && error.code === "BAD_VALUE");
+    assert.deepEqual(error.issues, Payment.safeParse(invalid).error?.issues);
+    return !inspect(error).includes("invalid_type");
+  };
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  await kafka.admin().topics.create([{ name: "payments", partitions: 1 }]);
+  for (const value of [json(Payment), await registry.json("payments-value", Payment)]) {
+    await assert.rejects(async () => kafka.producer({ value }).send("payments", { value: invalid }), hasIssues);
+    await assert.rejects(async () => kafka.topic("payments", { value }).send([{ value: invalid }]), hasIssues);
+    await assert.rejects(kafka.queue("payouts", { value }).add(invalid), hasIssues);
+  }
+  await kafka.producer({ value: json() }).send("payments", { key: "a", value: invalid });
+  const payments = kafka.topic("payments", { value: json(Payment) });
+  await assert.rejects(
+    payments.consumer({ from: "earliest" }).run(() => {}),
+    hasIssues,
+  );
+  await assert.rejects(payments.table(), hasIssues);
+  const isWithoutIssues = (error: KafkaError): boolean => error.issues === undefined;
+  await assert.rejects(async () => kafka.producer({ value: json() }).send("payments", { value: 1n }), isWithoutIssues);
 });
