@@ -132,17 +132,35 @@ const dateRoundsMax = 1000;
 
 /**
  * A Date is written as a string. So where the schema rejects such a string, it gets the Date. A union reports its issue
- * at the object, so then all dates within that are tried.
+ * at the object, so then all dates within that are tried. After the dates, `otherForm` replaces each rejected part; if
+ * the schema rejects that too, the issues are those of the parts as they were read.
  */
-export function checkedWithDates<T>(schema: StandardSchema<T>, value: unknown): T {
+export function checkedWithDates<T>(
+  schema: StandardSchema<T>,
+  value: unknown,
+  otherForm?: (part: unknown) => unknown,
+): T {
   const root = { value };
   let result = validate(schema, value);
+  let rejection: SchemaResult<T> | undefined;
   for (let round = 0; result.issues !== undefined && round < dateRoundsMax; round++) {
-    const revived = result.issues.filter(({ path = [] }) => reviveDates(root, ["value", ...path.map(keyOf)]));
-    if (revived.length === 0) break;
+    const paths = result.issues.map(({ path = [] }) => ["value", ...path.map(keyOf)]);
+    if (paths.filter((path) => reviveDates(root, path)).length === 0) {
+      rejection ??= result;
+      if (otherForm === undefined || paths.filter((path) => replacePart(root, path, otherForm)).length === 0) break;
+    }
     result = validate(schema, root.value);
   }
-  return valueOrThrow(result);
+  return valueOrThrow(result.issues === undefined ? result : (rejection ?? result));
+}
+
+/** Returns whether the part at the path has changed. */
+function replacePart(parent: unknown, [key, ...rest]: readonly string[], replace: (part: unknown) => unknown): boolean {
+  if (key === undefined || typeof parent !== "object" || parent === null || !Object.hasOwn(parent, key)) return false;
+  const part: unknown = Reflect.get(parent, key);
+  if (rest.length > 0) return replacePart(part, rest, replace);
+  const other = replace(part);
+  return other !== part && Reflect.set(parent, key, other);
 }
 
 /** Converts the dates at and below the path. Returns whether there were any. */

@@ -21,7 +21,7 @@ export function jsonEncoder(source: SchemaSource): SchemaValueEncoder {
   const check = checkOf(source);
   return {
     encode(value, prefix, slab) {
-      const { text, isPlain } = textOf(value);
+      const { text, isPlain } = jsonTextOf(value);
       check(isPlain ? value : parseRoundedJson(text), text);
       const length = prefix.length + Buffer.byteLength(text);
       return slab.write((bytes, at) => {
@@ -63,7 +63,7 @@ function decodeText(bytes: Buffer, start: number): string {
 }
 
 /** `isPlain` means that parsing the text would return an equal value. `printJson` would turn NaN into a string. */
-function textOf(value: unknown): { readonly text: string; readonly isPlain: boolean } {
+export function jsonTextOf(value: unknown): { readonly text: string; readonly isPlain: boolean } {
   let isPlain = true;
   const ancestors: { readonly json: unknown; readonly name: string }[] = [];
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
@@ -85,7 +85,7 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
   return { text, isPlain };
 }
 
-/** `textOf` adds the position. */
+/** `jsonTextOf` adds the position. */
 function refuse(description: string): never {
   throw new Error(`is ${description}, which cannot be represented in JSON`);
 }

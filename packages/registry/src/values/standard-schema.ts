@@ -1,6 +1,9 @@
 /** Schemas of zod, arktype and other libraries that follow https://standardschema.dev, as JSON Schemas. */
 import type { StandardSchema, ValueType } from "@samsa/client";
 import { checkedValue, checkedWithDates } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { parseJson } from "@samsa/values";
+import { jsonTextOf } from "./json-codec.ts";
 
 type Side = "input" | "output";
 
@@ -39,8 +42,45 @@ export function withStandardSchema<T>(type: ValueType<unknown>, schema: Standard
     ...type,
     encode(input) {
       const output = checkedValue(schema, input);
-      return type.encode(writes === "output" ? output : input);
+      const value = writes === "output" ? output : input;
+      const encoded = type.encode(value);
+      if (changesInJson(value)) requireReadable(schema, value);
+      return encoded;
     },
-    decode: (bytes, origin) => checkedWithDates(schema, type.decode(bytes, origin)),
+    decode: (bytes, origin) => checkedWithDates(schema, type.decode(bytes, origin), otherFormOf),
   };
+}
+
+/** What else is written as this JSON: a bigint, a large number, bytes or a Map. Otherwise it returns the JSON. */
+function otherFormOf(json: unknown): unknown {
+  if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;
+  if (typeof json === "bigint") return isExactLargeNumber(json) ? Number(json) : json;
+  if (typeof json !== "string") return isPlainObject(json) ? new Map(Object.entries(json)) : json;
+  const bytes = Buffer.from(json, "base64");
+  return bytes.toString("base64") === json ? bytes : json;
+}
+
+function isExactLargeNumber(integer: bigint): boolean {
+  const number = Number(integer);
+  return Number.isFinite(number) && !Number.isSafeInteger(number) && BigInt(number) === integer;
+}
+
+function isPlainObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+}
+
+/** Whether a part is read as another type. Dates always come back. */
+function changesInJson(value: unknown): boolean {
+  if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  if (typeof value !== "object" || value === null) return typeof value === "bigint";
+  if (Array.isArray(value) || isPlainObject(value)) return Object.values(value).some(changesInJson);
+  return value.constructor?.name !== "Date";
+}
+
+function requireReadable(schema: StandardSchema<unknown>, value: unknown): void {
+  try {
+    checkedWithDates(schema, parseJson(jsonTextOf(value).text), otherFormOf);
+  } catch (cause) {
+    throw new Error(`the schema would reject its JSON when it is read: ${messageOf(cause)}`, { cause });
+  }
 }

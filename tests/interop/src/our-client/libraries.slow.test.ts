@@ -92,3 +92,43 @@ test("the errors of send, add and reading have the issues of a failed zod check,
   const isWithoutIssues = (error: KafkaError): boolean => error.issues === undefined;
   await assert.rejects(async () => kafka.producer({ value: json() }).send("payments", { value: 1n }), isWithoutIssues);
 });
+
+test("bigints, large numbers, dates, bytes and Maps of a zod schema are read as they were written", async () => {
+  const Row = z.object({
+    ids: z.array(z.bigint().nullable()),
+    count: z.number(),
+    large: z.number(),
+    at: z.date(),
+    hash: z.instanceof(Uint8Array),
+    name: z.string(),
+    stock: z.map(z.string(), z.object({ left: z.number() })),
+  });
+  const row = {
+    ids: [5n, null, -(2n ** 63n), 2n ** 60n + 1n],
+    count: 5,
+    large: 2 ** 60,
+    at: new Date(0),
+    hash: Buffer.of(1, 255),
+    name: "abcd",
+    stock: new Map([["pen", { left: 1 }]]),
+  };
+  const type = await registry.json("rows-value", Row);
+  assert.deepEqual(await read(type, type.encode(row)), row);
+});
+
+test("a value that its zod schema could not read is refused, and an invalid record keeps its own issue", async () => {
+  const unreadable = [
+    [z.map(z.number(), z.string()), new Map([[1, "a"]])],
+    [z.union([z.object({ id: z.bigint() }), z.object({ id: z.bigint(), name: z.string() })]), { id: 1n }],
+    [z.instanceof(URL), new URL("http://localhost/")],
+  ] as const;
+  for (const [index, [schema, part]] of unreadable.entries()) {
+    const type = await registry.json(`unreadable-${index}`, z.object({ part: schema }));
+    assert.throws(() => type.encode({ part }), /would reject its JSON/);
+  }
+  const any = await registry.json("counts-value", z.object({ count: z.number() }));
+  const strict = await registry.json("large-counts-value", z.object({ count: z.number().min(10) }));
+  await assert.rejects(read(strict, any.encode({ count: 5 })), /count: Too small/);
+  const exact = await registry.json("exact-counts-value", z.object({ count: z.bigint() }));
+  await assert.rejects(read(any, exact.encode({ count: 2n ** 60n + 1n })), /expected number/);
+});
