@@ -34,7 +34,26 @@ for (const [path, accept, parse, items] of [
     assert.equal(parse(text).length, items);
   });
 
-test("an idle query without a proxy sends no whitespace", async () => {
+for (const release of [undefined, "0.8"] as const)
+  test(`an idle push query at /query without a proxy sends empty lines, unless 0.8 is selected: ${release}`, async () => {
+    await using server = await startTestSqlServer({ heartbeatMs: 5 }, release);
+    await server.engine.execute(createOrders);
+    const url = `${server.address}/query`;
+    const request = { method: "POST", body: JSON.stringify({ ksql: sql }) };
+    const direct = await fetch(url, request);
+    const proxied = await fetch(url, { ...request, headers: { via: "1.1 proxy" } });
+    let text = "";
+    for await (const chunk of proxied.body ?? []) {
+      text += Buffer.from(chunk).toString();
+      if (/\s{4}$/.test(text)) break;
+    }
+    await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
+    const body = await direct.text();
+    assert.match(body, release === undefined ? /},\n\n+{"row"/ : /},\n{"row"/);
+    assert.equal(JSON.parse(body).length, 3);
+  });
+
+test("an idle query at /query-stream without a proxy sends no whitespace", async () => {
   await using server = await startTestSqlServer({ heartbeatMs: 5 });
   await server.engine.execute(createOrders);
   const url = `${server.address}/query-stream`;

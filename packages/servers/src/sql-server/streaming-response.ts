@@ -7,7 +7,7 @@ import { Http2ServerResponse } from "node:http2";
 import type { FastifyReply } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
 
-/** HTTP proxies add one of these to a request. */
+/** Most HTTP proxies add one of these to a request. */
 const proxyHeaders = ["forwarded", "via", "x-forwarded-for", "x-forwarded-proto", "x-real-ip"];
 
 type Response = FastifyReply["raw"];
@@ -45,14 +45,14 @@ export class StreamingResponse {
 
   /**
    * Takes over the response: nothing else may write to it from now on. `heartbeat` is whitespace that the format allows
-   * between two pieces.
+   * between two pieces. `isExpected`: ksqlDB sends it too, so clients skip it.
    */
-  begin(reply: FastifyReply, mediaType: string, heartbeat: string): void {
+  begin(reply: FastifyReply, mediaType: string, heartbeat: string, isExpected = false): void {
     reply.hijack();
     this.#response.writeHead(200, { "content-type": mediaType });
     this.#response.flushHeaders();
-    // A client that parses each chunk fails on whitespace, so only a response that a proxy would close gets it.
-    const whitespace = proxyHeaders.some((name) => name in reply.request.headers) ? heartbeat : "";
+    // A client that parses each chunk fails on other whitespace, so only a response that a proxy would close gets that.
+    const whitespace = isExpected || proxyHeaders.some((name) => name in reply.request.headers) ? heartbeat : "";
     this.#heartbeat = setInterval(() => this.#sendHeartbeat(whitespace), this.#heartbeatMs);
     void this.ended.then(() => clearInterval(this.#heartbeat));
   }
