@@ -14,6 +14,7 @@ import {
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
+import { splitsAtReturns } from "../compat/carriage-returns.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
@@ -160,7 +161,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
         let checking: Promise<void> | undefined;
         let count = 0;
-        for await (const line of readLines(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
+        const input = terminal.isTyped ? terminal.input : stripBom(terminal.input);
+        for await (const line of readLines(input, (whole) => splitsAtReturns(whole, terminal))) {
           const record = parseUnlessBlank(parse, line, ++count);
           if (record === undefined) continue;
           warnOfLine(line, count, record.value);
