@@ -38,6 +38,9 @@ const notKeys: ReadonlySet<string> = new Set([
   "KAFKA_CONTROLLER_PASSWORD",
 ]);
 
+/** The variables without `bitnamiPrefix` that only Bitnami's image knows, and that need no listener. */
+const bitnamiNames: readonly string[] = ["ALLOW_PLAINTEXT_LISTENER", "KAFKA_ENABLE_KRAFT", "KAFKA_KRAFT_CLUSTER_ID"];
+
 type Settings = ReadonlyMap<string, string>;
 export type Environment = Readonly<Record<string, string | undefined>>;
 export type Warn = (message: string) => void;
@@ -60,6 +63,10 @@ export function convertVariablesToSettings(environment: Environment): Settings {
   for (const [key, value] of settings)
     if (isList(key) && /^\s*,|,\s*(?:,|$)/.test(value)) settings.set(key, splitCommaList(value).join());
   return settings;
+}
+
+export function isForBitnami(environment: Environment): boolean {
+  return Object.keys(environment).some((name) => name.startsWith(bitnamiPrefix) || bitnamiNames.includes(name));
 }
 
 function isList(key: string): boolean {
