@@ -94,12 +94,13 @@ test("a transaction commits although the node's clock was set forward by more th
   }));
 
 /** Adds 30 jobs, the longest delays first. Resolves with how late each started, and with the copies in each level. */
-async function runDelayedJobs(scene: OneNode): Promise<{ lateMs: number[]; copies: number[] }> {
+async function runDelayedJobs(scene: OneNode, ...others: Kafka[]): Promise<{ lateMs: number[]; copies: number[] }> {
   const { simulation } = scene;
   await using kafka = scene.connect({ logger: silentLogger });
   const queue = kafka.queue<number>("mails");
   const lateMs: number[] = [];
-  void queue.work(({ value }) => lateMs.push(simulation.nowMs - value));
+  for (const each of [queue, ...others.map((other) => other.queue<number>("mails"))])
+    void each.work(({ value }) => lateMs.push(simulation.nowMs - value));
   await scene.sleep(5000);
   for (let delayMs = 30_000; delayMs > 0; delayMs -= 1000) await queue.add(simulation.nowMs + delayMs, { delayMs });
   await scene.until("all jobs have run", () => lateMs.length === 30, minuteMs);
@@ -127,3 +128,18 @@ test("a delayed job from a producer whose clock is ahead does not hold up the ot
     const { lateMs } = await runDelayedJobs(scene);
     assert(Math.max(...lateMs) < 1000, `${lateMs}`);
   }));
+
+for (const [oneMs, otherMs] of [
+  [10_000, 0],
+  [10_000, 20_000],
+] as const)
+  test(`two workers whose clocks are ${oneMs} and ${otherMs} ms ahead do not pass delayed jobs back and forth`, () =>
+    onNode(async (scene) => {
+      const { simulation, node } = scene;
+      simulation.skewClock("client", oneMs);
+      simulation.skewClock("other", otherMs);
+      const brokers = `${node.address.host}:${node.address.port}`;
+      await using other = new Kafka({ brokers, world: simulation.world("other"), logger: silentLogger });
+      const { copies } = await runDelayedJobs(scene, other);
+      assert(copies.reduce((sum, count) => sum + count) <= 30 * 20, `${copies}`);
+    }));
