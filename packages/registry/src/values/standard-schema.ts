@@ -74,7 +74,7 @@ function changesInJson(value: unknown): boolean {
   if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
   if (typeof value !== "object" || value === null) return typeof value === "bigint";
   if (Array.isArray(value) || isPlainObject(value)) return Object.values(value).some(changesInJson);
-  return value.constructor?.name !== "Date";
+  return Object.prototype.toString.call(value) !== "[object Date]";
 }
 
 function requireReadable(schema: StandardSchema<unknown>, value: unknown): void {
