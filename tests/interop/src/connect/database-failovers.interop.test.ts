@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { parsePostgresUrl } from "../../../../packages/connect/src/connectors/postgresql/connections/address.ts";
+import { ReplicationStream } from "../../../../packages/connect/src/connectors/postgresql/connections/replication-stream.ts";
 import { CopiedDatabase, eventually } from "./copied-database.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { openConnectFixture } from "./workers.ts";
@@ -110,6 +112,16 @@ test("the PostgreSQL source misses no change after a failover", { timeout: 600_0
   await context.test("a slot that begins behind the fork fails the task", () =>
     recreated.untilStatus(/FAILED.*no longer has the changes/),
   );
+
+  await context.test("a stream does not open if the timeline has changed since its position was checked", async () => {
+    const address = parsePostgresUrl(recreated.url, { sslMode: "disable", certificates: {} });
+    const start = { slot: "samsa_recreated", publication: "any", lsn: 0n, timelineId: 1, onMissingPublication() {} };
+    const opening = ReplicationStream.open(address, "test", start, kafka.cluster.world.clock);
+    await assert.rejects(
+      opening.then((stream) => stream.close()),
+      /changed its timeline/,
+    );
+  });
 
   await context.test("an offset of 0.8 on the new timeline repeats and reports nothing", async () => {
     await idle.stop();
