@@ -1,3 +1,4 @@
+/** Where the log of an offset and that of a server part. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { PostgresOffset } from "../position.ts";
