@@ -65,10 +65,10 @@ test("the PostgreSQL source misses no change after a failover", { timeout: 600_0
 
   await server.saveStandby("first");
   await pad(idle, 100_000);
-  const [{ end } = {}] = await idle.sql.unsafe("SELECT (pg_current_wal_lsn() - '0/0')::float8 AS end");
+  const [end] = await idle.sql.unsafe("SELECT (pg_current_wal_lsn() - '0/0')::float8 AS lsn");
   for (const shop of lagging) await insert(shop, 2);
   for (const shop of lagging) await assertOperations(shop, "r1 c2");
-  await eventually(async () => assert(Number((await offsetOf(idle)).lsn) >= end));
+  await eventually(async () => assert(Number((await offsetOf(idle)).lsn) >= end?.lsn));
   await Promise.all(resting.map((shop) => shop.stop()));
   await changeOffset(earlier, asOf08);
   await changeOffset(loading, (offset) => ({
