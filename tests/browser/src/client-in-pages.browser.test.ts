@@ -36,6 +36,26 @@ for (const bundler of bundlers) {
   });
 }
 
+test("the timers of a web page fire between the synchronous handlers of a backlog", async () => {
+  await kafka.producer().send(
+    "backlog",
+    Array.from({ length: 50 }, () => ({ value: "work" })),
+  );
+  const page = await openPage("vite");
+  const handlersInRowMax = await page.evaluate(async () => {
+    const counts = [0];
+    setInterval(() => counts.push(0), 1);
+    await kafkaOfPage.consumer({ topics: "backlog", from: "earliest", until: "end" }).run(() => {
+      for (const endMs = performance.now() + 10; performance.now() < endMs; );
+      counts.push((counts.pop() ?? 0) + 1);
+    });
+    await kafkaOfPage.close();
+    return Math.max(...counts);
+  });
+  assert.equal(handlersInRowMax, 1);
+  await page.close();
+});
+
 test("a table in a web page loads its topic, and reads the page's own write", async () => {
   await kafka.producer().send("stock", { key: "apples", value: "1" });
   const page = await openPage("vite");
