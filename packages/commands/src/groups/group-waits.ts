@@ -12,6 +12,7 @@ export async function printGroupWaits<Described extends Group>(
   groups: readonly Described[],
   explain: (group: Described) => Promise<readonly string[]>,
 ): Promise<void> {
+  if (terminal.isForKafkaScripts) return;
   const explained = await Promise.all(groups.map(async (group) => ({ ...group, waits: await explain(group) })));
   for (const { groupId, members, waits } of explained) {
     const subscription = subscriptionOf(members);

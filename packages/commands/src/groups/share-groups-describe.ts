@@ -71,17 +71,20 @@ export async function describeShareGroups(
   groupIds: readonly string[],
   options: DescribeShareGroupOptions,
 ): Promise<void> {
-  const outcomes = await admin.shareGroups.describe(groupIds);
-  const groups = outcomes.filter((group) => group.error === undefined);
-  await printGroupWaits(terminal, groups, ({ members }) => explainMissingTopics(admin, members));
-  if (options.members === true) return showMembers(terminal, outcomes, options);
-  if (options.state !== undefined) return showStates(terminal, outcomes, options);
-  const found = await Promise.all(
-    groupIds.map(async (group) => {
-      const offsets = await resultOrKafkaError(admin.shareGroups.offsets(group));
-      return Array.isArray(offsets) ? offsets.map((offset) => ({ group, ...offset })) : [{ group, error: offsets }];
-    }),
-  );
+  const describe = async (): Promise<Described> => {
+    const outcomes = await admin.shareGroups.describe(groupIds);
+    const groups = outcomes.filter((group) => group.error === undefined);
+    await printGroupWaits(terminal, groups, ({ members }) => explainMissingTopics(admin, members));
+    return outcomes;
+  };
+  if (options.members === true) return showMembers(terminal, await describe(), options);
+  if (options.state !== undefined) return showStates(terminal, await describe(), options);
+  const finding = groupIds.map(async (group) => {
+    const offsets = await resultOrKafkaError(admin.shareGroups.offsets(group));
+    return Array.isArray(offsets) ? offsets.map((offset) => ({ group, ...offset })) : [{ group, error: offsets }];
+  });
+  // In parallel, so that an unresponsive coordinator causes only one timeout.
+  const [found] = await Promise.all([Promise.all(finding), resultOrKafkaError(describe())]);
   const all = found.flat();
   printErrors(terminal, all);
   const positions = all.flatMap((each): Position[] =>
