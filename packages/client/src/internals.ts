@@ -63,6 +63,15 @@ export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.t
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
 export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
+export { type DeadLetter, parseDeadLetter, type StoredRecord } from "./dead-letters/dead-letter.ts";
+export { type DeadLetterTopic, findDeadLetterTopics } from "./dead-letters/find-dead-letter-topics.ts";
+export { OffsetSet } from "./dead-letters/offset-set.ts";
+export {
+  type DeadLetterRange,
+  encodeResolvedMarker,
+  resolvedTopicOf,
+  withResolvedOffsets,
+} from "./dead-letters/resolved-offsets.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
@@ -79,6 +88,7 @@ export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { deadTopicOf, delayedTopicOf } from "./queue/job-record.ts";
+export { readRange, readRanges } from "./queue/offset-ranges.ts";
 export {
   findQueueNames,
   listQueueNames,

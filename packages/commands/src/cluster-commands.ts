@@ -41,6 +41,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "show the jobs of queues; retry or discard dead jobs; empty a queue",
     load: () => import("./groups/queues.ts"),
   },
+  "dead-letters": {
+    description: "list dead letters with their errors; send them back to their topic, or discard them",
+    load: () => import("./dead-letters/dead-letters.ts"),
+  },
   configs: {
     description: "describe and alter the configuration of topics, brokers and groups",
     load: () => import("./cluster/configs.ts"),

@@ -7,6 +7,7 @@ import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { printResult } from "../terminal/output.ts";
+import { createProgressPrinter } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
   type ConnectorConfig,
@@ -19,7 +20,6 @@ import {
 import { connectorFailureReasons, mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
-import { createProgressPrinter } from "./progress.ts";
 
 interface CopyOptions {
   readonly to?: readonly string[];

@@ -6,10 +6,10 @@ import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { printResult } from "../terminal/output.ts";
+import { createProgressPrinter } from "../terminal/progress.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { connectorPath, type WorkerOpener } from "./connect-service.ts";
-import { createProgressPrinter } from "./progress.ts";
 
 interface VerifyOptions {
   readonly repair?: boolean;

@@ -73,6 +73,7 @@ async function stateOf([command = ""]: readonly string[]): Promise<string> {
     "delete-records": ["offsets orders"],
     transactions: ["transactions describe-producers --topic refunds --partition 0"],
     queues: ["queues dead mails"],
+    "dead-letters": ["dead-letters", "offsets orders"],
     configs: ["configs describe topic orders"],
   };
   const hasOverview = /^(schemas|users|acls|tokens|features)$/.test(command);
@@ -84,6 +85,11 @@ async function stateOf([command = ""]: readonly string[]): Promise<string> {
 async function populate(kafka: Kafka): Promise<void> {
   await samsa("topics create visits --table");
   await samsa("produce orders", { input: "a chair\n" });
+  await samsa("topics create orders-dead");
+  for (const [offset, error] of ["timeout", "no JSON"].entries()) {
+    const origin = { "dead-letter.topic": "orders", "dead-letter.offset": `${offset}`, "dead-letter.error": error };
+    await kafka.producer().send("orders-dead", { value: "a chair", headers: origin });
+  }
   for (const group of ["groups reset-offsets billing", "share-groups reset-offsets workers"])
     await samsa(`${group} --topic orders --topic refunds --to-latest --execute`);
   await kafka

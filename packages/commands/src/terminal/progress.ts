@@ -1,5 +1,5 @@
 /** Shows the progress of long work on standard error. */
-import type { Terminal } from "../terminal/terminal.ts";
+import type { Terminal } from "./terminal.ts";
 
 const intervalMs = 3000;
 
