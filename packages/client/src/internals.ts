@@ -87,12 +87,14 @@ export { partitionerNames, resolvePartitioner } from "./producer/partitioners/pa
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
-export { deadTopicOf, delayedTopicOf } from "./queue/job-record.ts";
-export { readRange, readRanges } from "./queue/offset-ranges.ts";
+export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
+export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export {
   findQueueNames,
   listQueueNames,
   type QueueState,
+  readDelayedRanges,
+  readPendingRanges,
   readQueueState,
 } from "./queue/queue-state.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";

@@ -86,3 +86,51 @@ test("a queue's page shows a job's stack, retries and discards single jobs, and 
   await page.getByRole("row", { name: "exports Healthy 0 0 0 0" }).waitFor();
   await page.close();
 });
+
+test("a queue's page lists its pending and delayed jobs in pages, with their attempts and last errors", async () => {
+  await using invoices = kafka.queue<string>("invoices");
+  const worker = kafka.queue<string>("invoices");
+  await invoices.add("failing");
+  const fail = (): never => {
+    void worker.close();
+    throw new Error("503 <b>try later</b>");
+  };
+  await worker.work(fail, { backoffMs: 600_000 });
+  await invoices.add("due now");
+  await Promise.all(
+    Array.from({ length: 55 }, (_, index) => invoices.add(`reminder ${index}`, { delayMs: 86_400_000 })),
+  );
+  const page = await openPage("/queues/invoices");
+  const pending = page.getByRole("region", { name: "Pending jobs", exact: true });
+  await pending.getByText("Page 1: 1 of 1.").waitFor();
+  assert.deepEqual(await pending.locator("code").allTextContents(), ['"due now"']);
+  const delayed = page.getByRole("region", { name: "Delayed jobs", exact: true });
+  await delayed.getByRole("row", { name: '1 503 <b>try later</b> "failing"' }).waitFor();
+  await checkAccessibility(page);
+  const values: string[] = [];
+  for (const last of [23, 48, 54]) {
+    await delayed.getByText(`"reminder ${last}"`).waitFor();
+    values.push(...(await delayed.locator("code").allTextContents()));
+    if (last < 54) await delayed.getByRole("button", { name: "Next page" }).click();
+  }
+  assert.deepEqual([values.length, new Set(values).size], [56, 56]);
+  assert(await delayed.getByRole("button", { name: "Next page" }).isDisabled());
+  await delayed.getByRole("button", { name: "Previous page" }).click();
+  await delayed.getByText("Page 2: 25 of 56.").waitFor();
+  await page.close();
+});
+
+test("a queue's page lists a slow job as pending, but not the jobs that have ended behind it", async (t) => {
+  await using videos = kafka.queue<string>("videos");
+  const ending = Promise.withResolvers<void>();
+  using _ = { [Symbol.dispose]: ending.resolve };
+  await Promise.all(
+    ["slow", ...Array.from({ length: 600 }, () => "quick"), "slow too"].map((value) => videos.add(value)),
+  );
+  void videos.work(({ value }) => value !== "quick" && ending.promise, { concurrency: 200 });
+  await t.waitFor(async () => assert.equal((await videos.counts()).pending, 2), { timeout: 60_000 });
+  const page = await openPage("/queues/videos");
+  await page.getByText("Page 1: 2 of 2.").waitFor();
+  assert.deepEqual(await page.locator(".jobs code").allTextContents(), ['"slow"', '"slow too"']);
+  await page.close();
+});

@@ -4,7 +4,7 @@ import { successful } from "../admin/requests/requests.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
-import { readRanges } from "./offset-ranges.ts";
+import { type PartitionRange, readRanges } from "./offset-ranges.ts";
 import { readRemovedOffsets } from "./removal-markers.ts";
 
 /** The number of a queue's jobs in each state. */
@@ -36,11 +36,11 @@ export async function listQueueNames(admin: Admin): Promise<string[]> {
 
 export async function readQueueCounts(kafka: Kafka, name: string, admin: Admin = kafka.admin()): Promise<QueueCounts> {
   const [pending, delayed, dead] = await Promise.all([
-    readPending(admin, name),
-    readDelayed(admin, delayedTopicOf(name)),
+    readPendingRanges(admin, name),
+    readDelayedRanges(admin, name),
     readDead(kafka, admin, name),
   ]);
-  return { pending: sum(pending.map(({ count }) => count)), delayed, dead };
+  return { pending: sum(pending.map(({ count }) => count)), delayed: sum(delayed.map(({ count }) => count)), dead };
 }
 
 export async function readQueueState(kafka: Kafka, name: string, admin: Admin = kafka.admin()): Promise<QueueState> {
@@ -54,23 +54,29 @@ export async function readQueueState(kafka: Kafka, name: string, admin: Admin = 
   return { name, ...counts, workers: group?.members?.length ?? 0, isExpiring };
 }
 
-/** `first` is the offset of the oldest unfinished job. */
-async function readPending(admin: Admin, topic: string) {
+/** A partition from its oldest unfinished job on. */
+interface UnfinishedRange extends PartitionRange {
+  /** The number of unfinished jobs. */
+  readonly count: number;
+}
+
+export async function readPendingRanges(admin: Admin, topic: string): Promise<UnfinishedRange[]> {
   const shared = successful(await admin.shareGroups.offsets(topic).catch(withoutGroup));
-  return (await readRanges(admin, topic)).map(({ partition, start, end }) => {
-    const found = shared.find((each) => each.topic === topic && each.partition === partition);
-    const first = Math.max(start, found?.startOffset ?? 0);
-    return { topic, partition, first, count: Math.max(0, Math.min(end - first, found?.lag ?? end)) };
+  return (await readRanges(admin, topic)).map((range) => {
+    const found = shared.find((each) => each.topic === topic && each.partition === range.partition);
+    const start = Math.max(range.start, found?.startOffset ?? 0);
+    return { ...range, start, count: Math.max(0, Math.min(range.end - start, found?.lag ?? range.end)) };
   });
 }
 
-async function readDelayed(admin: Admin, topic: string): Promise<number> {
+export async function readDelayedRanges(admin: Admin, queue: string): Promise<UnfinishedRange[]> {
+  const topic = delayedTopicOf(queue);
   const committed = successful(await admin.groups.offsets(topic).catch(withoutGroup));
-  const counts = (await readRanges(admin, topic)).map(({ partition, start, end }) => {
-    const found = committed.find((each) => each.topic === topic && each.partition === partition);
-    return Math.max(0, end - Math.max(start, found?.offset ?? 0));
+  return (await readRanges(admin, topic)).map((range) => {
+    const found = committed.find((each) => each.topic === topic && each.partition === range.partition);
+    const start = Math.max(range.start, found?.offset ?? 0);
+    return { ...range, start, count: Math.max(0, range.end - start) };
   });
-  return sum(counts);
 }
 
 /** Counting needs only DESCRIBE. Without READ on the removal markers, their jobs count as dead. */
@@ -87,9 +93,9 @@ async function hasExpiringJob(admin: Admin, name: string, nowMs: number): Promis
   const [topic] = await admin.configs.describe([{ type: "topic", name }], { keys: ["retention.ms"] });
   const retentionMs = Number(topic?.configs?.[0]?.value ?? -1);
   if (retentionMs < 0 || retentionMs / 2 > nowMs) return false;
-  const pending = (await readPending(admin, name)).filter(({ count }) => count > 0);
+  const pending = (await readPendingRanges(admin, name)).filter(({ count }) => count > 0);
   const recent = successful(await admin.records.offsets(pending, nowMs - retentionMs / 2));
-  return recent.some(({ offset }, index) => offset < 0 || offset > (pending[index]?.first ?? offset));
+  return recent.some(({ offset }, index) => offset < 0 || offset > (pending[index]?.start ?? offset));
 }
 
 /** A group exists only after its first worker. */

@@ -4,11 +4,14 @@
  * records are acquired: only the partition's leader knows, and reports it if it serves the page itself.
  */
 import { KafkaError, type TopicPartition } from "@samsa/client";
-import type { Cluster, Deadline } from "@samsa/client/internals";
+import { type Cluster, type Deadline, OffsetSet } from "@samsa/client/internals";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { readShareGroupStateRequest } from "@samsa/protocol/messages/read-share-group-state-request";
-import { readShareGroupStateResponse } from "@samsa/protocol/messages/read-share-group-state-response";
+import {
+  readShareGroupStateResponse,
+  type ReadShareGroupStateResponseStateBatch as StateBatch,
+} from "@samsa/protocol/messages/read-share-group-state-response";
 import { readShareGroupStateSummaryRequest } from "@samsa/protocol/messages/read-share-group-state-summary-request";
 import { readShareGroupStateSummaryResponse } from "@samsa/protocol/messages/read-share-group-state-summary-response";
 
@@ -32,7 +35,7 @@ const summaryApi = { request: readShareGroupStateSummaryRequest, response: readS
 const stateApi = { request: readShareGroupStateRequest, response: readShareGroupStateResponse };
 const shareCoordinator = 2;
 /** Kafka's values of `ShareRecordState`. */
-const recordState = { available: 0, archiving: 3, archived: 4 } as const;
+const recordState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const;
 
 interface Target extends TopicPartition {
   readonly topicId: string;
@@ -45,6 +48,47 @@ export async function fetchShareRecordCounts(
   partitions: readonly TopicPartition[],
   deadline: Deadline,
 ): Promise<ReadonlyMap<string, ShareRecordCounts>> {
+  const states = await fetchStateBatches(cluster, groupId, partitions, deadline);
+  return new Map(Array.from(states, ([name, batches]) => [name, countRecords(batches)]));
+}
+
+function countRecords(batches: readonly StateBatch[]): ShareRecordCounts {
+  const count = (isRequested: (state: number, deliveries: number) => boolean): number =>
+    batches.reduce(
+      (sum, { firstOffset, lastOffset, deliveryState, deliveryCount }) =>
+        isRequested(deliveryState, deliveryCount) ? sum + Number(lastOffset) - Number(firstOffset) + 1 : sum,
+      0,
+    );
+  return {
+    acquired: null,
+    redelivered: count((state, deliveries) => state === recordState.available && deliveries > 0),
+    archived: count((state) => state === recordState.archived || state === recordState.archiving),
+  };
+}
+
+/** Returns the offsets from the group's start offset on that no member gets any more, by the partition's name. */
+export async function fetchFinishedOffsets(
+  cluster: Cluster,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+  deadline: Deadline,
+): Promise<ReadonlyMap<string, OffsetSet>> {
+  const finished = new Map<string, OffsetSet>();
+  for (const [name, batches] of await fetchStateBatches(cluster, groupId, partitions, deadline)) {
+    const offsets = new OffsetSet();
+    for (const { firstOffset, lastOffset, deliveryState } of batches)
+      if (deliveryState >= recordState.acknowledged) offsets.add(Number(firstOffset), Number(lastOffset) + 1);
+    finished.set(name, offsets);
+  }
+  return finished;
+}
+
+async function fetchStateBatches(
+  cluster: Cluster,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+  deadline: Deadline,
+): Promise<ReadonlyMap<string, readonly StateBatch[]>> {
   if (partitions.length === 0) return new Map();
   const names = [...new Set(partitions.map(({ topic }) => topic))];
   const topics = new Map(
@@ -76,7 +120,7 @@ async function recordsAt(
   broker: number,
   { groupId, stored }: { readonly groupId: string; readonly stored: readonly Target[] },
   deadline: Deadline,
-): Promise<(readonly [string, ShareRecordCounts])[]> {
+): Promise<(readonly [string, readonly StateBatch[]])[]> {
   const byTopic = Map.groupBy(stored, ({ topicId }) => topicId);
   const summaries = await cluster.send(
     { broker },
@@ -105,18 +149,7 @@ async function recordsAt(
   return states.results.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partition, errorCode, stateBatches }) => {
       check(errorCode, "reading the state of the share group");
-      const count = (isRequested: (state: number, deliveries: number) => boolean): number =>
-        stateBatches.reduce(
-          (sum, { firstOffset, lastOffset, deliveryState, deliveryCount }) =>
-            isRequested(deliveryState, deliveryCount) ? sum + Number(lastOffset) - Number(firstOffset) + 1 : sum,
-          0,
-        );
-      const records: ShareRecordCounts = {
-        acquired: null,
-        redelivered: count((state, deliveries) => state === recordState.available && deliveries > 0),
-        archived: count((state) => state === recordState.archived || state === recordState.archiving),
-      };
-      return [`${nameOf.get(topicId)}-${partition}`, records] as const;
+      return [`${nameOf.get(topicId)}-${partition}`, stateBatches] as const;
     }),
   );
 }

@@ -50,6 +50,7 @@ import { rebuildTable } from "./platform/rebuild-table.ts";
 import { emptyQueue, redriveQueue, removeDeadJob } from "./queues/change-queue.ts";
 import { listDeadJobs } from "./queues/list-dead-jobs.ts";
 import { listQueues } from "./queues/list-queues.ts";
+import { listWaitingJobs } from "./queues/list-waiting-jobs.ts";
 import { checkFilter } from "./records/check-filter.ts";
 import { compareRow } from "./records/compare-row.ts";
 import { findMissingFields } from "./records/find-missing-fields.ts";
@@ -124,6 +125,7 @@ export const apiOperations = {
   listTables,
   listQueues,
   listDeadJobs,
+  listWaitingJobs,
   redriveQueue,
   removeDeadJob,
   emptyQueue,

@@ -1,4 +1,4 @@
-/** All queues with their counts, and the page of one, with its dead jobs. */
+/** All queues with their counts, and the page of one, with its jobs. */
 
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
@@ -11,6 +11,7 @@ import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
+import { WaitingJobs } from "./waiting-jobs.tsx";
 import "./queues.css";
 
 type Queue = ApiResult<"listQueues">[number];
@@ -109,6 +110,10 @@ export function QueuePage() {
       {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
       {queue !== undefined && <QueueTable queues={[queue]} />}
       {dead > 0 && <DeadJobs name={name} count={dead} choose={mayChange ? setChange : undefined} />}
+      {(["pending", "delayed"] as const).map((state) => {
+        const count = queue?.state?.[state] ?? 0;
+        return count > 0 && <WaitingJobs key={`${state} ${name}`} name={name} state={state} count={count} />;
+      })}
       {change !== undefined && <QueueDialog name={name} change={change} close={() => setChange(undefined)} />}
     </>
   );
@@ -142,7 +147,7 @@ function DeadJobs({ name, count, choose }: DeadJobsProps) {
                 {choose !== undefined && <th>Actions</th>}
               </tr>
             </thead>
-            <tbody className="dead-jobs">
+            <tbody className="jobs">
               {jobs.map(({ id, timestamp, error, stack, attempts, value }, index) => (
                 // biome-ignore lint/suspicious/noArrayIndexKey: a job that ran twice can be dead twice.
                 <tr key={index}>
