@@ -9,6 +9,7 @@ import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
+import { readRanges } from "./offset-ranges.ts";
 
 const groupConfigs = { "share.auto.offset.reset": "earliest", "share.isolation.level": "read_committed" };
 export const unlimited: Readonly<Record<string, string>> = { "retention.ms": "-1", "retention.bytes": "-1" };
@@ -18,7 +19,7 @@ const recreationPauseMs = 1000;
 const connectMsMax = 5000;
 
 /** Resolves with the size of the largest record that all topics of the queue accept. */
-export async function createQueueTopics(admin: Admin, name: string): Promise<number> {
+export async function createQueueTopics(admin: Admin, name: string, logger: Logger): Promise<number> {
   await admin.cluster.requireCapability("share groups", `the queue ${name}`);
   const delayedConfigs = { ...unlimited, "message.timestamp.type": "LogAppendTime" };
   const topics = [
@@ -37,6 +38,7 @@ export async function createQueueTopics(admin: Admin, name: string): Promise<num
   if (invalid !== undefined) throw invalid.error;
   const missing = topics.filter((_, index) => found[index]?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION");
   if (missing.length > 0) {
+    if (missing[0]?.name === delayedTopicOf(name)) await warnAboutForeignRecords(admin, name, logger);
     // Then every broker that knows the topics knows these too. A worker reports if they cannot be set.
     await admin.configs.alter([{ type: "group", name, set: groupConfigs }]);
     for (const { error } of await admin.topics.create(missing, { waitForQuota: "within-timeout" }))
@@ -47,6 +49,25 @@ export async function createQueueTopics(admin: Admin, name: string): Promise<num
   return Math.min(...described.map(({ configs }) => Number(configs?.[0]?.value ?? defaultRecordBytesMax)));
 }
 
+/**
+ * Warns if the topic has records but is no queue yet. This is no refusal, because they may be jobs that another client
+ * has added. Never rejects.
+ */
+export async function warnAboutForeignRecords(admin: Admin, name: string, logger: Logger): Promise<void> {
+  try {
+    const [delayed] = await admin.topics.describe([delayedTopicOf(name)]);
+    if (delayed?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION") return;
+    const records = (await readRanges(admin, name)).reduce((sum, { start, end }) => sum + end - start, 0);
+    if (records === 0) return;
+    logger.warn(
+      `The topic ${name} already has records. The queue of that name takes them for jobs, and its empty() deletes them. If they are not jobs, give the queue another name`,
+      { topic: name, records },
+    );
+  } catch (error) {
+    logger.debug("The topic of a queue could not be checked for records", { topic: name, error });
+  }
+}
+
 /** A job for a deleted topic creates the queue again. A broker would create the topic with the wrong settings. */
 export function recreateDeletedTopics(kafka: Kafka, name: string, logger: Logger): void {
   const { topicCreators, world } = kafka.cluster;
@@ -54,7 +75,7 @@ export function recreateDeletedTopics(kafka: Kafka, name: string, logger: Logger
   const create = async (): Promise<void> => {
     if (world.clock.monotonicMs() < pausedUntilMs) return;
     pausedUntilMs = Number.POSITIVE_INFINITY;
-    await createQueueTopics(kafka.admin(), name).catch((error: unknown) =>
+    await createQueueTopics(kafka.admin(), name, logger).catch((error: unknown) =>
       logger.warn("The deleted topics of a queue could not be created again", { queue: name, error }),
     );
     pausedUntilMs = world.clock.monotonicMs() + recreationPauseMs;

@@ -36,7 +36,13 @@ import {
   type WorkOptions,
   workOptionRules,
 } from "./queue-options.ts";
-import { configureQueueGroup, createQueueTopics, isSamsaCluster, recreateDeletedTopics } from "./queue-setup.ts";
+import {
+  configureQueueGroup,
+  createQueueTopics,
+  isSamsaCluster,
+  recreateDeletedTopics,
+  warnAboutForeignRecords,
+} from "./queue-setup.ts";
 import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
 
@@ -211,6 +217,7 @@ export class Queue<Value, Input = never> {
     const admin = this.#context.kafka.admin();
     const topics = { delayed: delayedTopicOf(this.name), pending: this.name, dead: deadTopicOf(this.name) };
     return this.#within(options, "deleted", async (deadline) => {
+      await warnAboutForeignRecords(admin, this.name, this.#context.logger);
       const counts = await readQueueCounts(this.#context.kafka, this.name);
       // This is the order in which jobs move.
       for (const state of only ? [only] : (["delayed", "pending", "dead"] as const)) {
@@ -271,7 +278,7 @@ export class Queue<Value, Input = never> {
   }
 
   #createTopics(): Promise<number> {
-    this.#setUp ??= createQueueTopics(this.#context.kafka.admin(), this.name).then(
+    this.#setUp ??= createQueueTopics(this.#context.kafka.admin(), this.name, this.#context.logger).then(
       async (bytesMax) => {
         if (await isSamsaCluster(this.#context.kafka.cluster)) this.#writer.useLargeBatches();
         this.#recordBytesMax = bytesMax;
