@@ -243,6 +243,7 @@ class SinkTask {
     this.#context.problems.raise(createProblem("transform-mismatch", "", detail));
   /** The first record of the current batch, until its partition is revoked. */
   #current: ConsumedBytes | undefined;
+  readonly #unsentLetters: RoutedRecord[] = [];
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
   constructor(context: TaskContext, sink: OpenSink, interceptor: SinkInterceptor | undefined) {
@@ -276,6 +277,7 @@ class SinkTask {
       const record = await this.#converted(consumed);
       if (record !== undefined) converted.push({ consumed, record });
     }
+    await this.#sendLetters();
     const batch = { consumed: records, converted, isAssigned: () => this.#current !== undefined };
     await this.#interceptor?.beforeBatch(batch);
     // After a pause of the whole process, another worker may have written these records.
@@ -316,7 +318,8 @@ class SinkTask {
       if (!RecordRefused.is(error)) throw error;
       const named = batch.length === 1 ? batch[0] : batch.find(({ record }) => record === error.record);
       if (named !== undefined) {
-        await this.#refuse(named.consumed, "TASK_PUT", error);
+        this.#refuse(named.consumed, "TASK_PUT", error);
+        await this.#sendLetters();
         await this.#write(batch.filter((each) => each !== named));
         return;
       }
@@ -362,7 +365,7 @@ class SinkTask {
       if (!this.#sink.needsFingerprints) return located;
       return Object.assign(located, { fingerprint: computeRecordFingerprint(timestamp, consumed.key, consumed.value) });
     } catch (error) {
-      if (!isPreview) await this.#refuse(consumed, stage, error);
+      if (!isPreview) this.#refuse(consumed, stage, error);
       return undefined;
     }
   }
@@ -371,15 +374,22 @@ class SinkTask {
     if (loss !== undefined) this.#context.problems.raise(lostValuesProblem(topic, loss));
   }
 
-  async #refuse(consumed: ConsumedBytes, stage: FailureStage, error: unknown): Promise<void> {
+  #refuse(consumed: ConsumedBytes, stage: FailureStage, error: unknown): void {
     const { topic, partition, offset, key, value, headerList: headers, timestamp: timestampMs } = consumed;
     const letter = this.#bad.refuse({ topic, partition, offset, key, value, headers, timestampMs }, stage, error);
-    if (letter !== undefined) await this.#send(letter);
+    if (letter !== undefined) this.#unsentLetters.push(letter);
+  }
+
+  /** Precedes each write, because a sink may store its offsets with the records. */
+  async #sendLetters(): Promise<void> {
+    const letters = this.#unsentLetters.splice(0);
+    if (letters[0] === undefined) return;
+    await this.#topics.require(letters[0].topic);
+    await Promise.all(letters.map((letter) => this.#send(letter)));
   }
 
   async #send(letter: RoutedRecord): Promise<void> {
     const { topic, record } = letter;
-    await this.#topics.require(topic);
     this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax });
     try {
       await this.#deadLetters.send(topic, { ...record, isCopy: true });

@@ -1,6 +1,7 @@
 /** One row, one record, one topic or one connector that refuses or hangs: everything else continues. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { Deadline, fetchOnce, iterateCompleteBatches } from "@samsa/client/internals";
 import { type RunningNode, startNode } from "samsa";
 import { RecordRefused, type SinkRecord, sink, source } from "../connector/index.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
@@ -106,6 +107,30 @@ test("a sink that rejects some records and a whole topic skips them and keeps ru
   assert.equal(letters.filter(({ reason }) => reason === "no such table").length, 10);
   assert.ok(batches < 60, `${batches} calls for 20 records`);
   await opened.worker.delete("tables");
+});
+
+test("a sink stores the dead letters of unreadable records together, before it writes the others", async (t) => {
+  const sentAtWrite: number[] = [];
+  const counting = sink({ config: {}, write: async () => void sentAtWrite.push((await batchesOfLetters()).records) });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counting } });
+  const { cluster } = opened.kafka;
+  async function batchesOfLetters(): Promise<{ records: number; batches: number }> {
+    const options = { deadline: new Deadline(cluster.world.clock, 30_000), isReadCommitted: false, bytesMax: 2 ** 22 };
+    const { bytes, records } = await fetchOnce(cluster, { topic: "json-letters", partition: 0, offset: 0 }, options);
+    while (records.take().length > 0);
+    return { records: records.nextOffset, batches: [...iterateCompleteBatches(bytes, [])].length };
+  }
+  const records = Array.from({ length: 101 }, (_, index) => ({ value: index < 100 ? "{" : "1" }));
+  await opened.kafka.producer().send("unreadable", records);
+  const config = { "connector.class": "counting", topics: "unreadable", "value.converter": "json" };
+  await opened.worker.configure("counting", {
+    ...config,
+    "value.converter.schemas.enable": "false",
+    ...skipping("json-letters"),
+  });
+  await t.waitFor(() => assert.deepEqual(sentAtWrite, [100]), { timeout: 30_000 });
+  assert((await batchesOfLetters()).batches < 20);
+  await opened.worker.delete("counting");
 });
 
 test("connectors that hang or fail do not affect other connectors, and can be deleted", async () => {
