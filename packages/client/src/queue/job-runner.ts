@@ -11,7 +11,7 @@ import { Deadline } from "../cluster/deadline.ts";
 import { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { ReceivedRecord } from "../consumer/received-record.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
-import { backoffAfter, isPermanentError, PermanentError } from "../consumer/running/retries.ts";
+import { backoffAfter, isPermanentError, PermanentError, reasonForGivingUp } from "../consumer/running/retries.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import type { ShareConsumer, UndecodedRecordHandler } from "../share-consumer/share-consumer.ts";
 import { messageOfThrown, stackOf } from "../stack-of.ts";
@@ -188,7 +188,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     const error = messageOfThrown(thrown).slice(0, errorCharactersMax);
     const logged = { queue, job: id, attempt, error: thrown };
     if (attempt >= this.#options.attempts || isPermanentError(thrown)) {
-      logger.error("A job is dead, because its last attempt failed", logged);
+      logger.error(`A job is dead, because ${reasonForGivingUp(thrown)}`, logged);
       return writer.writeCopy(copyJob(record, { error, stack: stackOf(thrown) }), isHeld, true);
     }
     const backoffMs = backoffAfter(attempt, this.#options.backoffMs, world.random);

@@ -12,6 +12,7 @@ import {
   defaultBackoffMs,
   isPermanentError,
   type RunOptions,
+  reasonForGivingUp,
   Sleepers,
 } from "../consumer/running/retries.ts";
 import type { RecordInProgress } from "./locked-records.ts";
@@ -91,7 +92,7 @@ export class ShareRun {
     const isRejected = isPermanentError(error) || attempt >= (attempts ?? Number.POSITIVE_INFINITY);
     if (isRejected) taken.settle("reject");
     if (isRejected || (attempts === undefined && attempt >= (await this.#readDeliveryLimit()))) {
-      logger.error("A record is given up and not delivered again, because its last attempt failed", fields);
+      logger.error(`A record is given up and not delivered again, because ${reasonForGivingUp(error)}`, fields);
       return false;
     }
     const backoffMs = backoffAfter(attempt, firstMs ?? defaultBackoffMs, world.random);

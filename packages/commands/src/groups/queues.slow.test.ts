@@ -26,6 +26,7 @@ test("samsa queues counts jobs, shows and redrives dead ones, and samsa health n
   assert.match(await samsa("queues", "dead", "mails"), new RegExp(`\n${id} .* 1  no such address\n$`));
   const health = await samsa("health", "--json");
   for (const code of ["jobs-dead", "queue-without-workers"]) assert(health.includes(`"${code}"`), health);
+  assert.match(health, /a permanent error.*`samsa queues dead mails`.*`samsa queues redrive mails`/);
 
   assert.equal(await samsa("queues", "redrive", "mails"), "Redrove 1 dead job of mails.\n");
   assert.deepEqual(JSON.parse(await samsa("queues", "--json")), [

@@ -71,7 +71,8 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
     const [first] = group;
     if (first === undefined || codesOfStates.includes(first.code)) return [];
     const { owner, code, severity } = first;
-    const { text, remedy } = problemKinds[code];
+    const { text } = problemKinds[code];
+    const remedy = problemKinds[code].remedy.replaceAll("NAME", () => quoteShellArgument(owner.name));
     const problems = ownedBy(owner, mergeProblems(group));
     const details = [...new Set(problems.flatMap((each) => each.details))];
     const more =

@@ -323,7 +323,7 @@ export const problemKinds = {
     since: "0.6",
     severity: "warning",
     ends: "cause",
-    text: "Jobs are dead, because all their attempts failed.",
+    text: "Jobs are dead, after their last attempt or a permanent error.",
     remedy: "Read their errors with `samsa queues dead NAME`, fix the cause, and run `samsa queues redrive NAME`.",
   },
   "queue-without-workers": {

@@ -42,6 +42,11 @@ export function isPermanentError(error: unknown): boolean {
   return isObject(error) && "brand" in error && error.brand === permanentBrand;
 }
 
+/** Continues the word "because". */
+export function reasonForGivingUp(error: unknown): string {
+  return isPermanentError(error) ? "its error is permanent" : "its last attempt failed";
+}
+
 /** Throws KafkaError BAD_OPTION. */
 export function checkRunOptions(
   caller: string,
