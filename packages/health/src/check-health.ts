@@ -3,6 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkClientState } from "./checks/client-state.ts";
+import { checkDeadLetters } from "./checks/dead-letters.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkLinks } from "./checks/links.ts";
@@ -34,6 +35,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkClientState,
   checkHangingTransactions,
   checkStreamsApplications,
+  checkDeadLetters,
   checkLastBackup,
   checkStandby,
 ];

@@ -2,7 +2,7 @@
 
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
-import type { QueueState } from "@samsa/client/internals";
+import type { DeadLetterTopic, QueueState } from "@samsa/client/internals";
 import type { OwnedProblem } from "../problems/problem-source.ts";
 import type { TopicSettings } from "./topic-settings.ts";
 
@@ -75,6 +75,7 @@ export interface ClusterState extends ReplicationState {
   /** The dynamic settings of all brokers. Apache Kafka hides the values of Samsa's, which are then empty. */
   readonly clusterConfigs: ReadonlyMap<string, string>;
   readonly queues?: readonly QueueState[];
+  readonly deadLetterTopics?: readonly DeadLetterTopic[];
   /** The streams applications whose commits keep failing, with the hosts of those instances. */
   readonly stalledApplications?: readonly { readonly id: string; readonly hosts: readonly string[] }[];
   readonly failedRequests: readonly FailedRequest[];

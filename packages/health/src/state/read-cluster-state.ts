@@ -4,7 +4,15 @@
  * Invariant: the controller is requested last, because without a quorum its requests block their connection.
  */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
-import { Deadline, findQueueNames, permittedTopics, type QueueState, readQueueState } from "@samsa/client/internals";
+import {
+  type DeadLetterTopic,
+  Deadline,
+  findDeadLetterTopics,
+  findQueueNames,
+  permittedTopics,
+  type QueueState,
+  readQueueState,
+} from "@samsa/client/internals";
 import { standbySourceKey } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type {
@@ -25,6 +33,8 @@ export interface ReadClusterStateOptions {
 }
 
 const defaultNodeTimeoutMs = 5000;
+/** So many topics are read to find dead letters. */
+const deadLetterTopicsMax = 20;
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator has aborted every older transaction. */
 const transactionAgeMsMax = 900_000;
 /** SQL servers report their queries themselves. */
@@ -39,21 +49,29 @@ export async function readClusterState(
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
   const described = options.onlyPermittedTopics ? [] : up;
-  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues, stalledApplications] =
-    await Promise.all([
-      reader.brokerConfigs(described),
-      reader.logDirectories(described),
-      // The source's coordinators end the transactions of standby topics.
-      reader.hangingTransactions(
-        replicas.partitions.filter(
-          ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
-        ),
+  const [
+    brokerConfigs,
+    logDirectories,
+    hangingTransactions,
+    clusterConfigs,
+    queues,
+    stalledApplications,
+    deadLetterTopics,
+  ] = await Promise.all([
+    reader.brokerConfigs(described),
+    reader.logDirectories(described),
+    // The source's coordinators end the transactions of standby topics.
+    reader.hangingTransactions(
+      replicas.partitions.filter(
+        ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
       ),
-      options.onlyPermittedTopics ? new Map<string, string>() : reader.clusterConfigs(),
-      reader.queues(replicas.partitions, up),
-      // A coordinator that is down would delay the findings that explain it.
-      described.length === replicas.brokers.length ? reader.stalledApplications() : [],
-    ]);
+    ),
+    options.onlyPermittedTopics ? new Map<string, string>() : reader.clusterConfigs(),
+    reader.queues(replicas.partitions, up),
+    // A coordinator that is down would delay the findings that explain it.
+    described.length === replicas.brokers.length ? reader.stalledApplications() : [],
+    up.length === replicas.brokers.length ? reader.deadLetterTopics() : [],
+  ]);
   const quorum = options.onlyPermittedTopics
     ? KafkaError.ofCode(errorCode.CLUSTER_AUTHORIZATION_FAILED, "DescribeQuorum")
     : await reader.quorum();
@@ -72,6 +90,7 @@ export async function readClusterState(
     clusterConfigs,
     queues,
     stalledApplications,
+    deadLetterTopics,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
     unsupportedSubjects: [...reader.unsupportedSubjects].toSorted(),
@@ -213,6 +232,14 @@ class StateReader {
       const hosts = members.filter(({ isStalled }) => isStalled).map(({ host }) => host.replace(/^\//, ""));
       return hosts.length === 0 ? [] : [{ id, hosts: [...new Set(hosts)] }];
     });
+  }
+
+  /** A failure is no failed check, because dead letters are only a notice. */
+  async deadLetterTopics(): Promise<DeadLetterTopic[]> {
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, this.#nodeTimeoutMs);
+    const search = { admin: this.#admin, deadline: () => deadline, topicsMax: deadLetterTopicsMax };
+    const found = await resultOrKafkaError(findDeadLetterTopics(this.#kafka, search));
+    return KafkaError.is(found) ? [] : found;
   }
 
   quorum(): Promise<ClusterState["quorum"]> {
