@@ -161,3 +161,20 @@ test("a client's principal and address are unchanged after forwarding in an Enve
   for (const [address, expected] of Object.entries(shown))
     assert.strictEqual(hostAddressFromBytes(encodeClientAddress(address)), expected);
 });
+
+for (const count of [1, 2, 200])
+  test(`the controller authorizes a forwarded request with all groups of a user who has ${count}`, async () => {
+    const groups = new Set(Array.from({ length: count }, (_, index) => `Group:${index}`));
+    const seen: AclRequester["principal"][] = [];
+    const authorizer = { allows: ({ principal }: AclRequester) => seen.push(principal) > 0 };
+    await withTestNode(
+      async ({ simulation }) => {
+        const channel = channelOf(simulation, {});
+        const client = { ...alice, principal: { ...alice.principal, groups } };
+        await channel.controller.createTopics(creationOf("orders"), { apiVersion: 7, client });
+        assert.deepStrictEqual(seen.find(({ name }) => name === "alice")?.groups, groups);
+        await channel.close();
+      },
+      { authorizer },
+    );
+  });
