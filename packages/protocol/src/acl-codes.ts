@@ -53,5 +53,11 @@ export const aclOperationsByResourceType: Readonly<Record<AclResourceType, reado
 export const aclWildcard = "*";
 export const wildcardPrincipal = "User:*";
 
+/**
+ * Stands for the groups of a user whose token does not state them. Each DENY for a group matches it, and no ALLOW does.
+ * No ACL can name it, because it has no colon.
+ */
+export const unknownGroups = "unknown";
+
 /** The name of the only cluster resource in ACLs. */
 export const aclClusterResourceName = "kafka-cluster";

@@ -5,7 +5,13 @@ import { type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Acl } from "@samsa/metadata/image";
 import { emptyMetadataImage, MetadataDelta } from "@samsa/metadata/image";
-import { aclOperation, aclPatternType, aclPermissionType, aclResourceType } from "@samsa/protocol/acl-codes";
+import {
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+  unknownGroups,
+} from "@samsa/protocol/acl-codes";
 import { AuditLog } from "./audit-log.ts";
 import type { AuthorizedResource, PermissionCheckPurpose } from "./authorizer.ts";
 import { logLinesPerClientMax, logRateLimitWindowMs } from "./rate-limited-log.ts";
@@ -133,4 +139,20 @@ test("names in the audit log are escaped and truncated, so they cannot forge a l
   assert.match(line, /^INFO Principal = User:sh\\u\{1b\}\[2Jop is Denied/);
   assert.match(line, /Group:LITERAL:a\\u\{d\}\\u\{a\}Principal = User:root\\u\{202e\}x+… for request/);
   assert(line.length < 1000);
+});
+
+test("the denial of a group's ACL says so if the user's token does not state the groups", () => {
+  const { lines, authorizer } = audited();
+  const delta = new MetadataDelta(emptyMetadataImage);
+  const acl = { ...shopReads, principal: "Group:guests", permissionType: aclPermissionType.DENY };
+  delta.replay({ type: "AccessControlEntryRecord", version: 0, message: { id: "0".repeat(22), ...acl } });
+  authorizer.metadataChanged(delta.apply(emptyMetadataImage.provenance));
+  for (const group of [unknownGroups, "Group:guests"]) {
+    const principal = { type: "User", name: "mia", groups: new Set([group]) };
+    authorizer.allows({ principal, remoteAddress: "10.0.0.1" }, "READ", { type: "TOPIC", name: "orders" });
+  }
+  assert.deepEqual(
+    lines.map((line) => line.includes("does not state the user's groups")),
+    [true, false],
+  );
 });

@@ -65,12 +65,18 @@ export class AuditLog {
 function auditLine({ requester, operation, resource, isAllowed, rule }: AuditEntry): string {
   const { principal, remoteAddress, requestName = "UNKNOWN" } = requester;
   const pattern = resource.name === null ? "ANY:*" : `LITERAL:${printable(resource.name)}`;
+  const isForUnknownGroups =
+    !isAllowed &&
+    typeof rule !== "string" &&
+    rule.principal.startsWith("Group:") &&
+    !principal.groups?.has(rule.principal);
   return [
     `Principal = ${printable(`${principal.type}:${principal.name}`)} is ${isAllowed ? "Allowed" : "Denied"}`,
     `operation = ${operation} from host = ${printable(remoteAddress)}`,
     `on resource = ${snakeToPascalCase(resource.type)}:${pattern}`,
     `for request = ${snakeToPascalCase(requestName)} with resourceRefCount = 1`,
     `based on rule ${typeof rule === "string" ? rule : `MatchingAcl(acl=${shownAcl(rule)})`}`,
+    ...(isForUnknownGroups ? ["because the token does not state the user's groups"] : []),
   ].join(" ");
 }
 

@@ -16,7 +16,7 @@ export interface Principal {
   readonly name: string;
   /** Authenticated with a delegation token, with which a client cannot get another one. */
   readonly isTokenAuthenticated?: boolean;
-  /** The groups in the user's OAuth token, as ACLs name them: `Group:payments`. */
+  /** The groups in the user's OAuth token, as ACLs name them: `Group:payments`, or `unknownGroups`. */
   readonly groups?: ReadonlySet<string>;
 }
 

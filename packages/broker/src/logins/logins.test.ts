@@ -15,6 +15,7 @@ import {
 } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
+import { unknownGroups } from "@samsa/protocol/acl-codes";
 import { alterUserScramCredentialsRequest } from "@samsa/protocol/messages/alter-user-scram-credentials-request";
 import { alterUserScramCredentialsResponse } from "@samsa/protocol/messages/alter-user-scram-credentials-response";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
@@ -294,6 +295,40 @@ const unsignedTokens = {
   "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER",
   "listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class": `${tokens}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
 };
+
+for (const [optional, expected] of [
+  ["", [unknownGroups]],
+  ["true", []],
+] as const)
+  test(`a new token without the claim replaces a connection's groups with [${expected}] if samsa.oauthbearer.groups.claim.optional is "${optional}"`, () => {
+    let seen: Principal | undefined;
+    const authorizer: Authorizer = {
+      allows({ principal }) {
+        seen = principal;
+        return true;
+      },
+    };
+    const claim = { "samsa.oauthbearer.groups.claim": "groups", "samsa.oauthbearer.groups.claim.optional": optional };
+    return withLogins(
+      async ({ connect, simulation }) => {
+        const { clock } = simulation.world("client");
+        const client = await connect();
+        const groupsWith = async (claims: object) => {
+          const [header, body] = [{ alg: "none" }, { sub: "mia", exp: clock.nowMs() / 1000 + 60, ...claims }].map(
+            (part) => Buffer.from(JSON.stringify(part)).toString("base64url"),
+          );
+          await handshake(client, "OAUTHBEARER");
+          await send(client, `n,,\x01auth=Bearer ${header}.${body}.\x01\x01`);
+          await client.call(listGroupsRequest, listGroupsResponse, 0, {});
+          return seen?.groups;
+        };
+        assert.deepStrictEqual(await groupsWith({ groups: ["guests"] }), new Set(["Group:guests"]));
+        await sleep(clock, 2000);
+        assert.deepStrictEqual(await groupsWith({}), new Set(expected));
+      },
+      { authorizer, settings: { ...unsignedTokens, ...claim } },
+    );
+  });
 
 test("an OAUTHBEARER session ends when its token expires, unless the same user re-authenticates with a new token", () =>
   withLogins(

@@ -83,7 +83,7 @@ export interface BrokerServersReport {
   readonly brokerId: number;
   /** The user of this connection, such as `User:anna`. */
   readonly principal: string;
-  /** The user's groups, such as `Group:payments`. Undefined without `samsa.oauthbearer.groups.claim`. */
+  /** The user's groups, such as `Group:payments`, or `unknownGroups`. Undefined without `samsa.oauthbearer.groups.claim`. */
   readonly groups?: readonly string[];
   readonly servers: readonly ServerDescription[];
   /** Only on request, and for users who may describe the cluster. */

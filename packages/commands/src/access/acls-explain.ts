@@ -16,6 +16,7 @@ import {
   aclOperationsByResourceType,
   aclResourceType,
   aclWildcard,
+  unknownGroups,
 } from "@samsa/protocol/acl-codes";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -59,8 +60,10 @@ export async function explainAcls(
       ),
     ].join("\n"),
   );
-  if (options.json !== true && fromHost.isAllowed !== true)
-    terminal.writeMessage("Users in the brokers' super.users are always authorized, whatever the ACLs say.");
+  if (options.json === true || fromHost.isAllowed === true) return;
+  if (isCaller && login.groups?.includes(unknownGroups))
+    terminal.writeMessage("Your token does not state your groups, so each DENY for a group applies to you.");
+  terminal.writeMessage("Users in the brokers' super.users are always authorized, whatever the ACLs say.");
 }
 
 /** The caller as a broker sees it. Undefined for Apache Kafka. */

@@ -1,6 +1,8 @@
 /**
  * Authorizes a request by ACLs, as Kafka's StandardAuthorizer does: DENY wins over ALLOW, and some operations imply
  * others.
+ *
+ * Invariant: what is unknown about a user matches each DENY that it could match, and no ALLOW.
  */
 import {
   type AclOperation,
@@ -11,6 +13,7 @@ import {
   aclPermissionType,
   aclResourceType,
   aclWildcard,
+  unknownGroups,
   wildcardPrincipal,
 } from "@samsa/protocol/acl-codes";
 import type { Acl, AclIndex } from "../image/acl-index.ts";
@@ -19,7 +22,7 @@ import { isAddressInRange, isAddressRange } from "./address-range.ts";
 export interface AclRequest {
   /** For example `User:shop`. */
   readonly principal: string;
-  /** The user's groups at the identity provider, such as `Group:payments`. */
+  /** The user's groups at the identity provider, such as `Group:payments`, or `unknownGroups`. */
   readonly groups?: ReadonlySet<string> | undefined;
   /** In the form that `normalizeHostAddress` returns. */
   readonly host: string;
@@ -85,11 +88,17 @@ function hasPrefixIn(name: string, prefixes: ReadonlySet<string>): boolean {
 }
 
 function isFor(acl: Acl, { principal, groups, host }: AclRequest): boolean {
-  if (acl.principal !== principal && acl.principal !== wildcardPrincipal && groups?.has(acl.principal) !== true)
-    return false;
+  if (acl.principal !== principal && acl.principal !== wildcardPrincipal && !isForGroups(acl, groups)) return false;
   return (
     acl.host === aclWildcard || acl.host === host || (isAddressRange(acl.host) && isAddressInRange(host, acl.host))
   );
+}
+
+/** Whether the ACL applies to a user because of these groups. */
+export function isForGroups({ principal, permissionType }: Acl, groups: AclRequest["groups"]): boolean {
+  if (groups === undefined) return false;
+  if (groups.has(principal)) return true;
+  return permissionType === aclPermissionType.DENY && groups.has(unknownGroups) && principal.startsWith("Group:");
 }
 
 function names(acl: Acl, operation: number): boolean {

@@ -1,5 +1,11 @@
 /** ACLs: authorization, filters and hosts. */
-export { type AclDecision, type AclRequest, decideByAcls, isAllowedOnAnyResource } from "./acl-decision.ts";
+export {
+  type AclDecision,
+  type AclRequest,
+  decideByAcls,
+  isAllowedOnAnyResource,
+  isForGroups,
+} from "./acl-decision.ts";
 export { type AclFilter, matchesAclFilter } from "./acl-filter.ts";
 export {
   type AccessDecision,

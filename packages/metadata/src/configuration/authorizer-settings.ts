@@ -14,10 +14,20 @@ export const auditLoggerName = "kafka.authorizer.logger";
 export const authorizerConfigKeys: ReadonlySet<string> = new Set(["super.users", "allow.everyone.if.no.acl.found"]);
 
 export const groupsClaimKey = "samsa.oauthbearer.groups.claim";
+export const groupsClaimOptionalKey = "samsa.oauthbearer.groups.claim.optional";
 
-/** Returns the claim of OAuth tokens that has the user's groups; undefined if ACLs cannot name groups. */
-export function readGroupsClaim(properties: ReadonlyMap<string, string>): string | undefined {
-  return properties.get(groupsClaimKey)?.trim() || undefined;
+/** The claim of OAuth tokens that has the user's groups. */
+export interface GroupsClaim {
+  readonly name: string;
+  /** The provider omits the claim for users without groups, and only for them. */
+  readonly isOptional: boolean;
+}
+
+/** Returns undefined if ACLs cannot name groups. */
+export function readGroupsClaim(properties: ReadonlyMap<string, string>): GroupsClaim | undefined {
+  const name = properties.get(groupsClaimKey)?.trim();
+  if (!name) return undefined;
+  return { name, isOptional: properties.get(groupsClaimOptionalKey)?.trim().toLowerCase() === "true" };
 }
 
 export interface AuthorizerSettings {

@@ -62,20 +62,23 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
     { ...rule, resourceName: "pay.", principal: "Group:pay" },
     { ...rule, resourceName: "pay.", principal: "Group:guests", permissionType: "DENY" },
     { ...rule, resourceName: "shop.", principal: "User:shop" },
+    { ...rule, resourceName: "own.", principal: "User:mia" },
+    { ...rule, resourceName: "own.pay", principal: "Group:guests", permissionType: "DENY" },
   ]);
 
   const clientOf = (sasl: NonNullable<KafkaOptions["sasl"]>): Kafka => {
     const tls = { ca: readFileSync(join(directory, "ca.pem")) };
     return open.use(new Kafka({ brokers: `127.0.0.1:${port + 2}`, tls, sasl, logger: silentLogger }));
   };
-  const memberOf = (...groups: readonly string[]): Kafka => {
+  const clientWith = (claims: object): Kafka => {
     const iat = Math.floor(Date.now() / 1000);
-    const text = [{ alg: "RS256" }, { sub: "mia", iat, exp: iat + 600, groups }]
+    const text = [{ alg: "RS256" }, { sub: "mia", iat, exp: iat + 600, ...claims }]
       .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
       .join(".");
     const token = `${text}.${sign("sha256", Buffer.from(text), privateKey).toString("base64url")}`;
     return clientOf({ mechanism: "OAUTHBEARER", token: () => token });
   };
+  const memberOf = (...groups: readonly string[]): Kafka => clientWith({ groups });
   const page = (node: number, operation: string, headers: Record<string, string>, input: object = {}) => {
     const origin = nodes[node]?.consoleAddress ?? "";
     // A load balancer has one port for all nodes, and the cookie's name has the port.
@@ -108,10 +111,28 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
     }
   });
 
+  test("a token without the claim escapes no DENY for a group, at any broker or by a delegation token", async () => {
+    const api = { request: createTopicsRequest, response: createTopicsResponse };
+    const user = clientWith({});
+    const { cluster } = user;
+    for (const broker of [1, 2, 3]) {
+      const names = [`own.pay.${broker}`, `own.notes.${broker}`];
+      const topics = names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1 }));
+      const deadline = new Deadline(cluster.world.clock, 30_000);
+      const response = await cluster.send({ broker }, api, () => ({ topics, timeoutMs: 30_000 }), { deadline });
+      assert.deepEqual(
+        names.map((name) => response.topics.find((topic) => topic.name === name)?.errorCode),
+        [errorCode.TOPIC_AUTHORIZATION_FAILED, errorCode.NONE],
+      );
+    }
+    await assert.rejects(user.admin().tokens.create(), { code: "DELEGATION_TOKEN_AUTHORIZATION_FAILED" });
+  });
+
   test("a delegation token inherits no groups", async (t) => {
     await admin.topics.create([{ name: "pay.salaries" }]);
     const member = memberOf("pay").admin();
-    const namesFor = async (user: typeof member) => (await user.topics.list()).map(({ name }) => name);
+    const namesFor = async (user: typeof member) =>
+      (await user.topics.list()).map(({ name }) => name).filter((name) => name.startsWith("pay."));
     await t.waitFor(async () => assert((await namesFor(member)).includes("pay.salaries")));
     const { id, hmac } = await member.tokens.create();
     const sasl = { mechanism: "SCRAM-SHA-512", username: id, password: hmac, tokenAuth: true } as const;

@@ -7,7 +7,7 @@ import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
 import { defaultReplayBytesMax, defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
-import { groupsClaimKey } from "@samsa/metadata/configuration";
+import { groupsClaimKey, groupsClaimOptionalKey } from "@samsa/metadata/configuration";
 import {
   commonServerSettingKeys,
   readIntegerSetting,
@@ -106,6 +106,12 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
   {
     key: groupsClaimKey,
     description: "The claim of OAuth tokens with the user's groups, which [ACLs can then name](logins.md#groups).",
+  },
+  {
+    key: groupsClaimOptionalKey,
+    defaultValue: false,
+    description:
+      "Whether a token without that claim has no groups. Otherwise [each DENY for a group applies to it](logins.md#tokens-without-the-claim).",
   },
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
   {

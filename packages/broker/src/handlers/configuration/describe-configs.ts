@@ -18,6 +18,7 @@ import {
   describeGroupConfigs,
   describeTopicConfigs,
   groupsClaimKey,
+  groupsClaimOptionalKey,
 } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
@@ -199,6 +200,7 @@ function brokerConfigs(
     [compatibilityKey, broker.layers.fixed.get(compatibilityKey)],
     [healthCompatibilityKey, broker.layers.fixed.get(healthCompatibilityKey)],
     [groupsClaimKey, broker.layers.fixed.get(groupsClaimKey)],
+    [groupsClaimOptionalKey, broker.layers.fixed.get(groupsClaimOptionalKey)],
   ]);
   const withPublicValue = (config: DescribedConfig): DescribedConfig => {
     const value = publicValues.get(config.name);

@@ -1,4 +1,5 @@
 /** Who may request delegation tokens: authenticated clients, unless they authenticated with a token themselves. */
+import { isForGroups } from "@samsa/metadata/acls";
 import { aclPermissionType } from "@samsa/protocol/acl-codes";
 import { type Authorizer, anonymousPrincipal } from "../../authorization/authorizer.ts";
 import type { ClientConnection } from "../client-connection.ts";
@@ -16,6 +17,6 @@ export function mayRequestDelegationTokens({ principal, login, isForwarded }: Cl
 /** A delegation token has no groups, so its holder would escape that DENY. */
 export function hasDeniedGroup({ principal: { groups } }: ClientConnection, { acls = [] }: Authorizer): boolean {
   if (groups === undefined) return false;
-  for (const acl of acls) if (acl.permissionType === aclPermissionType.DENY && groups.has(acl.principal)) return true;
+  for (const acl of acls) if (acl.permissionType === aclPermissionType.DENY && isForGroups(acl, groups)) return true;
   return false;
 }

@@ -1,4 +1,6 @@
 /** The claims of a token, and whether they are sufficient for a login. Signatures are verified elsewhere. */
+import type { GroupsClaim } from "@samsa/metadata/configuration";
+import { unknownGroups } from "@samsa/protocol/acl-codes";
 import { tokenGroupsBytesMax } from "../../limits.ts";
 import { LoginRefusedError } from "../conversation.ts";
 
@@ -6,7 +8,7 @@ export interface ValidatedToken {
   readonly user: string;
   /** When the token expires, by the wall clock. */
   readonly endsMs: number;
-  /** Such as `Group:payments`; undefined unless a claim for groups is configured. */
+  /** Such as `Group:payments`, or `unknownGroups`; undefined unless a claim for groups is configured. */
   readonly groups?: ReadonlySet<string>;
 }
 
@@ -17,7 +19,7 @@ export interface JwtClaimRules {
   readonly clockSkewMs: number;
   readonly subjectClaim: string;
   readonly scopeClaim: string;
-  readonly groupsClaim?: string;
+  readonly groupsClaim?: GroupsClaim | undefined;
   readonly requiredScopes?: readonly string[];
   readonly needsIssuedAt?: boolean;
   readonly issuer?: string | undefined;
@@ -51,18 +53,28 @@ export function validateJwtClaims(text: string, rules: JwtClaimRules, nowMs: num
 }
 
 /** A token whose groups cannot be read is refused, because a DENY for one of them would not apply. */
-function groupsOf(claims: ReadonlyMap<string, unknown>, name: string): ReadonlySet<string> {
+function groupsOf(claims: ReadonlyMap<string, unknown>, { name, isOptional }: GroupsClaim): ReadonlySet<string> {
   const [first = "", ...path] = name.split(".");
   const claim = claims.get(name) ?? path.reduce(fieldOf, claims.get(first));
   // Entra ID does this for a user with more than 200 groups.
-  if (claim === undefined && fieldOf(claims.get("_claim_names"), name) !== undefined)
+  const isLinked = fieldOf(claims.get("_claim_names"), name) !== undefined;
+  if (claim === undefined && isLinked)
     throw invalidTokenError(`has a link instead of the claim ${name}, because the user has too many groups`);
-  const groups = [claim ?? []].flat();
+  if (claim === undefined || claim === null)
+    return new Set(isOptional && isOmitted(claims, first, path) ? [] : [unknownGroups]);
+  const groups = [claim].flat();
   if (!groups.every((group) => typeof group === "string"))
     throw invalidTokenError(`has a claim ${name} that is neither a string nor a list of strings`);
   if (Buffer.byteLength(groups.join()) > tokenGroupsBytesMax)
     throw invalidTokenError(`has more than ${tokenGroupsBytesMax} bytes in the claim ${name}`);
-  return new Set(groups.map((group) => `Group:${group}`));
+  return new Set([...groups.map((group) => `Group:${group}`), ...(isLinked ? [unknownGroups] : [])]);
+}
+
+/** Whether a missing claim was left out, and is neither stored elsewhere nor inside a value of the wrong type. */
+function isOmitted(claims: ReadonlyMap<string, unknown>, first: string, path: readonly string[]): boolean {
+  if (claims.has("_claim_names") || claims.has("hasgroups")) return false;
+  const parents = path.map((_, depth) => path.slice(0, depth).reduce(fieldOf, claims.get(first)));
+  return parents.every((parent) => parent === undefined || (typeof parent === "object" && !Array.isArray(parent)));
 }
 
 function fieldOf(value: unknown, name: string): unknown {

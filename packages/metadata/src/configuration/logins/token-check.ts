@@ -4,7 +4,7 @@
  * Without a configured handler Apache Kafka accepts unsigned tokens, which anyone can write. Here they must be enabled
  * explicitly.
  */
-import { readGroupsClaim } from "../authorizer-settings.ts";
+import { type GroupsClaim, readGroupsClaim } from "../authorizer-settings.ts";
 import type { BrokerConfig } from "../broker-config.ts";
 import { ConfigurationError } from "../configuration-error.ts";
 import { readAllowedUrl, withStaticAllowedUrls } from "./allowed-locations.ts";
@@ -31,7 +31,7 @@ export interface SignedTokenValidationConfig {
   readonly clockSkewMs: number;
   readonly scopeClaim: string;
   readonly subjectClaim: string;
-  readonly groupsClaim?: string;
+  readonly groupsClaim?: GroupsClaim;
 }
 
 /** Where to get the public keys that verify the tokens' signatures. */
@@ -51,7 +51,7 @@ export interface UnsignedTokenValidationConfig {
   readonly scopeClaim: string;
   readonly requiredScopes: readonly string[];
   readonly subjectClaim: string;
-  readonly groupsClaim?: string;
+  readonly groupsClaim?: GroupsClaim;
 }
 
 export type TokenValidationConfig = SignedTokenValidationConfig | UnsignedTokenValidationConfig;
