@@ -59,5 +59,11 @@ export const wildcardPrincipal = "User:*";
  */
 export const unknownGroups = "unknown";
 
+/**
+ * Stands for an address that is missing or cannot be read. Each DENY for a host matches it, and no ALLOW for a host does.
+ * It has the form of an address, because requests to the controller need one.
+ */
+export const unknownHost = "0.0.0.0";
+
 /** The name of the only cluster resource in ACLs. */
 export const aclClusterResourceName = "kafka-cluster";

@@ -8,6 +8,7 @@ import { test } from "node:test";
 import { type Clock, createBufferPool, type SharedBuffer, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { apiKey } from "@samsa/protocol";
+import { unknownHost } from "@samsa/protocol/acl-codes";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { PipelinedRequest, RequestHandler } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
@@ -34,7 +35,7 @@ function requestOf(key: number, length: number): SharedBuffer {
 /**
  * A connection whose requests get their responses when the test finishes `slots`; `events` are the calls on its frames.
  */
-function connect(changes: Partial<ListenerContext> = {}) {
+function connect(changes: Partial<ListenerContext> = {}, remoteAddress = "client") {
   const events: string[] = [];
   const slots: PipelinedRequest[] = [];
   const handlerOf = (key: number): RequestHandler => ({
@@ -62,7 +63,7 @@ function connect(changes: Partial<ListenerContext> = {}) {
   };
   const frames = {
     id: 1,
-    remoteAddress: "client",
+    remoteAddress,
     remotePort: 1,
     unsentBytes: 0,
     lastActiveMs: 0,
@@ -241,4 +242,8 @@ test("a request's duration is published on the diagnostics channel only if a sub
   slots.shift()?.finish([], undefined);
   diagnostics.unsubscribe("samsa:broker:request", note);
   assert.deepStrictEqual(durationsMs, [20]);
+});
+
+test("a connection that was reset before its address was read has the unknown address", () => {
+  assert.strictEqual(connect({}, "").requests.remoteAddress, unknownHost);
 });

@@ -16,7 +16,7 @@ import assert from "node:assert";
 import type { SharedBuffer } from "@samsa/env";
 import { normalizeHostAddress } from "@samsa/metadata/acls";
 import { apiKey, decodeRequestHeader, ProtocolError, type RequestHeader } from "@samsa/protocol";
-import type { AclOperation } from "@samsa/protocol/acl-codes";
+import { type AclOperation, unknownHost } from "@samsa/protocol/acl-codes";
 import type { FrameConnection, FrameHandler } from "@samsa/transport";
 import {
   type AuthorizedResource,
@@ -61,7 +61,8 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   constructor(context: ListenerContext, frames: FrameConnection, forget: () => void) {
     this.#context = context;
     this.#frames = frames;
-    this.#frameAddress = normalizeHostAddress(frames.remoteAddress);
+    // A connection that the client has reset has no address, but its requests can still arrive.
+    this.#frameAddress = normalizeHostAddress(frames.remoteAddress || unknownHost);
     this.#endings = [forget];
     const { logins, clock } = context;
     this.throttle = new ConnectionThrottle(clock, context.quotas, () => {

@@ -71,11 +71,10 @@ interface OwnLogins {
 export type ConsoleServerOptions = PageOptions & (OneLogin | OwnLogins);
 
 export async function createConsoleServer(options: ConsoleServerOptions): Promise<FastifyInstance> {
-  const { pagesDirectory, allowedHosts = [], createServer } = options;
+  const { pagesDirectory, allowedHosts = [], isBehindProxy = false, createServer } = options;
   const server = Fastify({
     bodyLimit: bodyBytesMax,
-    // Earlier entries of the header are the client's own claims.
-    trustProxy: options.isBehindProxy === true && ((_address: string, hop: number) => hop === 0),
+    trustProxy: isBehindProxy && ((_address: string, hop: number) => hop === 0),
     schemaController: { compilersFactory: { buildValidator: notNeeded, buildSerializer: notNeeded } },
     ...(createServer && { serverFactory: createServer }),
   });
@@ -94,7 +93,8 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
       : options.context;
   const { clusters } = "shared" in options ? options.shared : options.context;
   const singleSignOn = "shared" in options ? await loadSingleSignOn(options) : undefined;
-  registerSignInRoutes(server, sessions instanceof ClusterSessions ? sessions : undefined, clusters, singleSignOn);
+  const ownSessions = sessions instanceof ClusterSessions ? sessions : undefined;
+  registerSignInRoutes(server, ownSessions, isBehindProxy, clusters, singleSignOn);
   await server.register(async (inside) => {
     registerClusterRoutes(
       inside,

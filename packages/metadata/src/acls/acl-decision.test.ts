@@ -1,7 +1,7 @@
 /** Missing information about a user never gives more access, and takes none away that no ACL could deny. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { unknownGroups } from "@samsa/protocol/acl-codes";
+import { unknownGroups, unknownHost } from "@samsa/protocol/acl-codes";
 import { AclIndex } from "../image/acl-index.ts";
 import { type AclRequest, decideByAcls, isAllowedOnAnyResource } from "./acl-decision.ts";
 import { aclFromNames } from "./named-acl.ts";
@@ -38,4 +38,15 @@ test("a user whose groups are unknown keeps the access that no group is denied",
 test("a DENY for a group applies neither to users with a password nor to those of other groups", () => {
   for (const groups of [undefined, new Set<string>(), new Set(["Group:staff", "Group:unknown"])])
     assert.equal(mayRead({ groups }, everybody, ["DENY", "Group:guests"]), true);
+});
+
+test("a DENY for any host applies to an unknown address, and no ALLOW for a host does", () => {
+  for (const host of ["10.0.0.1", "10.0.0.0/8", "0.0.0.0/0", "2001:db8::/32", unknownHost]) {
+    assert.equal(mayRead({ host: unknownHost }, everybody, ["DENY", "User:mia", host]), false, host);
+    assert.equal(mayRead({ host: unknownHost }, ["ALLOW", "User:mia", host]), false, host);
+  }
+});
+
+test("a user with an unknown address keeps the access that is the same from all hosts", () => {
+  assert.equal(mayRead({ host: unknownHost }, everybody, ["DENY", "User:ben", "10.0.0.1"]), true);
 });

@@ -14,6 +14,7 @@ import {
   aclResourceType,
   aclWildcard,
   unknownGroups,
+  unknownHost,
   wildcardPrincipal,
 } from "@samsa/protocol/acl-codes";
 import type { Acl, AclIndex } from "../image/acl-index.ts";
@@ -24,7 +25,7 @@ export interface AclRequest {
   readonly principal: string;
   /** The user's groups at the identity provider, such as `Group:payments`, or `unknownGroups`. */
   readonly groups?: ReadonlySet<string> | undefined;
-  /** In the form that `normalizeHostAddress` returns. */
+  /** In the form that `normalizeHostAddress` returns, or `unknownHost`. */
   readonly host: string;
   readonly operation: AclOperation;
   readonly resourceType: AclResourceType;
@@ -89,9 +90,9 @@ function hasPrefixIn(name: string, prefixes: ReadonlySet<string>): boolean {
 
 function isFor(acl: Acl, { principal, groups, host }: AclRequest): boolean {
   if (acl.principal !== principal && acl.principal !== wildcardPrincipal && !isForGroups(acl, groups)) return false;
-  return (
-    acl.host === aclWildcard || acl.host === host || (isAddressRange(acl.host) && isAddressInRange(host, acl.host))
-  );
+  if (acl.host === aclWildcard) return true;
+  if (host === unknownHost) return acl.permissionType === aclPermissionType.DENY;
+  return acl.host === host || (isAddressRange(acl.host) && isAddressInRange(host, acl.host));
 }
 
 /** Whether the ACL applies to a user because of these groups. */

@@ -168,6 +168,22 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
     assert.deepEqual([await statusOf(token), await statusOf(`${token.slice(0, -8)}00000000`)], [200, 401]);
   });
 
+  test("on each node, a session without a readable address escapes no DENY for a host, and keeps other access", async () => {
+    await admin.acls.create([
+      { ...rule, resourceName: "shop.denied", principal: "User:shop", host: "10.0.0.9", permissionType: "DENY" },
+      { ...rule, resourceName: "proxy.", principal: "User:shop", host: "127.0.0.1" },
+    ]);
+    for (const node of [0, 1]) {
+      const names = ["shop.denied", "proxy.only", "shop.open"].map((name) => `${name}.${node}`);
+      await admin.topics.create(names.map((name) => ({ name })));
+      const session = await signIn(0, node === 0 ? { "x-forwarded-for": "unknown" } : {});
+      const areRefused = names.map(async (topic) =>
+        /not authorized/.test(await (await page(node, "deleteTopic", session, { topic })).text()),
+      );
+      assert.deepEqual(await Promise.all(areRefused), [true, true, false]);
+    }
+  });
+
   test("only with samsa.console.behind.proxy does an audit event have the proxy's last entry", async (t) => {
     for (const [node, address] of [
       [0, "10.0.0.9"],
@@ -175,7 +191,7 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
     ] as const) {
       const topic = `shop.${node}`;
       await admin.topics.create([{ name: topic }]);
-      await page(node, "deleteTopic", await signIn(node, { "x-forwarded-for": "10.0.0.1, 10.0.0.9" }), { topic });
+      await page(node, "deleteTopic", await signIn(node, { "x-forwarded-for": "10.0.0.1, 10.0.0.9:50123" }), { topic });
       const lineOf = () => audit.find((line) => line.includes("DeleteTopics") && line.includes(topic)) ?? assert.fail();
       assert((await t.waitFor(lineOf)).includes(address), lineOf());
     }

@@ -1,4 +1,5 @@
 /** Logs in the user of a request with HTTP Basic or an OAuth token, against the cluster's own users. */
+import { unknownHost } from "@samsa/protocol/acl-codes";
 import type { FastifyRequest } from "fastify";
 import type { Credentials } from "./cluster-login.ts";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
@@ -22,7 +23,7 @@ export async function authenticateRequest(
     throw new HttpError(401, "Log in with the name and the password of a user of the cluster, or with an OAuth token.");
   const forwardedFor = headers[forwardedForHeader]?.toString();
   const session = await sessions
-    .enter({ ...credentials, forwardedFor }, socket.remoteAddress)
+    .enter({ ...credentials, forwardedFor }, socket.remoteAddress ?? unknownHost)
     .catch((error: unknown) => {
       throw error instanceof LoginError ? new HttpError(httpStatusByLoginError[error.code], error.message) : error;
     });

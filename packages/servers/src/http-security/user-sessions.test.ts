@@ -1,9 +1,12 @@
 /** Who may log in, how long the login lasts, and how many attempts are allowed. */
 import assert from "node:assert/strict";
+import { Socket } from "node:net";
 import { test } from "node:test";
 import { Kafka, KafkaError } from "@samsa/client";
 import { unverifiedClaims } from "@samsa/commands/logins";
 import { createSimulation } from "@samsa/env/simulated";
+import { unknownHost } from "@samsa/protocol/acl-codes";
+import { authenticateRequest } from "./authenticate-request.ts";
 import type { ClusterLoginFunction } from "./cluster-login.ts";
 import { LoginError } from "./login-error.ts";
 import { UserSessions } from "./user-sessions.ts";
@@ -143,4 +146,16 @@ test("an open request continues with the user's newer token only if that has the
   const tokens = [tokenOf(1, ["a", "b"]), tokenOf(2, ["b", "a"]), tokenOf(3, ["a", "b", "admins"])];
   for (const token of tokens) await sessions.enter({ token });
   assert.deepEqual(await Promise.all(currentTokens.map((current) => current())), [tokens[1], tokens[1], tokens[2]]);
+});
+
+test("a request whose socket has lost its address is logged in from an unknown one, and not from the server's", async () => {
+  const addresses: (string | undefined)[] = [];
+  const { clock } = createSimulation({ seed: 1 }).world("server");
+  const logIn: ClusterLoginFunction = async ({ address }) => {
+    addresses.push(address);
+    throw new LoginError("WRONG_LOGIN", "Wrong.");
+  };
+  const request = { headers: {}, socket: new Socket() };
+  await assert.rejects(authenticateRequest(new UserSessions({ clock, logIn }), request, anna), /Wrong/);
+  assert.deepEqual(addresses, [unknownHost]);
 });

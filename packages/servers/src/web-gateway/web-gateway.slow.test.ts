@@ -4,8 +4,12 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { signForwardedFor, usernameBeforeLogin } from "@samsa/client/connections";
 import { type Clock, type ConnectionOwner, createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { encodeRequestFrame } from "@samsa/protocol";
+import { unknownHost } from "@samsa/protocol/acl-codes";
+import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { startNode } from "samsa";
 import { WebSocket as OtherWebSocket } from "ws";
 import { type BrokerAddressLookup, KnownBrokers } from "./known-brokers.ts";
@@ -243,4 +247,22 @@ test("the web gateway of a cluster without authentication rejects clients behind
   const { url } = await openGateway(context, (await playedBroker(context)).findBrokers);
   for (const name of ["forwarded", "x-forwarded-for", "x-real-ip"])
     assert.equal(await refusalOf(`${url}/kafka`, { [name]: "192.0.2.1" }), 403, name);
+});
+
+test("behind a proxy, the web gateway reports a client's address without its port, and never the proxy's", async (context) => {
+  const { findBrokers, next } = await playedBroker(context);
+  const voucher = { nodeId: 1, incarnationId: "secret" };
+  const { url } = await openGateway(context, findBrokers, { isBehindProxy: true, voucher });
+  for (const [header, address] of [
+    ["203.0.113.9:50123", "203.0.113.9"],
+    ["unknown", unknownHost],
+    [undefined, unknownHost],
+  ] as const) {
+    const browser = await browserAt(`${url}/kafka`, header === undefined ? {} : { "x-forwarded-for": header });
+    const broker = await next();
+    browser.send(Buffer.concat(encodeRequestFrame(apiVersionsRequest, 3, 1, "page", {})));
+    const [bytes] = await once(broker, "data");
+    assert(bytes.includes(signForwardedFor(voucher, { username: usernameBeforeLogin, address })), String(bytes));
+    browser.terminate();
+  }
 });

@@ -4,8 +4,9 @@
  * `/kafka/3` to broker 3. Each WebSocket is one connection of Kafka's protocol, and the broker decides what it may do.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
-import { type AddressInfo, isIP, type Socket } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { type NodeCredential, signForwardedFor, usernameBeforeLogin } from "@samsa/client/connections";
+import { clientAddressOf } from "@samsa/console/client-address";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
 import { keepHttpConnectionsAlive, messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
@@ -193,11 +194,10 @@ export class WebGateway implements AsyncDisposable {
     return { status: 503, reason: "limit", line: this.#fullness };
   }
 
-  #introductionOf({ headers, socket }: IncomingMessage): ClientAddressInjector | undefined {
+  #introductionOf(request: IncomingMessage): ClientAddressInjector | undefined {
     const { voucher, isBehindProxy } = this.#options;
     if (voucher === undefined) return undefined;
-    const reported = isBehindProxy ? String(headers["x-forwarded-for"] ?? "").split(",") : [];
-    const [address = ""] = [reported.at(-1)?.trim(), socket.remoteAddress].filter((each = "") => isIP(each) !== 0);
+    const address = clientAddressOf(request, isBehindProxy);
     return new ClientAddressInjector(signForwardedFor(voucher, { username: usernameBeforeLogin, address }));
   }
 

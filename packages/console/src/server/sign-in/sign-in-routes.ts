@@ -1,8 +1,8 @@
 /** The routes for signing in. `/api/visitor` returns the current user, and the others change it. */
-import { isIP } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Type } from "typebox";
 import { Value } from "typebox/value";
+import { clientAddressOf } from "../client-address.ts";
 import type { ClusterList } from "../context.ts";
 import { toErrorDto } from "../failure.ts";
 import type { ClusterSessions } from "./cluster-sessions.ts";
@@ -48,9 +48,12 @@ export interface SignInResponse {
 
 export type SignOnStartResponse = SignOnStart | { readonly refusal: string };
 
+type SessionOpener = (reply: FastifyReply, obtain: () => Promise<Credentials>) => Promise<SignInResponse>;
+
 export function registerSignInRoutes(
   server: FastifyInstance,
   sessions: ClusterSessions | undefined,
+  isBehindProxy: boolean,
   clusters: ClusterList | null = null,
   singleSignOn?: SingleSignOn,
 ): void {
@@ -64,14 +67,15 @@ export function registerSignInRoutes(
     return { result: hasSingleSignOn ? { ...visitor, singleSignOn: { takesPasswords } } : visitor };
   });
   if (sessions === undefined) return;
+  const openSession = createSessionOpener(sessions, isBehindProxy);
   server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {
     const refusal = signInError(request);
     if (refusal !== undefined) return { result: { refusal } };
     const { body } = request;
     if (!Value.Check(credentials, body)) return { result: { refusal: "Enter a user name and a password." } };
-    return { result: await openSession(sessions, reply, async () => ({ name: body.name, password: body.password })) };
+    return { result: await openSession(reply, async () => ({ name: body.name, password: body.password })) };
   });
-  if (singleSignOn !== undefined) registerSignOnRoutes(server, sessions, singleSignOn.provider);
+  if (singleSignOn !== undefined) registerSignOnRoutes(server, openSession, singleSignOn.provider);
   server.post("/api/signOut", async (request, reply) => {
     await sessions.end(readSessionCookie(request, sessions.cluster), "sign out");
     reply.header("set-cookie", sessionCookieHeader(request, "", sessions.cluster));
@@ -80,7 +84,7 @@ export function registerSignInRoutes(
 }
 
 /** The provider redirects to the page, which posts the response. So the origin check and the strict cookie apply. */
-function registerSignOnRoutes(server: FastifyInstance, sessions: ClusterSessions, provider: IdentityProvider): void {
+function registerSignOnRoutes(server: FastifyInstance, openSession: SessionOpener, provider: IdentityProvider): void {
   const urlOf = ({ headers }: FastifyRequest, ownPath: string): string => `${headers.origin}${ownPath}`;
   server.post("/api/beginSignOn", async (request): Promise<{ readonly result: SignOnStartResponse }> => {
     const { body } = request;
@@ -92,26 +96,22 @@ function registerSignOnRoutes(server: FastifyInstance, sessions: ClusterSessions
     const { body } = request;
     if (!allowsSingleSignOn(request) || !Value.Check(signOnEnd, body)) return { result: { refusal: invalidSignOn } };
     return {
-      result: await openSession(sessions, reply, () =>
-        provider.finish(new URL(urlOf(request, body.path)), body.checks),
-      ),
+      result: await openSession(reply, () => provider.finish(new URL(urlOf(request, body.path)), body.checks)),
     };
   });
 }
 
-async function openSession(
-  sessions: ClusterSessions,
-  reply: FastifyReply,
-  obtain: () => Promise<Credentials>,
-): Promise<SignInResponse> {
-  const { request } = reply;
-  const address = isIP(request.ip) === 0 ? (request.socket.remoteAddress ?? "") : request.ip;
-  try {
-    const secret = await sessions.signIn(await obtain(), address);
-    await sessions.end(readSessionCookie(request, sessions.cluster), "end");
-    reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
-    return { refusal: null };
-  } catch (error) {
-    return { refusal: toErrorDto(error).message };
-  }
+function createSessionOpener(sessions: ClusterSessions, isBehindProxy: boolean): SessionOpener {
+  return async (reply, obtain) => {
+    const { request } = reply;
+    const address = clientAddressOf(request, isBehindProxy);
+    try {
+      const secret = await sessions.signIn(await obtain(), address);
+      await sessions.end(readSessionCookie(request, sessions.cluster), "end");
+      reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
+      return { refusal: null };
+    } catch (error) {
+      return { refusal: toErrorDto(error).message };
+    }
+  };
 }
