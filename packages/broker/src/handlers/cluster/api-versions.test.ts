@@ -1,6 +1,7 @@
 /** ApiVersions from version 5 on: a client that expected another node must return to its bootstrap servers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { apiVersionsCodec, signForwardedFor, usernameBeforeLogin } from "@samsa/client/connections";
 import { apiKey, errorCode } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
@@ -8,6 +9,7 @@ import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluste
 import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
+import type { Authorizer } from "../../authorization/authorizer.ts";
 import { testNodeConfig, withTestNode } from "../../node/test-node.ts";
 
 const telemetryApis: readonly number[] = [apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY];
@@ -51,3 +53,28 @@ test("ApiVersions returns REBOOTSTRAP_REQUIRED if the client expects another clu
     client.frames.close();
   });
 });
+
+for (const [what, mistake, code] of [
+  ["an invalid software name", { clientSoftwareName: "" }, errorCode.INVALID_REQUEST],
+  ["another cluster's id", { clusterId: "other", nodeId: 1 }, errorCode.REBOOTSTRAP_REQUIRED],
+] as const)
+  test(`a client of the gateway keeps its own address if its first ApiVersions has ${what}`, async () => {
+    const seen = new Set<string>();
+    const authorizer: Authorizer = { allows: ({ remoteAddress }) => seen.add(remoteAddress).size > 0 };
+    await withTestNode(
+      async ({ connect, node }) => {
+        const incarnationId = node.inspect()?.image.cluster.broker(1)?.incarnationId ?? assert.fail();
+        const user = { username: usernameBeforeLogin, address: "203.0.113.9" };
+        const forwardedFor = signForwardedFor({ nodeId: 1, incarnationId }, user);
+        const request = { clientSoftwareName: "page", clientSoftwareVersion: "1", forwardedFor, ...mistake };
+        const client = await connect();
+        assert.equal((await client.call(apiVersionsCodec, apiVersionsResponse, 5, request)).errorCode, code);
+        seen.clear();
+        await client.call(describeClusterRequest, describeClusterResponse, 0, {
+          includeClusterAuthorizedOperations: true,
+        });
+        assert.deepEqual([...seen], [user.address]);
+      },
+      { authorizer },
+    );
+  });

@@ -42,6 +42,20 @@ export const apiVersionsHandler: RequestHandler = {
     }
     const request = decodeRequest(slot, apiVersionsCodec);
     if (request === undefined) return;
+    // This precedes each error response, because the gateway adds the address only to a connection's first request.
+    if (request.forwardedFor !== undefined) {
+      const { cluster } = services.partitions.visible;
+      const address = verifyForwardedFor(
+        request.forwardedFor,
+        usernameBeforeLogin,
+        (nodeId) => cluster.broker(nodeId)?.incarnationId,
+      );
+      if (address === undefined) {
+        slot.close("a forwarded address without proof from a node of the cluster");
+        return;
+      }
+      slot.connection.client.address = normalizeHostAddress(address);
+    }
     const exchange = new RequestResponseExchange(slot, request, apiVersionsResponse);
     if (apiVersion >= softwareVersion) {
       const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
@@ -56,19 +70,6 @@ export const apiVersionsHandler: RequestHandler = {
       }
       slot.connection.client.name = name;
       slot.connection.client.version = version;
-    }
-    if (request.forwardedFor !== undefined) {
-      const { cluster } = services.partitions.visible;
-      const address = verifyForwardedFor(
-        request.forwardedFor,
-        usernameBeforeLogin,
-        (nodeId) => cluster.broker(nodeId)?.incarnationId,
-      );
-      if (address === undefined) {
-        slot.close("a forwarded address without proof from a node of the cluster");
-        return;
-      }
-      slot.connection.client.address = normalizeHostAddress(address);
     }
     slot.connection.login?.versionsWereSent();
     exchange.respond(describeListener(exchange, services));
