@@ -196,3 +196,26 @@ test("a persistent query needs one group with all its permissions, and stops wit
     assert.match(await run("SHOW QUERIES;", { upn: "admin" }), /Group:pay has no permission/);
   await t.waitFor(hasStopped, { timeout: 60_000, interval: 250 });
 });
+
+test("a later DENY for a group stops the persistent queries of its members and of authors with unknown groups, and no others", async (t) => {
+  const admin = kafka.admin();
+  await admin.topics.create(["in", "guest", "unknown", "staff"].map((name) => ({ name: `hr.${name}` })));
+  await admin.acls.create([{ ...rule, principal: "User:*", resourceName: "hr.", patternType: "PREFIXED" }]);
+  const run = async (ksql: string, login: object): Promise<string> => {
+    const headers = { authorization: `Bearer ${tokenOf(login)}` };
+    return (await fetch(`${node.sqlAddress}/ksql`, { method: "POST", headers, body: JSON.stringify({ ksql }) })).text();
+  };
+  await run("CREATE STREAM hr (salary INT) WITH (KAFKA_TOPIC='hr.in', VALUE_FORMAT='JSON');", { upn: "admin" });
+  for (const [upn, groups] of [["staff", ["staff"]], ["guest", ["staff", "guests"]], ["unknown"]] as const) {
+    const statement = `CREATE STREAM of_${upn} WITH (KAFKA_TOPIC='hr.${upn}') AS SELECT * FROM hr;`;
+    assert.match(await run(statement, { upn, groups }), /Created query/);
+  }
+  await admin.acls.create([{ ...rule, principal: "Group:guests", resourceName: "hr.in", permissionType: "DENY" }]);
+  const haveStopped = async () => {
+    const stopped = (await run("SHOW QUERIES;", { upn: "admin" })).match(
+      /User:\w+(?= has no permission to READ the topic hr)/g,
+    );
+    assert.deepEqual(new Set(stopped), new Set(["User:guest", "User:unknown"]));
+  };
+  await t.waitFor(haveStopped, { timeout: 20_000, interval: 250 });
+});

@@ -78,13 +78,17 @@ async function authorOf(
   const topics = [...use.reads, ...use.writes];
   if (topics.length === 0) return { principal };
   await requirePermissions(user, use);
-  const author: StatementAuthor = { principal, ...((await isScramUser(kafka, principal)) && { isScramUser: true }) };
+  const groups = (await user.groups?.()) ?? [];
+  const author: StatementAuthor = {
+    principal,
+    ...((await isScramUser(kafka, principal)) && { isScramUser: true }),
+    ...(groups.length > 0 && { groups }),
+  };
   const authorize = await readRules?.(kafka);
   const refusal = authorize?.(author, use);
   if (authorize === undefined || refusal === undefined) return author;
   const amongAll: StatementAuthor = { ...author, beyondRules: "no rule" };
   if (authorize(amongAll, use) === undefined) return amongAll;
-  const groups = (await user.groups?.()) ?? [];
   const ofGroup = groups
     .flatMap((group) => [author, amongAll].map((each): StatementAuthor => ({ ...each, group })))
     .find((each) => authorize(each, use) === undefined);

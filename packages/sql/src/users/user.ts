@@ -26,6 +26,8 @@ export interface StatementAuthor {
    * query must not copy the group's records to a topic that only the author has.
    */
   readonly group?: string;
+  /** The groups of the login that created the query. A DENY for one of them stops it, but their ALLOW does not count. */
+  readonly groups?: readonly string[];
 }
 
 /** The topics that a query reads and writes. */

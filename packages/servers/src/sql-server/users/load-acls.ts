@@ -5,7 +5,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type AclDecision, aclFromNames, decideByAcls } from "@samsa/metadata/acls";
 import { AclIndex } from "@samsa/metadata/image";
-import { type AclOperation, aclResourceType, aclWildcard } from "@samsa/protocol/acl-codes";
+import { type AclOperation, aclPermissionType, aclResourceType, aclWildcard } from "@samsa/protocol/acl-codes";
 import type { AclLoader, StatementAuthor, TopicAccess } from "@samsa/sql";
 
 const allowsAllKey = "allow.everyone.if.no.acl.found";
@@ -43,7 +43,11 @@ const loadTopicAcls: AclLoader = async (kafka) => {
       const query = { principal, groups: new Set(groups), operation, resourceType: "TOPIC" } as const;
       const about = rules.covering(aclResourceType.TOPIC, topic).flat();
       const hosts = [...new Set([aclWildcard, ...about.map(({ host }) => host)])];
-      const decisions = hosts.map((host) => decideByAcls(rules, { ...query, host }, topic));
+      const decisions = hosts.map((host) => {
+        const asMember = decideByAcls(rules, { ...query, groups: new Set(author.groups), host }, topic);
+        const isDenied = asMember.acl?.permissionType === aclPermissionType.DENY;
+        return isDenied ? asMember : decideByAcls(rules, { ...query, host }, topic);
+      });
       if (!decisions.some((decision) => isEnough(decision, author, mayAllowAll)))
         return `${principal} has no permission to ${operation} the topic ${topic}.`;
     }
