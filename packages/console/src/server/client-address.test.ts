@@ -35,7 +35,7 @@ test("a missing or unreadable address is unknown, and is neither the proxy's nor
     "[::1",
     "2001:db8::1:50123",
   ])
-    assert.equal(behindProxy(header), unknownHost, header);
+    assert.equal(behindProxy(header), unknownHost, String(header));
 });
 
 test("without a proxy, a client has the address of its socket, which is unknown after a reset", () => {
