@@ -13,6 +13,8 @@ export interface InternalSourceContext {
   readonly hasTypesHeader?: boolean;
   readonly compressesRecords?: boolean;
   readonly publishesDefinitions?: boolean;
+  /** Whether the worker replaces the truncate records of tables with a key by tombstones. */
+  readonly hasCopyTopics?: boolean;
   /** Whether a converter replaces characters in the names of fields. */
   readonly sanitizesNames?: boolean;
   /** Whether the bytes of a key depend on its schema. */

@@ -100,6 +100,11 @@ export class TaskProblems implements ProblemReporter {
     this.#add(this.#withoutSecrets(problem));
   };
 
+  /** Whether the problem has not ended. It may be acknowledged. */
+  has(code: ProblemCode, subject: string): boolean {
+    return this.#offsetOf(noteKeys.problem(this.#options.task, code, this.#options.hide(subject))) !== undefined;
+  }
+
   end(code: ProblemCode, subject: string): void {
     const partition = noteKeys.problem(this.#options.task, code, this.#options.hide(subject));
     if (this.#offsetOf(partition) === undefined) return;

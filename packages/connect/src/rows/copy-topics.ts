@@ -9,13 +9,19 @@ import { createProblem } from "@samsa/health/problems";
 import { parseType, printType, typesHeaderName } from "@samsa/values";
 import { copyRecordBytesMax, publishesDefinitions } from "../configuration/copy-profile.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
-import { mergedTablesHeaderName } from "../connector/rows/truncate-header.ts";
+import {
+  mergedTablesHeaderName,
+  type SnapshotStart,
+  snapshotStartHeaderName,
+} from "../connector/rows/truncate-header.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { OutgoingRecord, TransactionSender } from "../tasks/interceptors.ts";
-import { type RoutedRecord, recordSizeInBytes } from "../tasks/send-records.ts";
+import { recordSizeInBytes } from "../tasks/send-records.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import { createTypesHeaderCache } from "../tasks/types-header.ts";
-import { keyTextOf, readTopicFrom } from "./topic-keys.ts";
+import { deleteKeys, headersOf } from "./delete-keys.ts";
+import { deleteMissingKeys } from "./missing-keys.ts";
+import { readTopicFrom } from "./topic-keys.ts";
 import { isTruncateEvent } from "./truncate-records.ts";
 
 const dayMs = 86_400_000;
@@ -36,14 +42,6 @@ const sizeKey = "max.message.bytes";
 /** A smaller record fits into a topic with Kafka's default limit. */
 const largeRecordBytes = 1_000_000;
 
-/** With more, the keys get their tombstones before the topic is read further. */
-const heldKeyBytesMax = 32 * 1024 * 1024;
-const heldKeyOverheadBytes = 100;
-const tombstonesPerTransactionMax = 20_000;
-
-type Header = { readonly key: string; readonly value: Uint8Array | null };
-
-const headersOf = ({ record }: RoutedRecord): readonly Header[] => (record.headers ?? []) as readonly Header[];
 const isTruncation = ({ given }: OutgoingRecord): boolean => given !== undefined && isTruncateEvent(given.value);
 
 export class CopyTopics {
@@ -196,7 +194,13 @@ export class CopyTopics {
       this.#context.problems.raise(createProblem("rows-not-deleted", topic, detail));
       return [];
     }
-    const hasKeylessRows = await this.#deleteCommittedKeys(topic, send);
+    const start = truncation.given?.headers.find(({ key }) => key === snapshotStartHeaderName);
+    if (start !== undefined) {
+      await this.#deleteMissing(topic, JSON.parse(String(start.value)) as SnapshotStart, unsent, send);
+      return [];
+    }
+    const { kafka, signal } = this.#context;
+    const hasKeylessRows = await deleteKeys(topic, readTopicFrom(kafka, topic, [], signal), send);
     const keyed = unsent.filter(({ record }) => (record.key ?? null) !== null);
     const tombstones = keyed.map((each): OutgoingRecord => {
       const headers = headersOf(each).filter(({ key }) => key === typesHeaderName);
@@ -205,45 +209,27 @@ export class CopyTopics {
     return hasKeylessRows || keyed.length < unsent.length ? [...tombstones, truncation] : tombstones;
   }
 
-  /** Returns whether the topic has records without a key. */
-  async #deleteCommittedKeys(topic: string, send: TransactionSender): Promise<boolean> {
-    const { kafka, signal } = this.#context;
-    /** A key can be in several partitions after some were added. The values are the header `samsa.types`. */
-    const live = new Map<number, Map<string, readonly Header[]>>();
-    let headers: readonly Header[] = [];
-    let heldBytes = 0;
-    let hasKeylessRows = false;
-    const flush = async (): Promise<void> => {
-      let tombstones: RoutedRecord[] = [];
-      for (const [partition, keys] of live)
-        for (const [key, headers] of keys) {
-          const record = { key: Buffer.from(key, "latin1"), value: null, partition, headers };
-          if (tombstones.push({ topic, record }) < tombstonesPerTransactionMax) continue;
-          await send(tombstones);
-          tombstones = [];
-        }
-      if (tombstones.length > 0) await send(tombstones);
-      live.clear();
-      heldBytes = 0;
-    };
-    for await (const batch of readTopicFrom(kafka, topic, [], signal)) {
-      for (const { key, value, partition, headerList } of batch) {
-        hasKeylessRows ||= key === null;
-        if (key === null) continue;
-        const keys = live.get(partition) ?? new Map<string, readonly Header[]>();
-        live.set(partition, keys);
-        const types = headerList.findLast((header) => header.key === typesHeaderName)?.value;
-        if (!types) headers = [];
-        else if (!headers[0]?.value || Buffer.compare(types, headers[0].value) !== 0)
-          headers = [{ key: typesHeaderName, value: Buffer.from(types) }];
-        const { size } = keys;
-        if (value === null) keys.delete(keyTextOf(key));
-        else keys.set(keyTextOf(key), headers);
-        heldBytes += (keys.size - size) * (key.length + heldKeyOverheadBytes);
-      }
-      if (heldBytes > heldKeyBytesMax) await flush();
-    }
-    await flush();
-    return hasKeylessRows;
+  /** Follows the last row of a snapshot that replaces the topic's rows. */
+  async #deleteMissing(
+    topic: string,
+    { table, ends }: SnapshotStart,
+    unsent: readonly OutgoingRecord[],
+    send: TransactionSender,
+  ): Promise<void> {
+    const { kafka, signal, problems } = this.#context;
+    const start = ends.find((each) => each.topic === topic);
+    if (start === undefined) return;
+    // `rows-not-deleted` would make the next attempt after a refusal empty the copies.
+    const report = (reason: string): void =>
+      problems.raise(
+        createProblem(
+          "changes-missing",
+          table,
+          `Copies can keep deleted rows of ${table} after its snapshot, because ${reason}.`,
+        ),
+      );
+    if (problems.has("rows-refused", table)) report("some of its rows were refused");
+    else if (problems.has("keys-changed", topic) || !(await deleteMissingKeys(kafka, { start, unsent, send, signal })))
+      report(`${topic} has keys of another form`);
   }
 }

@@ -53,6 +53,9 @@ export const shortJsonHash = (value: unknown): string =>
 export const describeKeyFields = (key: unknown): string =>
   isPlainObject(key) ? `{${Object.keys(key)}}` : (key ?? null) === null ? "null" : "";
 
+/** A zero and the id of the schema. */
+export const registryPrefixBytes = 5;
+
 export function settingsMatchingPattern({ written, hide }: ConnectorConfiguration, pattern: RegExp): string[][] {
   const names = Object.keys(written).filter((name) => pattern.test(name));
   return names.toSorted().map((name) => [name, hide(written[name] ?? "")]);

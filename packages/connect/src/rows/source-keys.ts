@@ -22,6 +22,7 @@ import {
   describeKeyFields,
   type KeyFormat,
   KeyFormatTracker,
+  registryPrefixBytes,
   settingsMatchingPattern,
   shortJsonHash,
 } from "./key-formats.ts";
@@ -31,8 +32,6 @@ import { isTruncateEvent } from "./truncate-records.ts";
 const typeSetting = /^(?:transforms|predicates)\b|\.(?:handling|precision)\.mode$/;
 /** So many offsets at the end of a topic are read if its format is not stored. */
 const comparedOffsets = 20;
-/** A zero and the id of the schema. */
-const registryPrefixBytes = 5;
 
 const changedKeys = (topic: string): Problem =>
   createProblem(

@@ -39,18 +39,25 @@ const offsetIn = (position: TopicPosition, { topic, partition }: TopicPartition)
 const hasReached = (position: TopicPosition, goal: TopicPosition): boolean =>
   goal.every((each) => offsetIn(position, each) >= each.offset);
 
-/** Yields the committed records from a position to the topic's current end. Without an offset, a partition is read whole. */
+/**
+ * Yields the committed records from a position to the topic's current end, or to `until`. A partition without an offset
+ * in a position has the offset zero.
+ */
 export async function* readTopicFrom(
   kafka: Kafka,
   topic: string,
   from: TopicPosition,
   signal: AbortSignal,
+  until?: TopicPosition,
 ): AsyncGenerator<readonly ReadRecord[]> {
   const partitions = (await fetchStableEnds(kafka, topic, signal)).flatMap((end) => {
     const offset = offsetIn(from, end);
-    return offset >= end.offset ? [] : [{ topic, partition: end.partition, ...(offset > 0 && { offset }) }];
+    return offset >= (until ? offsetIn(until, end) : end.offset)
+      ? []
+      : [{ topic, partition: end.partition, ...(offset > 0 && { offset }) }];
   });
   if (partitions.length === 0) return;
+  const unfinished = new Set(partitions.map(({ partition }) => partition));
   const consumer = kafka.consumer({
     partitions,
     from: "earliest",
@@ -61,7 +68,10 @@ export async function* readTopicFrom(
   try {
     for await (const batch of consumer.batches()) {
       signal.throwIfAborted();
-      yield batch;
+      const isWithin = (record: ReadRecord): boolean => until === undefined || record.offset < offsetIn(until, record);
+      yield batch.filter(isWithin);
+      for (const record of batch) if (!isWithin(record)) unfinished.delete(record.partition);
+      if (unfinished.size === 0) return;
     }
   } finally {
     await consumer.close();

@@ -211,6 +211,7 @@ class SourceTask {
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
         publishesDefinitions: publishesDefinitions(configuration.written),
+        hasCopyTopics: interceptor.topics !== undefined,
         sanitizesNames: Object.values(configuration.converters).some((each) => each.structs?.sanitizesNames),
         compressesRecords: this.#context.configuration.framework["producer.override.compression.type"] !== "none",
       } satisfies InternalSourceContext),
@@ -305,9 +306,10 @@ class SourceTask {
         else toSend.push(converted);
       }
     }
+    // It reports changed keys, which must be known before keys are deleted.
+    const notes = await this.#options.interceptor.takeNotes();
     toSend = (await this.#options.interceptor.topics?.beforeSend(toSend, this.#sendAlone)) ?? toSend;
     const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
-    const notes = await this.#options.interceptor.takeNotes();
 
     const sharedNotes = notes.map((each) => ({
       ...each,

@@ -67,6 +67,23 @@ test("a table whose view prevents a longer value waits alone, fails verify, and 
   await untilHealthy("shop-postgresql");
 });
 
+test("a reset of the offsets deletes only the rows that the source lacks, so the rows that depend on others stay", async () => {
+  await inPostgres("shop", "INSERT INTO users VALUES (7), (8)");
+  await untilCopied("users");
+  await inPostgres(
+    "copy",
+    "CREATE TABLE notes (id int REFERENCES users ON DELETE CASCADE); INSERT INTO notes VALUES (7), (8)",
+  );
+  await connector("PUT", "shop/stop");
+  await untilStatus("shop", /STOPPED.*"tasks":\[\]/);
+  await eventually(() => inPostgres("shop", "SELECT pg_drop_replication_slot('samsa_shop')"));
+  await inPostgres("shop", "DELETE FROM users WHERE id = 8; INSERT INTO users VALUES (9)");
+  await connector("DELETE", "shop/offsets");
+  await connector("PUT", "shop/resume");
+  await untilCopied("users");
+  assert.deepEqual(await inPostgres("copy", "TABLE notes"), ["7"]);
+});
+
 test("copy fails if a topic refuses a row of the snapshot", async () => {
   await inPostgres("shop", "INSERT INTO users (id, t) VALUES (3, to_jsonb(repeat('x ', 9000)))");
   const operations = ["read", "write", "create"].flatMap((each) => ["--operation", each]);

@@ -41,6 +41,7 @@ export const connectSuites: readonly Suite[] = [
         needs: ["postgres-server", "pgbouncer", "mysql-8.4"],
         environment: { SAMSA_MYSQL: "8.4" },
       },
+      { name: "reset-copies", needs: ["postgres-server", "mysql-8.4", "mongodb"], environment: { SAMSA_MYSQL: "8.4" } },
     ],
   ),
   ...covering(

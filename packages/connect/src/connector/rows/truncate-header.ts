@@ -1,4 +1,5 @@
 /** The headers of truncate records and tombstones. */
+import type { TopicEnd } from "../topics/topic-records.ts";
 
 /** Marks a record without a key and a value that stands for a truncate record among plain rows. */
 export const truncateHeaderName = "__samsa.truncate";
@@ -11,3 +12,13 @@ export const shardedTableHeaderName = "__samsa.sharded";
 
 /** The schema and table of a tombstone. The worker adds it for sinks of rows. */
 export const tableHeaderName = "__samsa.table";
+
+/** With it, a truncate record follows its snapshot, and deletes only the keys that this lacks. It is never written. */
+export const snapshotStartHeaderName = "__samsa.snapshot.start";
+
+/** The value of that header, as JSON. */
+export interface SnapshotStart {
+  readonly table: string;
+  /** The ends of the table's topics before the snapshot. */
+  readonly ends: readonly TopicEnd[];
+}

@@ -24,6 +24,7 @@ import { createSchemaField } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { PositionLost } from "../../debezium/lost-position.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
+import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
@@ -99,6 +100,7 @@ export class CollectionReader {
   readonly #stored: SnapshottedTables<KnownCollection>;
   readonly #known = new Map<string, KnownCollection>();
   readonly #definitions: PublishedDefinitions;
+  readonly #replacedRows: ReplacedRows;
   #isKnownStored = false;
   /** The listing of the start, without collections that an event has created or removed since. */
   readonly #listed = new Map<string, ListedCollection>();
@@ -127,6 +129,7 @@ export class CollectionReader {
     this.#takesSnapshots = /^initial/i.test(config["snapshot.mode"]);
     this.#stored = new SnapshottedTables(context, prefix);
     this.#definitions = new PublishedDefinitions(context, false);
+    this.#replacedRows = new ReplacedRows(context, prefix);
   }
 
   async *read(): Batches {
@@ -243,12 +246,18 @@ export class CollectionReader {
   async *#missingSnapshots(): Batches {
     const repeated = this.#takesSnapshots ? await this.#findUnknownWithRecords() : [];
     const kept: string[] = [];
-    for (const name of repeated) if (!(await this.#canTruncate(namespaceOf(name)))) kept.push(name);
+    const isCopy = this.#context.config.profile === "copy";
+    for (const name of repeated) {
+      const namespace = namespaceOf(name);
+      if (this.#replacedRows.isEnabled) await this.#replacedRows.begin(name, this.#records.topicOf(namespace));
+      else if (isCopy || !(await this.#canTruncate(namespace))) kept.push(name);
+    }
+    yield* this.#replacedRows.store();
     for (const name of kept) this.#problems.raise(keptDocumentsProblem(name, "is read again"));
     for (const [name, collection] of this.#listed) {
       const known = this.#known.get(name);
       if (!this.#takesSnapshots || (known !== undefined && known.isUnfinished !== true)) continue;
-      if (known === undefined && !kept.includes(name))
+      if (known === undefined && !isCopy && !kept.includes(name))
         await this.#clear(collection, this.#position.time, "is read again");
       yield* this.#snapshot(collection, collection.uuid);
     }
@@ -374,9 +383,15 @@ export class CollectionReader {
       if (range !== undefined) this.#advance(uuid, documents.at(-1));
       yield* this.#flush();
     }
+    this.#pending.push(
+      ...this.#replacedRows.finish(name, () => this.#records.truncate(namespace, this.#position.time)),
+    );
+    // The list of collections precedes the records of a flush.
+    if (this.#pending.length > 0) yield* this.#flush();
     this.#lastKey = undefined;
     this.#setKnown(name, { uuid });
     yield* this.#flush();
+    yield* this.#replacedRows.store();
   }
 
   /** Unlike a filter, `min` includes the ids of other types. It repeats the last document. */

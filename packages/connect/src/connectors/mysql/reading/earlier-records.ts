@@ -14,7 +14,7 @@ import { fullTableName, readCatalogColumns, readCatalogTables, readUniquePrefixI
 import { isSnapshotEnabled } from "../settings.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
-/** For a start without offsets. With `profile=copy`, the snapshot of a table that this connector has read before empties its copies first. */
+/** For a start without offsets. With `profile=copy`, the snapshot of a table that this connector has read before replaces its rows. */
 export async function handleEarlierRecords(reading: MysqlSourceRun, tables: readonly TableName[]): Promise<void> {
   const dropped = await droppedTableProblems(reading.context, {
     noun: "table",
@@ -31,8 +31,10 @@ export async function handleEarlierRecords(reading: MysqlSourceRun, tables: read
   for (const table of tables) {
     const name = fullTableName(table);
     if (!(await keepsEarlierRows(reading, table))) continue;
-    if (config.profile === "copy" && isSnapshotEnabled(config) && ownTables.has(name)) reading.repair(name, "keys");
-    else reading.problems.raise(earlierRecordsProblem(name, isSnapshotEnabled(config)));
+    if (reading.replacedRows.isEnabled && isSnapshotEnabled(config) && ownTables.has(name)) {
+      await reading.replacedRows.begin(name, topicOf(reading, table));
+      reading.readAgain(name);
+    } else reading.problems.raise(earlierRecordsProblem(name, isSnapshotEnabled(config)));
   }
 }
 
@@ -59,11 +61,13 @@ export async function reportDifferentDebeziumKeys(reading: MysqlSourceRun): Prom
 
 /** A snapshot does not show deletions, but that of a table without a key begins with a truncate record. */
 async function keepsEarlierRows(reading: MysqlSourceRun, table: TableName): Promise<boolean> {
-  const { context, shapeSettings } = reading;
-  const topic = sanitizeTopicName(`${shapeSettings.prefix}.${fullTableName(table)}`);
-  if (!(await tableTopicsHaveRecords(context, topic))) return false;
+  const { context } = reading;
+  if (!(await tableTopicsHaveRecords(context, topicOf(reading, table)))) return false;
   return !isSnapshotEnabled(context.config) || (await hasKey(reading, table));
 }
+
+const topicOf = ({ shapeSettings }: MysqlSourceRun, table: TableName): string =>
+  sanitizeTopicName(`${shapeSettings.prefix}.${fullTableName(table)}`);
 
 async function hasKey({ database, shapeSettings }: MysqlSourceRun, table: TableName): Promise<boolean> {
   if (shapeSettings.keyColumnsOf(fullTableName(table)) !== undefined) return true;

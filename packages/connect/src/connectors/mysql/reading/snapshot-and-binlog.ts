@@ -104,6 +104,7 @@ async function* readRowsAndChanges(
     reading.tables.clear();
     const tables = await listTables(reading);
     await handleEarlierRecords(reading, tables);
+    yield* reading.replacedRows.store();
     yield* addTables(reading, tables);
     yield* writeSnapshot(reading, tables, start);
     await database.query("ROLLBACK");

@@ -31,6 +31,7 @@ export async function* writeSnapshot(
     await database.query("ROLLBACK TO SAVEPOINT before_table");
     reading.finish(name);
     yield reading.batch();
+    yield* reading.replacedRows.store();
   }
   yield* reading.storeTables();
 }
@@ -73,7 +74,9 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
     yield reading.batch();
     context.signal.throwIfAborted();
   }
-  reading.problems.endSnapshot(name, { hasTruncated });
+  const deletions = reading.replacedRows.finish(name, () => records.ofTruncate(shape, origin));
+  records.append(deletions);
+  reading.problems.endSnapshot(name, { hasTruncated: hasTruncated || deletions.length > 0 });
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 

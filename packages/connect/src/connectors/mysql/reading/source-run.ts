@@ -6,6 +6,7 @@ import { type ProblemReporter, problemReporterOf } from "../../../problems/probl
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { type Outdated, PublishedDefinitions } from "../../debezium/published-definitions.ts";
+import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import {
   ignoredKeyColumnCheck,
   parseMessageKeyColumns,
@@ -104,6 +105,7 @@ export class MysqlSourceRun {
   readonly problems: ProblemReporter;
   readonly columnTypes: ColumnTypeHistory;
   readonly definitions: PublishedDefinitions;
+  readonly replacedRows: ReplacedRows;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
@@ -126,6 +128,7 @@ export class MysqlSourceRun {
       else this.problems.raise(createProblem(outdated === "keys" ? "keys-changed" : "rows-outdated", table, detail));
     });
     this.definitions = new PublishedDefinitions(context, this.followsMigrations);
+    this.replacedRows = new ReplacedRows(context, prefix);
     const { raise } = this.problems;
     this.isRead = capturedTableFilter(config);
     this.#hasTrustedEngine = trustedEngineFilter(config);

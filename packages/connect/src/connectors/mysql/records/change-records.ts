@@ -88,7 +88,15 @@ export class MysqlRecordBuilder {
 
   /** Tells sinks to delete all earlier rows of the table. */
   addTruncate(shape: MysqlTableMapping, origin: ChangeOrigin): void {
-    this.#records.push({ ...this.#record(shape, "t", null, null, origin), key: undefined, isOrdered: true });
+    this.#records.push(this.ofTruncate(shape, origin));
+  }
+
+  ofTruncate(shape: MysqlTableMapping, origin: ChangeOrigin): SourceRecord {
+    return { ...this.#record(shape, "t", null, null, origin), key: undefined, isOrdered: true };
+  }
+
+  append(records: readonly SourceRecord[]): void {
+    this.#records.push(...records);
   }
 
   /** One record, or two for a deletion, or three for an update that changes the key. */

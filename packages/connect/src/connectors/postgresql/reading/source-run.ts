@@ -180,6 +180,7 @@ export class PostgresSourceRun {
       // A copy also depends on the absence of rows.
       this.#writtenLsn = furthestLsnOf(changes.position);
       yield this.#batch(records, changes.position);
+      yield* survey.replacedRows.store();
     }
     if (item.type !== "changes") return;
     for await (const { records, position, newestChangeMs, needsSurvey } of changes.read(item.received)) {
@@ -310,13 +311,17 @@ function recordsOf(
   entry: SnapshotEntry,
   { loading, records, problems, survey }: PostgresReaderComponents,
 ): readonly SourceRecord[] {
-  if (entry.type === "end")
-    return loading.finish(entry.table, (hasTruncated) =>
+  if (entry.type === "end") {
+    let deletions: readonly SourceRecord[] = [];
+    const held = loading.finish(entry.table, (hasTruncated) => {
+      deletions = survey.replacedRows.finish(entry.table, () => records.ofTruncate(entry.shape, entry.origin));
       problems.endSnapshot(entry.table, {
-        hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated,
+        hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated || deletions.length > 0,
         listTables: () => survey.readable.map(formatTableName),
-      }),
-    );
+      });
+    });
+    return [...deletions, ...held];
+  }
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
   const { shape, tuple, origin, order } = entry;

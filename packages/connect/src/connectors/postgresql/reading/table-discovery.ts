@@ -16,6 +16,7 @@ import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { earlierRecordsProblem, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
+import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import {
   ignoredKeyColumnCheck,
@@ -122,6 +123,7 @@ const noTablesProblem = createProblem(
 export class TableDiscovery {
   /** The tables whose topics were empty when their current snapshots were requested. */
   readonly firstCopies = new Set<string>();
+  readonly replacedRows: ReplacedRows;
   readonly #context: SourceContext<typeof postgresSettingDefinitions>;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
@@ -155,6 +157,7 @@ export class TableDiscovery {
     this.#customKeyOf = parseMessageKeyColumns(context.config["message.key.columns"]);
     this.#ignoredKeyColumnWarnings = ignoredKeyColumnCheck(context.config["message.key.columns"]);
     this.#known = new SnapshottedTables(context, topicPrefixOf(context.config, context.name));
+    this.replacedRows = new ReplacedRows(context, topicPrefixOf(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
       const dot = name.indexOf(".");
       this.#remember({ schema: name.slice(0, dot), table: name.slice(dot + 1) }, mark, undefined);
@@ -263,7 +266,8 @@ export class TableDiscovery {
     current.push(...this.absentStandbys.map(absentStandbyProblem));
     const readable: DiscoveredTable[] = [];
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
-    const beforeReset = isFirst ? listTablesBeforeReset(this.#context, prefix) : undefined;
+    const replacesRows = isFirst && this.#takesSnapshots && this.replacedRows.isEnabled;
+    const beforeReset = replacesRows ? listTablesBeforeReset(this.#context, prefix) : undefined;
     for (const state of states) {
       const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
@@ -295,7 +299,7 @@ export class TableDiscovery {
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
-        outdated === "keys" || (await this.#mayHaveLostRows(state, beforeReset?.has(name) ? "reset" : earlier));
+        outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
       const cause =
         found ??
         (outdated && "a type or its key has changed") ??
@@ -328,6 +332,8 @@ export class TableDiscovery {
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
       readable.push(table);
+      if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
+        await this.replacedRows.begin(name, this.#topicOf(table));
       if (cause !== undefined) {
         if (!isFirst && !loading.has(table))
           this.#context.logger.info("A table needs a snapshot", { table: name, cause });
@@ -347,6 +353,7 @@ export class TableDiscovery {
     for (const name of requests.keys()) if (!marks.has(name)) problems.raise(droppedSnapshotRequestProblem(name));
     for (const problem of sharedTopicProblems(prefix, marks.keys())) problems.raise(problem);
     if (isFirst) await this.#reportEarlierRecords(marks);
+    yield* this.replacedRows.store();
     if (isFirst || progress() !== progressBefore) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
     yield* this.#options.definitions.store(marks);
@@ -378,6 +385,7 @@ export class TableDiscovery {
     for (const table of this.#readable) {
       const { key = [], customKey = [], isRekeyed } = marks.get(formatTableName(table)) ?? {};
       if (isRekeyed || (this.#takesSnapshots && key.length + customKey.length === 0)) continue;
+      if (this.replacedRows.has(formatTableName(table))) continue;
       if (!(await tableTopicsHaveRecords(this.#context, this.#topicOf(table)))) continue;
       this.#options.problems.raise(earlierRecordsProblem(formatTableName(table), this.#takesSnapshots));
     }
@@ -506,16 +514,6 @@ export class TableDiscovery {
   /** Whether a table is truncated and read again when it has lost rows without change events. */
   get #followsLostRows(): boolean {
     return this.#takesSnapshots && this.#context.config.profile === "copy";
-  }
-
-  /** After a reset of the offsets, the topic's earlier records can have rows that were deleted since. */
-  async #mayHaveLostRows(
-    state: CurrentTableDefinition,
-    earlier: TableFingerprint | "reset" | undefined,
-  ): Promise<boolean> {
-    if (!this.#followsLostRows || earlier === undefined) return false;
-    if (earlier === "reset") return tableTopicsHaveRecords(this.#context, this.#topicOf(state.table));
-    return hasRemovedRows(earlier, state);
   }
 
   #firstCause({ isToPublish }: DiscoveredTable): string | undefined {

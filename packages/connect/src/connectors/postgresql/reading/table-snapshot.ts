@@ -31,7 +31,12 @@ export type SnapshotEntry =
       readonly order: readonly number[];
       readonly origin: ChangeOrigin;
     }
-  | { readonly type: "end"; readonly table: string };
+  | {
+      readonly type: "end";
+      readonly table: string;
+      readonly shape: PostgresTableMapping;
+      readonly origin: ChangeOrigin;
+    };
 
 type Row = Extract<SnapshotEntry, { type: "row" }>;
 
@@ -112,7 +117,12 @@ export class TableSnapshot {
           }
           yield entries;
         }
-        behindHeld.push({ type: "end", table: formatTableName(table) });
+        behindHeld.push({
+          type: "end",
+          table: formatTableName(table),
+          shape,
+          origin: { ...this.#origin, snapshot: "true" },
+        });
       }
       // Releases the lock, so that the table can be altered while the others are read.
       await this.#transaction.query("ROLLBACK TO SAVEPOINT unlocked");
