@@ -40,6 +40,7 @@ export const connectSuites: readonly Suite[] = [
         name: "hosted-databases",
         needs: ["postgres-server", "pgbouncer", "mysql-8.4"],
         environment: { SAMSA_MYSQL: "8.4" },
+        short: { needs: ["postgres-server", "pgbouncer"], only: /behind a pooler|through proxies and a pooler/ },
       },
       { name: "reset-copies", needs: ["postgres-server", "mysql-8.4", "mongodb"], environment: { SAMSA_MYSQL: "8.4" } },
     ],

@@ -70,11 +70,21 @@ test("a source behind a pooler is refused, with the advice to connect directly",
   await assert.rejects(copy("pooled", target.url("shop"), []), /needs a direct connection/);
 });
 
-test("a copy through proxies and a pooler is equal, whatever formats the databases have by default", async () => {
+test("each query and transaction behind a pooler has our formats, whatever the database has by default", async () => {
   const defaults = ["timezone = 'Europe/Oslo'", "datestyle = German", "intervalstyle = sql_standard"];
   for (const name of ["shop", "copy"])
     for (const each of [...defaults, "bytea_output = escape", "extra_float_digits = -3"])
       await inPostgres("postgres", `ALTER DATABASE ${name} SET ${each}`);
+  const address = parsePostgresUrl(target.url("copy"), { sslMode: "disable", certificates: {} });
+  await using session = await PostgresSession.open(address, "formats", {});
+  const query = "SELECT concat_ws(' ', timestamptz '2026-07-01 12:00Z', interval '1 day', bytea 'a') AS text";
+  const expected = [{ text: String.raw`2026-07-01 12:00:00+00 P1D \x61` }];
+  assert.deepEqual(await session.query(query), expected);
+  assert.deepEqual(await session.onOneConnection((queriesWith) => queriesWith().query(query)), expected);
+  assert.deepEqual(await session.transaction({}, (transaction) => transaction.query(query)), expected);
+});
+
+test("a copy through proxies and a pooler is equal, whatever formats the databases have by default", async () => {
   const values = `'2026-07-01 12:00Z', '1 mon -2 days 3 s', '2026-02-01', '\\x005c', 0.1::float8 + 0.2, '[2026-07-01 12:00Z,)'`;
   await inShop(
     `CREATE TABLE kinds (id int PRIMARY KEY, t timestamptz, i interval, d date, b bytea, f float8, r tstzrange);
@@ -82,7 +92,8 @@ test("a copy through proxies and a pooler is equal, whatever formats the databas
      CREATE TABLE log (n int, amount numeric); ALTER TABLE log REPLICA IDENTITY FULL;
      CREATE TABLE posts (id int PRIMARY KEY, views int, body text); ALTER TABLE posts ALTER body SET STORAGE EXTERNAL`,
   );
-  await copy("shop", source.url("shop"), [target.url("copy")]);
+  await copy("shop", source.url("shop"), [target.url("copy")], "--no-wait");
+  await untilCopied("kinds");
   await change(`INSERT INTO kinds VALUES (2, ${values})`, "kinds");
   await untilCopyHas("SELECT count(*) FROM kinds WHERE f > 0.3 AND t = '2026-07-01 12:00Z'", ["2"]);
   await samsa("connect", "verify", "shop", "public.kinds", "--strict");
