@@ -49,55 +49,32 @@ interface DetectionOptions {
   readonly isWhole: boolean;
   readonly delimiter: string | undefined;
   readonly hasHeader: boolean;
-  /** Gets a row with its line break. */
-  readonly isSkipped?: (row: string) => boolean;
-}
-
-interface DetectedLayout extends CsvLayout {
-  /** The header, or the first row of a file without one, as the file has it. */
-  readonly firstRow: string;
-}
-
-/** `head`: the beginning of the file. Returns undefined if its header is not complete yet. */
-export function detectCsvLayout(head: string, { isSkipped, ...options }: DetectionOptions): CsvLayout | undefined {
-  const ofAll = detectInRows(head, options);
-  if (isSkipped === undefined || (ofAll !== undefined && !isSkipped(ofAll.firstRow))) return ofAll;
-  const ofOthers = detectInRows(head, { ...options, isSkipped });
-  if (ofOthers === undefined) return options.isWhole ? ofAll : undefined;
-  if (ofAll === undefined || ofAll.columns.length < ofOthers.columns.length) return ofOthers;
-  return !options.hasHeader || isRepeatableHeader(head, ofAll, ofOthers) ? ofAll : ofOthers;
-}
-
-/** Joined files repeat their header, and users skip the repetitions. The first row of data must not replace it. */
-function isRepeatableHeader(head: string, skipped: DetectedLayout, next: DetectedLayout): boolean {
-  const names = cellsIn(skipped.firstRow, skipped.delimiter);
-  const below = cellsIn(next.firstRow, skipped.delimiter);
-  if (names.length !== below.length || names.includes("", 1) || names[0]?.startsWith("#")) return false;
-  const isRepeated = head.includes(withoutByteOrderMark(skipped.firstRow), next.start);
-  return isRepeated || (!mayBeData(names) && mayBeData(below));
+  /** Gets a row with its line break. Such a row is never the header. */
+  readonly isTitle?: ((row: string) => boolean) | undefined;
 }
 
 function mayBeData(cells: readonly string[]): boolean {
   return cells.some((cell) => /^\P{L}*\d/u.test(cell));
 }
 
-/** The first rows that are not skipped. */
+/** The first rows that are no title. */
 function sampleRows(
   text: string,
   delimiter: string,
-  { isWhole, isSkipped }: DetectionOptions,
+  { isWhole, isTitle }: DetectionOptions,
 ): { readonly row: string; readonly end: number }[] {
   const rows = [];
   let start = 0;
   for (const end of csvRowEndPositions(text, delimiter, isWhole)) {
     const row = text.slice(start, end);
     start = end;
-    if (isSkipped?.(row) !== true && rows.push({ row, end }) === rowsSeen) break;
+    if (isTitle?.(row) !== true && rows.push({ row, end }) === rowsSeen) break;
   }
   return rows;
 }
 
-function detectInRows(head: string, options: DetectionOptions): DetectedLayout | undefined {
+/** `head`: the beginning of the file. Returns undefined if its header is not complete yet. */
+export function detectCsvLayout(head: string, options: DetectionOptions): CsvLayout | undefined {
   const { delimiter: given, hasHeader } = options;
   const declared = /^\uFEFF?sep=(.)(?:\r\n|\r|\n)/i.exec(head);
   const offset = declared?.[0].length ?? 0;
@@ -118,8 +95,11 @@ function detectInRows(head: string, options: DetectionOptions): DetectedLayout |
     ({ cells, filled }) => filled === 0 || (filled === 1 && cells[0]?.startsWith("#")),
   );
   const sampleLength = rows.length < rowsSeen && !hasOnlyComments ? offset + (rows.at(-1)?.end ?? 0) : undefined;
-  const common = { delimiter, hasUnclearTitle: false, mayHaveSecondHeader: false, sampleLength, firstRow: header.row };
-  if (!hasHeader) return { ...common, columns: columnNames(header.cells.map(() => "")), start: offset };
+  const common = { delimiter, hasUnclearTitle: false, mayHaveSecondHeader: false, sampleLength };
+  if (!hasHeader) {
+    const titleLength = options.isTitle === undefined ? 0 : header.end - header.row.length;
+    return { ...common, columns: columnNames(header.cells.map(() => "")), start: offset + titleLength };
+  }
   const title = rows.find(({ end, filled }) => filled > 0 && end < header.end);
   const below = rows.filter(({ end, filled }) => filled > 0 && end > header.end);
   // Single cells below a table are its footer.
@@ -128,7 +108,7 @@ function detectInRows(head: string, options: DetectionOptions): DetectedLayout |
     !isTable && title?.cells.length === 1 && below.filter(({ cells }) => cells.length === 1).length > below.length / 2;
   if (isSingleColumn) {
     const own = given ?? declared?.[1] ?? ",";
-    return { ...common, delimiter: own, columns: title.cells, start: offset + title.end, firstRow: title.row };
+    return { ...common, delimiter: own, columns: title.cells, start: offset + title.end };
   }
   // A spreadsheet gives a title as many cells as the header has. pandas leaves the first names empty.
   const hasUnclearTitle =

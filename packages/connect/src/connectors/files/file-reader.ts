@@ -38,6 +38,7 @@ export interface FileReaderOptions {
   readonly delimiter: string;
   readonly hasHeader: boolean;
   readonly skippedRows?: CompiledRegex | undefined;
+  readonly titleRows?: CompiledRegex | undefined;
   /** One of `lastLineModes`. */
   readonly lastLine: string;
   /** Invalid bytes make bad records and do not fail the task, so that one file does not block the others. */
@@ -371,12 +372,12 @@ export class FileReader {
 
   /** Returns undefined if the header is not complete yet. */
   async #skipHeader(file: TailedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
-    const { hasHeader, delimiter, skippedRows } = this.#options;
+    const { hasHeader, delimiter, titleRows } = this.#options;
     const head = await this.#text(file, path, fileStartPosition, 1);
     const isWhole = (mayEnd && head.isAtEnd) || this.#layoutLength !== undefined;
     const sample = head.text.slice(0, this.#layoutLength);
-    const skipping = skippedRows === undefined ? {} : { isSkipped: (row: string) => this.#isSkipped(row) };
-    const layout = detectCsvLayout(sample, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader, ...skipping });
+    const isTitle = titleRows && ((row: string) => matchesRow(titleRows, row));
+    const layout = detectCsvLayout(sample, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader, isTitle });
     if (layout === undefined && (isWhole || !head.isAtEnd) && /[^\s,;|]/.test(sample))
       this.#waiting = `${this.filename} has no header in its first rows, so it is not read. Remove the empty rows at its start, and check its quotes.`;
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
@@ -393,7 +394,7 @@ export class FileReader {
       );
     if (layout.mayHaveSecondHeader)
       this.#reportMalformed(
-        `${path} seems to have two header rows, and the second becomes a record. If so, skip the first with skip.rows.regex. Otherwise name every column.`,
+        `${path} seems to have two header rows, and the second becomes a record. If so, skip the first with title.rows.regex. Otherwise name every column.`,
       );
     this.#at = start;
     return layout;
@@ -406,7 +407,7 @@ export class FileReader {
   }
 
   #isSkipped(row: string): boolean {
-    return this.#options.skippedRows?.isFoundIn(withoutByteOrderMark(row).replace(/\r?\n$|\r$/, "")) === true;
+    return matchesRow(this.#options.skippedRows, row);
   }
 
   #recordsIn(read: TextChunk, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
@@ -426,6 +427,9 @@ export class FileReader {
     });
   }
 }
+
+const matchesRow = (regex: CompiledRegex | undefined, row: string): boolean =>
+  regex?.isFoundIn(withoutByteOrderMark(row).replace(/\r?\n$|\r$/, "")) === true;
 
 const lineBreakWaitText = (filename: string): string =>
   `The last line of ${filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;

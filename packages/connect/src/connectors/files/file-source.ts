@@ -66,7 +66,14 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         type: "string",
         default: "",
         importance: "low",
-        doc: "Skips the rows or lines in which this expression is found, such as units, totals and rows above a header. It has the syntax of RE2.",
+        doc: "Skips the rows or lines in which this expression is found, such as units and totals, but never a CSV header. It has the syntax of RE2.",
+        check: regexSyntaxError,
+      },
+      "title.rows.regex": {
+        type: "string",
+        default: "",
+        importance: "low",
+        doc: "Skips the rows at the start of a CSV file in which this expression is found, so that none becomes the header. It has the syntax of RE2.",
         check: regexSyntaxError,
       },
       "last.line": {
@@ -103,6 +110,7 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         lastLine: lastLine === "auto" && isLikeKafka ? "wait" : lastLine,
         isOneOfSeveral: isGlobPattern(config.file),
         skippedRows: config["skip.rows.regex"] === "" ? undefined : compileRegex(config["skip.rows.regex"]),
+        titleRows: config["title.rows.regex"] === "" ? undefined : compileRegex(config["title.rows.regex"]),
         hasHeader: config.header,
         recordsMax: config["batch.size"],
       };

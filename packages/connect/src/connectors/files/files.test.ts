@@ -454,7 +454,7 @@ test("the CSV file sink reports a header that would be read as other columns", a
   }
 });
 
-test("a row that skip.rows.regex matches is not the header, whatever its cells and delimiter", async () => {
+test("a row that title.rows.regex matches is not the header, whatever its cells and delimiter", async () => {
   const comments = "# a comment\n".repeat(12);
   for (const above of [
     "Account,4711\nAccount,March\n",
@@ -465,25 +465,38 @@ test("a row that skip.rows.regex matches is not the header, whatever its cells a
     comments,
   ]) {
     save("export.csv", `${above}id,item,price\n1,book,5\n`);
-    const { values } = await read({ file: "export.csv", "skip.rows.regex": "^(Account|#)" });
+    const { values } = await read({ file: "export.csv", "title.rows.regex": "^(Account|#)" });
     assert.deepEqual(values, [{ id: "1", item: "book", price: "5" }], above);
   }
 });
 
-test("a row of column groups above the header is reported, unless skip.rows.regex matches it", async () => {
+test("a row of column groups above the header is reported, unless title.rows.regex matches it", async () => {
   save("groups.csv", "Details,,Values\nid,item,price\n1,book,5\n");
-  assert.match((await read({ file: "groups.csv" })).problems.join(), /two header rows.*skip\.rows\.regex/);
-  assert.deepEqual((await read({ file: "groups.csv", "skip.rows.regex": "^Details," })).problems, []);
+  assert.match((await read({ file: "groups.csv" })).problems.join(), /two header rows.*title\.rows\.regex/);
+  assert.deepEqual((await read({ file: "groups.csv", "title.rows.regex": "^Details," })).problems, []);
   save("unnamed.csv", "id,,price\n1,book,5\n2,pen,2\n");
   assert.deepEqual((await read({ file: "unnamed.csv" })).problems, []);
 });
 
-test("a header stays the header if skip.rows.regex is meant for its repetitions", async () => {
-  for (const rows of ["item,note\nbook,5\n", "item,note\nbook,new\nitem,note\n"]) {
-    save("joined.csv", rows);
-    const { values } = await read({ file: "joined.csv", "skip.rows.regex": "^item," });
-    assert.match(JSON.stringify(values), /^\[\{"item":"book","note":"\w+"\}\]$/);
+test("a header stays the header if skip.rows.regex matches it", async () => {
+  for (const [regex, text, row] of [
+    ["^item,", "item,note\nbook,new\nitem,note\n", { item: "book", note: "new" }],
+    ["^name,", "name,team\nAnn,sales\n", { name: "Ann", team: "sales" }],
+    ["Total", "region,2024,Total\nNorth,1,1\nTotal,1,1\n", { region: "North", 2024: "1", Total: "1" }],
+  ] as const) {
+    save("joined.csv", text);
+    assert.deepEqual((await read({ file: "joined.csv", "skip.rows.regex": regex })).values, [row]);
   }
+});
+
+test("title.rows.regex skips no row of data, also in a file without a header or after a restart", async () => {
+  const config = { file: "titled.csv", "title.rows.regex": "^Account," };
+  save("titled.csv", "Account,4711\nkind,name\nAccount,a\n");
+  const { values, offset } = await read(config);
+  assert.deepEqual(values, [{ kind: "Account", name: "a" }]);
+  assert.equal((await read({ ...config, header: "false" })).values.length, 2);
+  appendFileSync(join(folder, "titled.csv"), "Account,b\n");
+  assert.deepEqual((await read(config, offset)).values, [{ kind: "Account", name: "b" }]);
 });
 
 test("skip.rows.regex leaves out the rows of units and totals, which are records without it", async () => {
