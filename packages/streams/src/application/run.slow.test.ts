@@ -417,12 +417,12 @@ test("a streams application names a missing topic once, and starts when it is cr
   const warnings: string[] = [];
   const warned = Promise.withResolvers<void>();
   const logger: Logger = { ...silentLogger, warn: (message) => warned.resolve(void warnings.push(message)) };
-  const starting = start("late", counting("late"), { logger });
+  const starting = start("awaited", counting("awaited"), { logger });
   await Promise.race([warned.promise, starting]);
-  await createTopics("late", 1);
+  await createTopics("awaited", 1);
   await using _ = await starting;
   assert.deepEqual(warnings, [
-    "The application waits for a topic. The topic late-in does not exist. Check its name, or create it",
+    "The application waits for a topic. The topic awaited-in does not exist. Check its name, or create it",
   ]);
 });
 
