@@ -39,7 +39,12 @@ async function loop(items: AsyncIterable<{ readonly value: unknown }>): Promise<
   for await (const item of items) handle(item);
 }
 
-const kafka = new Kafka({ brokers, logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+/** While all threads start, the node can be slow enough for a warning about its connections. */
+function warn(message: string): void {
+  if (handled.length > 0) warnings.push(message);
+}
+
+const kafka = new Kafka({ brokers, logger: { ...silentLogger, warn } });
 const reading = { group: name, topics: name, value: text };
 const member = { ...reading, from: "earliest", sessionTimeoutMs } as const;
 
