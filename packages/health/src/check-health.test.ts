@@ -188,7 +188,7 @@ test("tables in different folders are a warning, in one path on several machines
             [{ name: "samsa.tables.location", value, source: "STATIC_BROKER_CONFIG" } as ConfigEntry],
           ]),
         ),
-        topicConfigs: new Map([["orders", new Map([["samsa.table.name", table]])]]),
+        topicConfigs: new Map([["orders", new Map<string, string>([["samsa.table.name", table]])]]),
       }),
     ).find(({ code }) => code === "tables-not-shared")?.severity;
   assert.equal(severityOf(["a", "a"], ["/one", "/two"]), "warning");
