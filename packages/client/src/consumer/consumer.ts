@@ -209,6 +209,14 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /**
+   * Gets only records that survive a power failure of a single node, for a reader that stores its offsets elsewhere.
+   * @internal
+   */
+  requireDurableRecords(): void {
+    this.#fetcher.isDurable = true;
+  }
+
+  /**
    * Changes how often the consumer sends requests, from the next ones on.
    * @internal
    */

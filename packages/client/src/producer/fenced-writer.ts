@@ -73,7 +73,13 @@ export class FencedWriter {
       if (this.#cluster.isOld) await this.#cluster.refresh(deadline);
       const broker = requirePartitionLeader(this.#cluster, topic, partition);
       const topicData = [{ name: topic, partitionData: [{ index: partition, records: bytes }] }];
-      const message = { transactionalId: null, acks: -1, timeoutMs: Math.ceil(deadline.leftMs), topicData };
+      const message = {
+        transactionalId: null,
+        acks: -1,
+        timeoutMs: Math.ceil(deadline.leftMs),
+        topicData,
+        isDurable: true,
+      };
       const { responses } = await this.#cluster.send({ broker }, produceApi, () => message, { deadline });
       const returned = responses[0]?.partitionResponses[0];
       const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;

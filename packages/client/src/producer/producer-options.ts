@@ -31,6 +31,11 @@ export interface ProducerOptions<Key, Value, KeyInput = never, ValueInput = neve
    * and the broker does not respond.
    */
   readonly acks?: -1 | 0 | 1;
+  /**
+   * Lets Samsa sync the records to its disk before it acknowledges them, if no other replica has them; false by default.
+   * Transactions always do this. Apache Kafka ignores it.
+   */
+  readonly durable?: boolean;
   /** The compression of batches; `none` by default. */
   readonly compression?: CompressionName;
   /** The compression level. The default depends on the compression. */
@@ -99,6 +104,7 @@ export interface ProducerSettings extends SendingLimits {
   readonly compression: CompressionName;
   readonly compressionLevel: number | undefined;
   readonly isIdempotent: boolean;
+  readonly isDurable: boolean;
   readonly lingerMs: number;
   batchBytes: number;
   readonly requestBytesMax: number;
@@ -141,6 +147,7 @@ export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
   ),
   rack: stringRule,
   rackAware: booleanRule,
+  durable: booleanRule,
   transactionalId: {
     admits: (id) => typeof id === "string" && id !== "" && id.length <= transactionalIdCharactersMax,
     expected: `a string of 1 to ${transactionalIdCharactersMax} characters`,
@@ -166,6 +173,7 @@ export function resolveProducerSettings(options: ProducerOptions<never, never>, 
     compression: options.compression ?? "none",
     compressionLevel: options.compressionLevel ?? undefined,
     isIdempotent: options.idempotent ?? acks === -1,
+    isDurable: options.durable ?? false,
     lingerMs: Math.min(options.lingerMs ?? 5, longestMs),
     batchBytes: options.batchBytes ?? 524_288,
     requestBytesMax: options.requestBytesMax ?? 1_048_576,
@@ -181,6 +189,7 @@ export function resolveProducerSettings(options: ProducerOptions<never, never>, 
 
 function checkTogether(options: AnyOptions): void {
   const { acks, compression, compressionLevel, idempotent, rack, rackAware, transactionalId } = options;
+  if (options.durable && acks === 0) throw new KafkaError("BAD_OPTION", "kafka.producer: durable requires acks");
   if (rackAware && !rack) throw new KafkaError("BAD_OPTION", "kafka.producer: rackAware requires rack");
   if (compression === "zstd" && zstdCompressionRefusal !== undefined)
     throw new KafkaError("BAD_OPTION", `kafka.producer: ${zstdCompressionRefusal}`);

@@ -1,8 +1,9 @@
 /** The Fetch request in the form of each version. */
 import { zeroUuid } from "@samsa/protocol";
-import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
+import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
+import { type DurableRequest, durableFetchRequest } from "../../connections/durable-messages.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 
 /**
@@ -43,11 +44,12 @@ export interface FetchLimits {
   readonly partitionBytesMax: number;
   readonly isReadCommitted: boolean;
   readonly rack: string;
+  readonly isDurable?: boolean;
 }
 
 interface Fetch {
-  readonly api: ApiDefinition<FetchRequest, FetchResponse>;
-  readonly message: RequestBuilder<FetchRequest>;
+  readonly api: ApiDefinition<DurableRequest<FetchRequest>, FetchResponse>;
+  readonly message: RequestBuilder<DurableRequest<FetchRequest>>;
 }
 
 export function sessionlessFetchPartitions(position: FetchPosition): FetchRequestPartitions {
@@ -60,7 +62,7 @@ export function sendFetchRequest(requested: FetchRequestPartitions, limits: Fetc
   const { sessionId, sessionEpoch, hasIds, positions, forgotten } = requested;
   return {
     api: {
-      request: fetchRequest,
+      request: durableFetchRequest,
       response: fetchResponse,
       highestVersion: hasIds ? topicIdVersion : topicIdVersion - 1,
     },
@@ -69,6 +71,7 @@ export function sendFetchRequest(requested: FetchRequestPartitions, limits: Fetc
       minBytes: Math.min(limits.bytesMin, limits.bytesMax),
       maxBytes: limits.bytesMax,
       isolationLevel: limits.isReadCommitted ? 1 : 0,
+      isDurable: limits.isDurable,
       ...(version >= 11 ? { rackId: limits.rack } : {}),
       topics: byTopic(positions, version, ({ partition, offset, leaderEpoch, currentLeaderEpoch = -1 }) => ({
         partition,

@@ -77,6 +77,8 @@ export interface FetcherOptions {
 export class Fetcher {
   /** With it, a position in a replaced log is out of range. */
   replacedLogs: ReplacedLogDetector | undefined;
+  /** Whether brokers sync records that have no other replica before they send them. */
+  isDurable = false;
   readonly #options: FetcherOptions;
   /** The fetches in flight, by broker. */
   readonly #inFlight = new Map<number, FetchInFlight>();
@@ -299,6 +301,7 @@ export class Fetcher {
       partitionBytesMax: settings.fetchPartitionBytesMax,
       isReadCommitted: settings.isReadCommitted,
       rack,
+      isDurable: this.isDurable,
     });
   }
 

@@ -270,6 +270,7 @@ export class ProduceRequestSender {
       acks,
       timeoutMs: own?.replicationTimeoutMs ?? timeoutMs,
       transactionalId,
+      isDurable: settings.isDurable,
     });
     const api = transactions?.().addsPartitions === false ? produceApiForTransactionV1 : produceApi;
     let hasLeft = false;
