@@ -21,7 +21,7 @@ export { offsetDelete } from "./offsets/offset-delete.ts";
 export { type FetchedOffsets, offsetFetch } from "./offsets/offset-fetch.ts";
 export { type OffsetCommitTopicResponse, topicErrorResponses } from "./offsets/topics-to-commit.ts";
 export { txnOffsetCommit } from "./offsets/txn-offset-commit.ts";
-export type { AppendProgressListener, CoordinatorLog } from "./runtime/coordinator-log.ts";
+export type { AppendProgressListener, CoordinatorLog, RecoveredEndOffsets } from "./runtime/coordinator-log.ts";
 export type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./runtime/coordinator-operation.ts";
 export { CoordinatorRuntime } from "./runtime/coordinator-runtime.ts";
 export type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./runtime/coordinator-state.ts";

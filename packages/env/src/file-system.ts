@@ -112,6 +112,8 @@ export interface FileLock {
 export interface FileSystem {
   /** Whether a directory cannot be renamed while a file in it is open, as on Windows. */
   readonly renamesOnlyClosedDirectories?: boolean;
+  /** True for files that do not outlive the process. Their syncs do nothing. */
+  readonly skipsSyncs?: boolean;
   /**
    * `read`: the file must exist. `write`: opened for reading and writing, created if it does not exist. `create`: like
    * `write`, but fails with EEXIST if it exists. `append`: like `write`, for files that other processes append to.

@@ -13,6 +13,7 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from "./files/meta-properties.ts";
+export { isDiskFull } from "./files/storage-error.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";

@@ -170,6 +170,12 @@ export class PartitionLog {
     return this.#state.recoveryPoint;
   }
 
+  /** Whether a flush would make records below this offset durable. */
+  hasUnsyncedBelow(offset: number): boolean {
+    const { recoveryPoint, logEndOffset, context } = this.#state;
+    return recoveryPoint < Math.min(offset, logEndOffset) && context.world.files.skipsSyncs !== true;
+  }
+
   /** The place from which recovery would scan this log; undefined if it has none. */
   get replayPoint(): ReplayPoint | undefined {
     return this.#state.replayPoint;

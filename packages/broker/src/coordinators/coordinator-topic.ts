@@ -5,11 +5,12 @@
  * Invariant: no coordinator starts before the controller has registered this start of the broker.
  */
 
-import { type CoordinatorLog, coordinatorPartitionFor } from "@samsa/coordinator";
+import { type CoordinatorLog, coordinatorPartitionFor, type RecoveredEndOffsets } from "@samsa/coordinator";
 import type { Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
+import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 import { PartitionCoordinatorLog } from "./partition-coordinator-log.ts";
 
@@ -45,6 +46,8 @@ export class CoordinatorTopic {
   readonly #options: CoordinatorTopicOptions;
   /** The leader epochs of the partitions that are coordinated here. */
   readonly #led = new Map<number, number>();
+  /** The partitions that were loaded since the node's start. */
+  readonly #loaded = new Set<number>();
   #topicId: string | undefined;
   #creation: Promise<void> | undefined;
   /** The last logged error of the topic's creation: clients retry ten times a second. */
@@ -100,7 +103,7 @@ export class CoordinatorTopic {
       this.#led.delete(index);
       if (partition === undefined || epoch === undefined) continue;
       this.#led.set(index, epoch);
-      coordinators.begin(index, new PartitionCoordinatorLog(partition));
+      coordinators.begin(index, new PartitionCoordinatorLog(partition, () => this.#takeRecoveredEndOffsets(partition)));
     }
     coordinators.metadataChanged();
   }
@@ -113,6 +116,21 @@ export class CoordinatorTopic {
   #isRegisteredIn({ cluster }: MetadataImage): boolean {
     const { nodeId, brokerEpoch } = this.#options;
     return cluster.broker(nodeId)?.epoch === brokerEpoch();
+  }
+
+  /** A coordinator's partition with other replicas, or one that has moved here, can have offsets from after the start. */
+  #takeRecoveredEndOffsets({ index, endOffsetAtStart, isDiskless }: HostedPartition): RecoveredEndOffsets | undefined {
+    const { partitions } = this.#options;
+    const isFirstLoad = !this.#loaded.has(index);
+    this.#loaded.add(index);
+    if (!isFirstLoad || !endOffsetAtStart || isDiskless || !partitions.store.mayHaveLostRecords) return undefined;
+    return (topic, partition) => {
+      const found = partitions.get(topic, partition);
+      // The offsets of a restore or a standby come before their records, and an empty tiered log continues its copies.
+      const isComplete =
+        found?.log.config.isBeingRestored === false && !(found.log.isTiered && !found.endOffsetAtStart);
+      return isComplete ? found.endOffsetAtStart : undefined;
+    };
   }
 
   #endAll(): void {

@@ -5,8 +5,9 @@
  * as in any partition; nothing is appended in another leader epoch than the one in which the coordinator started.
  */
 
-import type { AppendProgressListener, CoordinatorLog } from "@samsa/coordinator";
+import type { AppendProgressListener, CoordinatorLog, RecoveredEndOffsets } from "@samsa/coordinator";
 import { errorByCode, errorCode } from "@samsa/protocol";
+import { syncOnlyCopy } from "../partitions/only-copy.ts";
 import type { HostedPartition } from "../partitions/partition.ts";
 
 /** The number of bytes per read when the log is loaded. */
@@ -15,8 +16,13 @@ const readBytes = 1024 * 1024;
 export class PartitionCoordinatorLog implements CoordinatorLog {
   readonly #partition: HostedPartition;
   readonly #leaderEpoch: number;
+  /** The end of the last batch that needs a sync. Later ones wait for it too, so that all are committed in order. */
+  #syncedEndOffset = 0;
 
-  constructor(partition: HostedPartition) {
+  readonly takeRecoveredEndOffsets: () => RecoveredEndOffsets | undefined;
+
+  constructor(partition: HostedPartition, takeRecoveredEndOffsets: () => RecoveredEndOffsets | undefined) {
+    this.takeRecoveredEndOffsets = takeRecoveredEndOffsets;
     this.#partition = partition;
     this.#leaderEpoch = partition.leaderEpoch;
   }
@@ -52,8 +58,10 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
   whenCommitted(endOffset: number): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#partition.whenCommitted(endOffset, (error) => {
-        if (error === errorCode.NONE) resolve();
-        else reject(this.#failure(error));
+        const synced = (code: number): void => (code === errorCode.NONE ? resolve() : reject(this.#failure(code)));
+        // After a kill, the page cache has records whose sync had not ended.
+        if (error === errorCode.NONE) syncOnlyCopy(this.#partition, endOffset, synced);
+        else synced(error);
       });
     });
   }
@@ -69,20 +77,23 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
     return error === errorCode.NONE && partition.underMinInSyncReplicas ? errorCode.NOT_ENOUGH_REPLICAS : error;
   }
 
-  append(batch: Buffer, progress: AppendProgressListener): void {
+  append(batch: Buffer, progress: AppendProgressListener, needsSync: boolean): void {
     const partition = this.#partition;
     const how = { owner: undefined, origin: "coordinator" } as const;
     partition.append({ records: batch, ...how }, (result) => {
       progress.written(result.error);
       if (result.error !== errorCode.NONE) return;
-      if (partition.log.highWatermark > result.lastOffset) {
-        progress.committed();
-        return;
-      }
+      if (needsSync) this.#syncedEndOffset = result.lastOffset + 1;
+      const syncedEndOffset = this.#syncedEndOffset;
       // On an error the leadership has ended, and so will the coordinator.
-      partition.whenCommitted(result.lastOffset + 1, (commitError) => {
-        if (commitError === errorCode.NONE) progress.committed();
-      });
+      const synced = (error: number): void => {
+        if (error === errorCode.NONE) progress.committed();
+      };
+      const committed = (error: number): void => {
+        if (error === errorCode.NONE) syncOnlyCopy(partition, syncedEndOffset, synced);
+      };
+      if (partition.log.highWatermark > result.lastOffset) committed(errorCode.NONE);
+      else partition.whenCommitted(result.lastOffset + 1, committed);
     });
   }
 }

@@ -5,6 +5,7 @@
  * not worth sending; a waiting fetch holds neither records nor its request, only the state of its partitions, whose
  * number `DelayedFetches` bounds.
  */
+import type { DurableRequest } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
@@ -12,6 +13,7 @@ import { clusterResource } from "../authorization/authorizer.ts";
 import type { RequestResponseExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
+import { syncOnlyCopy } from "../partitions/only-copy.ts";
 import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { DelayedFetch } from "./delayed-fetches.ts";
 import {
@@ -36,7 +38,7 @@ export const unreadablePartitionErrors: ReadonlySet<number> = new Set([
 ]);
 
 export class FetchOperation {
-  readonly #exchange: RequestResponseExchange<FetchRequest, FetchResponse>;
+  readonly #exchange: RequestResponseExchange<DurableRequest<FetchRequest>, FetchResponse>;
   readonly #services: NodeServices;
   readonly #context: FetchContext;
   #readable: ResolvedFetchPartition[] = [];
@@ -51,7 +53,7 @@ export class FetchOperation {
   #parked: DelayedFetch | undefined;
 
   constructor(
-    exchange: RequestResponseExchange<FetchRequest, FetchResponse>,
+    exchange: RequestResponseExchange<DurableRequest<FetchRequest>, FetchResponse>,
     services: NodeServices,
     context: FetchContext,
   ) {
@@ -154,7 +156,10 @@ export class FetchOperation {
       before,
       (results) => {
         if (this.#exchange.abandoned) this.#abort(results);
-        else if (isLast || this.#isEnough(results) || !this.#park(results)) this.#respond(results);
+        else if (isLast || this.#isEnough(results) || !this.#park(results)) {
+          if (this.#exchange.request.isDurable) void this.#respondWhenSynced(results);
+          else this.#respond(results);
+        }
       },
     );
   }
@@ -195,6 +200,14 @@ export class FetchOperation {
       this.#exchange.finishWithoutResponse();
     });
     return true;
+  }
+
+  /** The reader stores its position elsewhere, where no start after a power failure can correct it. */
+  async #respondWhenSynced(results: readonly FetchedPartition[]): Promise<void> {
+    const sent = results.flatMap(({ partition, parts }) => (parts.length > 0 && partition) || []);
+    await Promise.all(sent.map((each) => new Promise((done) => syncOnlyCopy(each, each.log.highWatermark, done))));
+    if (this.#exchange.abandoned) this.#abort(results);
+    else this.#respond(results);
   }
 
   /** The connection closed during the read. */

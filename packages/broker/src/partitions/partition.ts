@@ -147,6 +147,8 @@ export class HostedPartition {
   readonly topic: string;
   readonly topicId: string;
   readonly index: number;
+  /** The log end offset when this node opened the partition, if it was the only replica then. */
+  readonly endOffsetAtStart: number | undefined;
   readonly #context: PartitionContext;
   #image: PartitionImage;
   /** Callers that wait until every replica's log starts at an offset. */
@@ -165,6 +167,7 @@ export class HostedPartition {
     this.#context = options.context;
     this.traffic = this.#context.traffic.of(log.topic);
     this.#image = options.image;
+    this.endOffsetAtStart = options.image.replicas.length === 1 ? log.logEndOffset : undefined;
     this.#journal = this.#context.journal;
     // The log is new or was loaded from the store, and readers may have seen all of it.
     if (this.#journal !== undefined) log.updateHighWatermark(log.logEndOffset);

@@ -1,8 +1,9 @@
 /** Writes a batch of the node itself to a topic, here or at the leader of the partition. */
+import { durableProduceRequest } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
-import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
+import { whenDurable } from "../partitions/only-copy.ts";
 import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
 
@@ -12,7 +13,7 @@ export interface TopicAppendContext {
   readonly brokers: InterBrokerClient;
 }
 
-const produceApi = { request: produceRequest, response: produceResponse, lowestVersion: 3 };
+const produceApi = { request: durableProduceRequest, response: produceResponse, lowestVersion: 3 };
 const requestTimeoutMs = 30_000;
 
 /** Resolves with an error code. `sourceIndex` modulo the number of partitions selects one. */
@@ -35,6 +36,7 @@ export async function appendToTopic(
       timeoutMs: requestTimeoutMs,
       transactionalId: null,
       topicData,
+      isDurable: true,
     });
     return responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
   } catch {
@@ -42,7 +44,7 @@ export async function appendToTopic(
   }
 }
 
-/** Resolves with an error code, or 0 when the records are committed. */
+/** Resolves with an error code, or 0 when the records are committed and durable. */
 function append(partition: HostedPartition | undefined, records: Buffer): Promise<number> {
   if (partition === undefined) return Promise.resolve(errorCode.NOT_LEADER_OR_FOLLOWER);
   const refusal = partition.checkLeader(-1) || partition.checkRestored();
@@ -51,7 +53,7 @@ function append(partition: HostedPartition | undefined, records: Buffer): Promis
   return new Promise((resolve) =>
     // Copied, because the log writes the offset into the batch, which may have to be sent again.
     partition.append({ records: Buffer.from(records), owner: undefined, origin: "client" }, ({ error, lastOffset }) => {
-      if (error === errorCode.NONE) partition.whenCommitted(lastOffset + 1, resolve);
+      if (error === errorCode.NONE) whenDurable(partition, lastOffset + 1, resolve);
       else resolve(error);
     }),
   );

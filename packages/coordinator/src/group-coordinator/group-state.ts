@@ -12,7 +12,9 @@ import type { GroupRecord } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { CommittedOffsets } from "../offsets/committed-offsets.ts";
+import { correctCommittedOffsets } from "../offsets/correct-offsets.ts";
 import { offsetStateHandlers } from "../offsets/offset-handlers.ts";
+import type { RecoveredEndOffsets } from "../runtime/coordinator-log.ts";
 import type {
   CoordinatorServices,
   CoordinatorState,
@@ -20,6 +22,7 @@ import type {
   ReplayContext,
 } from "../runtime/coordinator-state.ts";
 import { shareGroupHandlers } from "../share-groups/share-group-handlers.ts";
+import { removeAllStreamsMembers } from "../streams-groups/members/remove-member.ts";
 import { streamsGroupHandlers } from "../streams-groups/streams-group-handlers.ts";
 
 const parts: readonly GroupStateHandlers[] = [
@@ -57,6 +60,15 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
     return { entries, heapBytes: entries * groupBytes + this.offsets.stable.heapBytes, loadedBytes: this.#loadedBytes };
   }
 
+  /** Without its first offset, its reset or its share state, a group would skip records. */
+  needsSync(record: GroupRecord): boolean {
+    if (record.type !== "OffsetCommit" || record.value === null)
+      return record.type === "ShareGroupStatePartitionMetadata";
+    const { group, topic, partition } = record.key;
+    const stored = this.offsets.stable.get(group, topic, partition);
+    return stored === undefined || record.value.offset < stored.offset;
+  }
+
   replay(record: GroupRecord, context: ReplayContext): void {
     replays.get(record.type)?.(this, record, context);
   }
@@ -69,6 +81,11 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
     this.#loadedBytes = this.size.heapBytes;
     this.#image = this.services.image();
     for (const part of parts) part.loaded?.(this);
+  }
+
+  afterPowerFailure(endOffsetOf: RecoveredEndOffsets): void {
+    correctCommittedOffsets(this, endOffsetOf);
+    removeAllStreamsMembers(this);
   }
 
   metadataChanged(): void {

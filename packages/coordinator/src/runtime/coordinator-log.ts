@@ -4,6 +4,9 @@
  * Invariants: callbacks are never called synchronously; appends are written and committed in order.
  */
 
+/** Returns the offset at which a partition ended after a power failure; undefined if that is not known here. */
+export type RecoveredEndOffsets = (topic: string, partition: number) => number | undefined;
+
 export interface CoordinatorLog {
   readonly startOffset: number;
   readonly endOffset: number;
@@ -21,12 +24,16 @@ export interface CoordinatorLog {
    */
   read(offset: number): Promise<Buffer>;
   /**
-   * Resolves when everything before `endOffset` is on as many replicas as the topic requires. Rejects if that can no
-   * longer be determined.
+   * Resolves when everything before `endOffset` is on as many replicas as the topic requires, and synced if that is one.
+   * Rejects if that can no longer be determined.
    */
   whenCommitted(endOffset: number): Promise<void>;
-  /** Appends one batch. */
-  append(batch: Buffer, progress: AppendProgressListener): void;
+  /**
+   * Returns a function at most once: for the first load after a power failure, whose records are all older than that.
+   */
+  takeRecoveredEndOffsets?(): RecoveredEndOffsets | undefined;
+  /** Appends one batch. With `needsSync`, an only replica syncs it before it counts as committed. */
+  append(batch: Buffer, progress: AppendProgressListener, needsSync: boolean): void;
 }
 
 export interface AppendProgressListener {

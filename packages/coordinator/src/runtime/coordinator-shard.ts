@@ -182,6 +182,8 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       life.nextOffset = log.endOffset;
       life.isLoaded = true;
       life.state.loaded();
+      const endOffsets = log.takeRecoveredEndOffsets?.();
+      if (endOffsets !== undefined) life.state.afterPowerFailure?.(endOffsets);
     };
     const replayed = (endOffset: number | undefined): Promise<void> | undefined => {
       if (endOffset === undefined || isOver()) return undefined;
@@ -230,23 +232,25 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
         result.refused?.(error);
         return error;
       }
+      const needsSync = producer !== undefined || records.some((record) => life.state.needsSync?.(record));
       for (const record of records) life.state.replay(record, { offset: life.nextOffset++, producer });
-      for (const batch of batches) this.#write(life, batch);
+      for (const batch of batches) this.#write(life, batch, needsSync);
     }
     result.appended?.();
     if (result.committed !== undefined) this.#whenCommitted(life, result.committed);
     return errorCode.NONE;
   }
 
-  #write(life: Life<State>, batch: Buffer): void {
+  #write(life: Life<State>, batch: Buffer, needsSync: boolean): void {
     life.records.made++;
     const isOver = (): boolean => this.#life !== life;
-    this.#options.log.append(batch, {
-      written: (error) => {
+    const progress = {
+      written: (error: number) => {
         if (error !== errorCode.NONE && !isOver()) this.#startOver(error);
       },
       committed: () => this.#committed(life, life.records),
-    });
+    };
+    this.#options.log.append(batch, progress, needsSync);
   }
 
   /** Called for each committed append. */

@@ -6,6 +6,7 @@
  */
 import type { Logger, Random } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
+import type { RecoveredEndOffsets } from "./coordinator-log.ts";
 import type { CoordinatorResult } from "./coordinator-operation.ts";
 
 export interface ProducerIdAndEpoch {
@@ -22,10 +23,17 @@ export interface ReplayContext {
 
 export interface CoordinatorState<Record> {
   replay(record: Record, context: ReplayContext): void;
+  /**
+   * Called before the replay of a new record: whether its loss in a power failure would do more than repeat work. Those
+   * of a transaction always need a sync.
+   */
+  needsSync?(record: Record): boolean;
   /** Called for each transaction marker in the log. */
   endTransaction(producer: ProducerIdAndEpoch, isCommitted: boolean): void;
   /** Called when everything is replayed, before requests are accepted; timers are set here. */
   loaded(): void;
+  /** Called after `loaded` if a power failure may have left stored offsets beyond the ends of their logs. */
+  afterPowerFailure?(endOffsetOf: RecoveredEndOffsets): void;
   /** Called when topics, brokers or settings have changed, but only after `loaded`. */
   metadataChanged(): void;
 }

@@ -74,6 +74,21 @@ export function applyShareUpdate(before: SharePartitionState, value: ShareUpdate
   };
 }
 
+/** The stored states `acknowledged` and `archived`. */
+const finishedStates: ReadonlySet<number> = new Set([2, 4]);
+
+/** Returns the state without the records from `endOffset` on; undefined if it has none. */
+export function truncateShareState(state: SharePartitionState, endOffset: number): SharePartitionState | undefined {
+  if (state.startOffset <= endOffset && state.batches.every(({ last }) => last < endOffset)) return undefined;
+  const batches = state.batches
+    .filter(({ first }) => first < endOffset)
+    .map((batch) => ({ ...batch, last: Math.min(batch.last, endOffset - 1) }));
+  const finishedCount = batches
+    .filter((batch) => finishedStates.has(batch.state))
+    .reduce((sum, { first, last }) => sum + last - first + 1, 0);
+  return { ...state, startOffset: Math.min(state.startOffset, endOffset), batches, finishedCount };
+}
+
 const unchanged = -1;
 
 export function startOffsetAfterUpdate(before: SharePartitionState, startOffset: number): number {

@@ -6,6 +6,7 @@
  * current snapshots are committed.
  */
 import type { TopicsImage } from "@samsa/metadata/image";
+import type { RecoveredEndOffsets } from "../runtime/coordinator-log.ts";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, ReplayContext } from "../runtime/coordinator-state.ts";
 import {
@@ -13,6 +14,7 @@ import {
   applyShareUpdate,
   nextShareSnapshotRecord,
   type SharePartitionState,
+  truncateShareState,
 } from "./share-partition-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey } from "./share-state-store.ts";
@@ -58,6 +60,11 @@ export class ShareCoordinatorState implements CoordinatorState<ShareStateRecord>
     return this.services.image().topics.topicById(topicId)?.partitions.has(partition) === true;
   }
 
+  /** A snapshot lets older records be deleted. Without its first start offset, a group would skip records. */
+  needsSync(record: ShareStateRecord): boolean {
+    return record.type === "ShareSnapshot" || this.get(record.key)?.startOffset === -1;
+  }
+
   replay(record: ShareStateRecord, { offset }: ReplayContext): void {
     const key = shareCoordinatorKey(record.key);
     const before = this.#partitions.get(key);
@@ -80,6 +87,24 @@ export class ShareCoordinatorState implements CoordinatorState<ShareStateRecord>
     const { coldSnapshotIntervalMs, pruneIntervalMs } = this.outside.settings();
     this.#every("cold snapshots", coldSnapshotIntervalMs, () => this.#snapshotsOfCold());
     this.#every("prune", pruneIntervalMs, () => this.#prune());
+  }
+
+  /** New records get the offsets that a log has lost, and would count as finished. */
+  afterPowerFailure(endOffsetOf: RecoveredEndOffsets): void {
+    const { logger, image, perform } = this.services;
+    const records = [...this.#partitions.values()].flatMap((state) => {
+      const { groupId: group, topicId, partition } = state.key;
+      const topic = image().topics.topicById(topicId)?.name;
+      const offset = topic === undefined ? undefined : endOffsetOf(topic, partition);
+      const corrected = offset === undefined ? undefined : truncateShareState(state, offset);
+      if (corrected === undefined) return [];
+      logger.warn(
+        "A share group's state was beyond the end of its log after a power failure, and is moved back to that end",
+        { group, topic, partition, offset },
+      );
+      return nextShareSnapshotRecord(corrected);
+    });
+    if (records.length > 0) perform(() => ({ records, response: undefined, isDivisible: true }));
   }
 
   /** Deletes the state of deleted topics. State is only written for known topics, so an unknown one is deleted. */

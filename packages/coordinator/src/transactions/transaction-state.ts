@@ -7,7 +7,7 @@
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
 import { TransactionMarkerWriter } from "./marker-writer.ts";
-import { isWritingMarkers, type TransactionMetadata } from "./transaction.ts";
+import { isWritingMarkers, type TransactionMetadata, transactionStatuses } from "./transaction.ts";
 import { abortTimedOutTransactions, removeExpiredTransactionalIds } from "./transaction-expiry.ts";
 import { type TransactionRecord, transactionFromRecord, transactionToRecord } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
@@ -75,6 +75,11 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
         for (const transaction of next) if (isWritingMarkers(transaction)) this.#markers.write(transaction);
       },
     };
+  }
+
+  /** If the completion of a transaction is lost, its markers are only written again. */
+  needsSync({ value }: TransactionRecord): boolean {
+    return value !== null && !transactionStatuses[value.transactionStatus]?.startsWith("Complete");
   }
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {

@@ -24,6 +24,7 @@ const flags: Record<Mode, number> = {
 /** Without `syncs` it is for data that does not outlive the process. A sync flushes the whole drive on macOS. */
 export const createRealFileSystem = (shares: ThreadShares, syncs = true): FileSystem => ({
   renamesOnlyClosedDirectories: isWindows,
+  skipsSyncs: !syncs,
 
   open: (path, mode, options) =>
     attempt(shares, "open", path, async () => {

@@ -7,7 +7,7 @@ import type { LogConfig } from "../log-config.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog, type TestLogOptions } from "../test-log.ts";
 
-type Method = Exclude<keyof FileSystem, "renamesOnlyClosedDirectories">;
+type Method = Exclude<keyof FileSystem, "renamesOnlyClosedDirectories" | "skipsSyncs">;
 
 function watching(files: FileSystem, calls: Partial<FileSystem>): FileSystem {
   return new Proxy(files, { get: (target, name: Method) => calls[name] ?? target[name]?.bind(target) });

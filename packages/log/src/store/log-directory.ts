@@ -147,6 +147,8 @@ export class LogDirectory {
   );
   /** Undefined if the directory was offline from the start. */
   readonly #lock: FileLock | undefined;
+  /** The last stop was neither clean nor a mere kill, so the logs may have lost their tails. */
+  readonly mayHaveLostRecords: boolean;
   readonly #isClean: boolean;
   /** Partitions whose files and checkpoint entries must not be changed. */
   readonly #untouched = new Set<string>();
@@ -160,6 +162,7 @@ export class LogDirectory {
     this.intactSinceEpoch = found.intactSinceEpoch;
     this.#lock = found.lock;
     this.#isClean = found.isClean;
+    this.mayHaveLostRecords = !found.isClean && found.intactSinceEpoch < 0;
     this.#failed = options.failed;
     this.context = {
       ...shared,

@@ -329,6 +329,11 @@ export class LogStore {
     return sameEpoch(this.#directories.map((directory) => directory.intactSinceEpoch));
   }
 
+  /** Whether this start may follow a power failure. */
+  get mayHaveLostRecords(): boolean {
+    return this.#directories.some((directory) => directory.mayHaveLostRecords);
+  }
+
   /** Called when the broker has registered with this epoch. */
   async registered(brokerEpoch: number): Promise<void> {
     await Promise.all(this.#directories.map((directory) => directory.registered(brokerEpoch)));

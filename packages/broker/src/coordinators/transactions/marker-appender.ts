@@ -7,6 +7,7 @@ import type { Clock } from "@samsa/env";
 import { remappedProducerIdBase } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
+import { whenDurable } from "../../partitions/only-copy.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { GroupCoordinator } from "../group-coordinator.ts";
 import type { TransactionVerifier } from "./transaction-verifier.ts";
@@ -59,8 +60,8 @@ export class TransactionMarkerAppender {
           if (commitError === errorCode.NONE) committed?.();
           resolve(commitError);
         };
-        if (partition.log.highWatermark > lastOffset) done(errorCode.NONE);
-        else partition.whenCommitted(lastOffset + 1, done);
+        // The coordinator forgets the transaction next, so a lost marker would leave it open for ever.
+        whenDurable(partition, lastOffset + 1, done);
       });
     });
   }

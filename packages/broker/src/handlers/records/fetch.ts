@@ -15,7 +15,7 @@
  *   order.
  * - While clients have not received too many records (`fetchBytesUnsentMax`), a fetch gets one batch.
  */
-import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
+import { durableFetchRequest } from "@samsa/client/connections";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { FetchOperation } from "../../fetching/fetch-operation.ts";
 import { readFetchReplicaId } from "../../fetching/sessions/fetch-sessions.ts";
@@ -23,7 +23,7 @@ import { defineHandler } from "../handler.ts";
 
 export const fetchHandler = defineHandler({
   name: "FETCH",
-  request: fetchRequest,
+  request: durableFetchRequest,
   response: fetchResponse,
   versions: { lowest: 4, highest: 18 },
   authorize: "each item",

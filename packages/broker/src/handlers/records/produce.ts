@@ -6,20 +6,21 @@
  * transactions, part two (KIP-890); 13: topic ids (KIP-516).
  *
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
- * (`produce-verification.ts`).
+ * (`produce-verification.ts`). Those of a transaction or a durable producer are synced if no other replica has them.
  */
+import { type DurableRequest, durableProduceRequest } from "@samsa/client/connections";
 import { type AppendResult, refusedAppendResult } from "@samsa/log";
 import { errorByCode, errorCode, zeroUuid } from "@samsa/protocol";
-import {
-  type ProduceRequest,
-  type ProduceRequestPartitionProduceData,
-  type ProduceRequestTopicProduceData,
-  produceRequest,
+import type {
+  ProduceRequest,
+  ProduceRequestPartitionProduceData,
+  ProduceRequestTopicProduceData,
 } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isLeaderMoving } from "../../partitions/leader-move.ts";
+import { needsSync, syncOnlyCopy } from "../../partitions/only-copy.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import { isRemoteLogMetadataBatch, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
 import { CurrentLeaderHints } from "../../topics/current-leaders.ts";
@@ -43,7 +44,7 @@ const adminClientId = "__admin_client";
 
 export const produceHandler = defineHandler({
   name: "PRODUCE",
-  request: produceRequest,
+  request: durableProduceRequest,
   response: produceResponse,
   versions: { lowest: 3, highest: 13, advertisedLowest: 0 },
   authorize: "each item",
@@ -70,7 +71,7 @@ interface WaitingAppend extends RecordsAwaitingVerification {
 
 /** The appends of one request; it responds when all are done. */
 class ProduceOperation {
-  readonly #exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>;
+  readonly #exchange: RequestResponseExchange<DurableRequest<ProduceRequest>, ProduceResponse>;
   readonly #services: NodeServices;
   readonly #outcomes: TopicOutcome[] = [];
   /**
@@ -85,7 +86,10 @@ class ProduceOperation {
   /** Undefined if no append waits for other replicas. */
   #replication: DelayedProduce | undefined;
 
-  constructor(exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
+  constructor(
+    exchange: RequestResponseExchange<DurableRequest<ProduceRequest>, ProduceResponse>,
+    services: NodeServices,
+  ) {
     this.#exchange = exchange;
     this.#services = services;
     const { request, connection } = exchange;
@@ -174,7 +178,22 @@ class ProduceOperation {
       const isWaitedFor = needsWait && result.error === errorCode.NONE;
       if (!needsWait && result.error === errorCode.NONE) partition.acknowledgedEndOffset = result.lastOffset + 1;
       if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
-      else this.#done();
+      else this.#committed(partition, outcome, at, result);
+    });
+  }
+
+  /** A transaction's producer may outlive a power failure of this node, and would then commit the rest. */
+  #committed(partition: HostedPartition, outcome: TopicOutcome, at: number, result: AppendResult): void {
+    const { isDurable, transactionalId } = this.#exchange.request;
+    const isReliedOn = (isDurable === true || transactionalId !== null) && result.error === errorCode.NONE;
+    if (!isReliedOn || !needsSync(partition, result.lastOffset + 1)) {
+      this.#done();
+      return;
+    }
+    this.#exchange.waitsForOthers();
+    syncOnlyCopy(partition, result.lastOffset + 1, (error) => {
+      if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: { ...result, error } };
+      this.#done();
     });
   }
 
@@ -197,8 +216,9 @@ class ProduceOperation {
     const result = outcome.partitions[at]?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
     const ended = (error: number): void => {
       // Records that are in the log keep their offsets in the response, even if the write counts as failed.
-      if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: { ...result, error } };
-      this.#done();
+      const committed = error === errorCode.NONE ? result : { ...result, error };
+      if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: committed };
+      this.#committed(partition, outcome, at, committed);
     };
     this.#replication.add(partition, result.lastOffset + 1, ended, !this.#needsCommit(partition));
   }

@@ -22,6 +22,7 @@ import {
 } from "@samsa/protocol/messages/txn-offset-commit-response";
 import { mergeTopicResponses, type TopicWithId, validateOffsetTopics } from "../../coordinators/known-topics.ts";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { syncOnlyCopy } from "../../partitions/only-copy.ts";
 import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -61,16 +62,23 @@ async function commitKnown(
   const { request, version } = exchange;
   const error = request.groupId === "" ? errorCode.INVALID_GROUP_ID : await admissionError(exchange, services);
   if (error !== errorCode.NONE) return topicErrorResponses(topics, errorForClient(error, version));
-  const result = await services.groups.run(
-    request.groupId,
-    commit,
-    { ...request, topics },
-    coordinatorRequestContext(exchange),
-  );
+  const [result] = await Promise.all([
+    services.groups.run(request.groupId, commit, { ...request, topics }, coordinatorRequestContext(exchange)),
+    ...syncConsumed(services, topics),
+  ]);
   return result.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((each) => ({ ...each, errorCode: errorForClient(each.errorCode, version) })),
   }));
+}
+
+/** The transaction's results would otherwise count records that a power failure takes from their topic. */
+function* syncConsumed({ partitions }: NodeServices, topics: Topics): Generator<Promise<unknown>> {
+  for (const { name, partitions: committed } of topics)
+    for (const { partitionIndex, committedOffset } of committed) {
+      const partition = partitions.get(name, partitionIndex);
+      if (partition?.isLeader) yield new Promise((done) => syncOnlyCopy(partition, Number(committedOffset), done));
+    }
 }
 
 /** The offsets must belong to the open transaction, like any of its records. */
