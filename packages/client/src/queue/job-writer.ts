@@ -3,6 +3,7 @@ import type { Logger, World } from "@samsa/env";
 import { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { Producer, RecordToSend, SendOptions } from "../producer/producer.ts";
+import type { ProducerOptions } from "../producer/producer-options.ts";
 import { deadTopicOf, delayedTopicOf, headersOfJob, type JobToWrite, levelOf } from "./job-record.ts";
 
 type Bytes = string | Uint8Array | null;
@@ -13,9 +14,11 @@ export interface PlacedJob {
 }
 
 /** Apache Kafka sends whole batches to a worker, also for one job. `add` limits the size of jobs itself. */
-export const jobProducerOptions: { readonly batchBytes: number; readonly requestBytesMax: number } = {
+export const jobProducerOptions: ProducerOptions<Bytes, Bytes> = {
   batchBytes: 16_384,
   requestBytesMax: 2 ** 30,
+  // The original of a copy is deleted or accepted next.
+  durable: true,
 };
 /** Samsa's brokers send only the acquired jobs of a batch. Five batches are in flight, so this limits a round trip. */
 const largeBatchBytes = 131_072;

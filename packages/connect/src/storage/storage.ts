@@ -49,7 +49,7 @@ export class WorkerStorage {
     const { topics, groupId, events, reported, requireLeader } = options;
     this.#kafka = kafka;
     this.#logger = logger;
-    this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax });
+    this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax, durable: true });
     this.configurations = new ConfigStore(events);
     this.statuses = new StatusStore(reported);
     this.#configsTopic = createStorageTopic(kafka, logger, topics.configs, this.configurations);

@@ -118,6 +118,7 @@ export async function runSinkTask(
     interceptor && new SinkTables(context, { consumer, interceptor, definitions: storage.definitions });
   const ending = new AbortController();
   const task: SinkTask = new SinkTask(context, sink, interceptor);
+  if (sink.offsets !== undefined) consumer.requireDurableRecords();
   const replacedLogs = new ReplacedLogDetector(kafka.cluster, (message) => context.logger.warn(message));
   consumer.detectReplacedLogs(replacedLogs, ({ topic, partition, offset }, nextOffset) => {
     const from = framework["consumer.override.auto.offset.reset"];
@@ -390,7 +391,7 @@ class SinkTask {
 
   async #send(letter: RoutedRecord): Promise<void> {
     const { topic, record } = letter;
-    this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax });
+    this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax, durable: true });
     try {
       await this.#deadLetters.send(topic, { ...record, isCopy: true });
     } catch (error) {

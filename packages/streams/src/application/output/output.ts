@@ -75,7 +75,7 @@ class PlainOutput implements StreamsProducer {
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka;
-    this.#producer = unlimitedProducer(kafka, {});
+    this.#producer = unlimitedProducer(kafka, { durable: true });
   }
 
   get hasLost(): boolean {
@@ -116,7 +116,7 @@ class PlainOutput implements StreamsProducer {
   sendAlone(isAlone: boolean): void {
     this.#isAlone = isAlone;
     this.#producer.close().catch(() => {});
-    this.#producer = unlimitedProducer(this.#kafka, isAlone ? { batchBytes: aloneBatchBytes } : {});
+    this.#producer = unlimitedProducer(this.#kafka, { durable: true, ...(isAlone && { batchBytes: aloneBatchBytes }) });
   }
 
   close(): Promise<void> {
