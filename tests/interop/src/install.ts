@@ -400,6 +400,7 @@ export type Prerequisite =
   | "ip"
   | "go"
   | "kcat"
+  | "xfsprogs"
   | "psql"
   | "mariadb"
   | `mysql-${(typeof mysqlVersions)[number]}`
@@ -443,6 +444,7 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need in runtimes) installRuntime(need as Runtime);
     if (need === "buildah") for (const name of ["buildah", "busybox"]) debian(name, [name]);
     if (need === "kcat") debian("kcat", ["kcat"]);
+    if (need === "xfsprogs") debian("xfs_io", ["xfsprogs"]);
     if (need === "python") installPython(paths.python, "requirements.txt");
     // Readers of tables. DuckDB's extensions must be of exactly its version.
     if (need === "tables") installPython(paths.tablesPython, "tables-requirements.txt");

@@ -14,6 +14,8 @@ export class OutsideSystem {
   isOver = false;
   /** How far each part is copied to Kafka. */
   readonly read = new Map<string, number>();
+  /** A task has started before a position that was confirmed. A database would have deleted those changes. */
+  hasLostConfirmed = false;
   /** What the sink has stored, in order, by part. */
   readonly written = new Map<string, number[]>();
   readonly #offsets = new Map<string, number>();
@@ -32,6 +34,7 @@ export class OutsideSystem {
   async *#count({ task, offsetOf, onCommitted, sleep, signal }: Parameters<SourceConnector["read"]>[0]) {
     const own = (task.parts ?? "").split(",").map((part) => ({ part }));
     const counts = new Map(own.map((partition) => [partition, Number(offsetOf(partition)?.count ?? 0)]));
+    for (const [{ part }, count] of counts) this.hasLostConfirmed ||= count < (this.read.get(part) ?? 0);
     onCommitted(({ count }, { part }) => {
       this.read.set(String(part), Math.max(Number(count), this.read.get(String(part)) ?? 0));
     });

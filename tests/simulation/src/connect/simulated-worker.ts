@@ -9,6 +9,8 @@ export interface SimulatedWorkerOptions {
   readonly brokers: readonly string[];
   readonly sessionTimeoutMs: number;
   readonly system: OutsideSystem;
+  /** Of the worker's topics; 3 by default. */
+  readonly replicationFactor?: number;
 }
 
 export class SimulatedWorker {
@@ -35,8 +37,8 @@ export class SimulatedWorker {
   }
 
   async #start(): Promise<Worker> {
-    const { host, brokers, sessionTimeoutMs, system } = this.#options;
-    const topic = (name: string) => ({ name, partitions: 1, replicationFactor: 3 });
+    const { host, brokers, sessionTimeoutMs, system, replicationFactor = 3 } = this.#options;
+    const topic = (name: string) => ({ name, partitions: 1, replicationFactor });
     const plugins = Object.entries({ counter: system.source, collector: system.sink }).map(([name, connector]) => ({
       ...{ name, type: connector.type, version: "1", replaces: [] },
       load: async () => connector,
