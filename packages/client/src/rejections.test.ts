@@ -30,6 +30,8 @@ const throwing: ReadonlySet<string> = new Set([
   "liftWaitingLimit",
   "setBatchBytes",
   "detectReplacedLogs",
+  "allowIdling",
+  "requireDurableRecords",
 ]);
 const wrong: readonly unknown[] = [undefined, null, 5, "orders", {}, [null], [{}]];
 

@@ -200,7 +200,7 @@ export class Queue<Value, Input = never> {
    * Like `retry` or `discard`, for a tool that does not know the release of the queue's application.
    * @internal
    */
-  removeDeadJobs(ids: readonly string[], removal: Required<Removal>): Promise<number> {
+  async removeDeadJobs(ids: readonly string[], removal: Required<Removal>): Promise<number> {
     return this.#dead.remove(ids, removal, this.#deadline({}));
   }
 
@@ -208,7 +208,7 @@ export class Queue<Value, Input = never> {
    * Deletes the dead jobs with removal markers from their log, and resolves with their number.
    * @internal
    */
-  purgeMarkedJobs({ dryRun }: { readonly dryRun: boolean }): Promise<number> {
+  async purgeMarkedJobs({ dryRun }: { readonly dryRun: boolean }): Promise<number> {
     return dryRun ? this.#dead.countMarked() : this.#dead.purge(this.#deadline({}));
   }
 

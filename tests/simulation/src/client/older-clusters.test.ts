@@ -31,6 +31,59 @@ before(() =>
 );
 after(() => play(() => cluster.stopAll()));
 
+// These come first, because the nodes keep the connections that they open while APIs are hidden.
+async function connectWithQuota(clientId: string, warnings: string[] = []): Promise<Kafka> {
+  const kafka = connect({ clientId, logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+  const quotasOfNodes = () => cluster.ids.map((id) => cluster.inspect(id)?.image.clientQuotas);
+  const earlier = quotasOfNodes();
+  await kafka.admin().quotas.alter([{ entity: { clientId }, set: { controller_mutation_rate: 1 } }]);
+  await until({ world }, () => quotasOfNodes().every((quotas) => !earlier.includes(quotas)));
+  return kafka;
+}
+
+const codesOf = (outcomes: readonly { name: string; error?: { code: string } | undefined }[]): string[] =>
+  outcomes.map(({ name, error }) => `${name} ${error?.code ?? "ok"}`);
+
+test("topics beyond controller_mutation_rate are created, enlarged and deleted after a wait", () =>
+  play(async () => {
+    const warnings: string[] = [];
+    await using kafka = await connectWithQuota("patient", warnings);
+    const { topics } = kafka.admin();
+    const wait = { waitForQuota: "within-timeout" } as const;
+    const created = await topics.create(
+      ["a", "b", "orders", "c"].map((name) => ({ name, partitions: 12 })),
+      wait,
+    );
+    assert.deepEqual(codesOf(created), ["a ok", "b ok", "orders TOPIC_ALREADY_EXISTS", "c ok"]);
+    assert.deepEqual(warnings, ["Waiting for the cluster's quota on creating and deleting partitions"]);
+    const enlarged = await topics.addPartitions(
+      ["a", "b"].map((name) => ({ name, partitions: 13 })),
+      wait,
+    );
+    assert.deepEqual(codesOf(enlarged), ["a ok", "b ok"]);
+    assert.deepEqual(codesOf(await topics.delete(["a", "b"], wait)), ["a ok", "b ok"]);
+  }));
+
+test("topics beyond the quota fail at once by default and if the wait outlasts the timeout, unless it may", () =>
+  play(async () => {
+    await using kafka = await connectWithQuota("hasty");
+    const large = (...names: string[]) => names.map((name) => ({ name, partitions: 20, replicationFactor: 1 }));
+    const startMs = simulation.nowMs;
+    const refused = await kafka.admin().topics.create(large("d", "e"));
+    assert.deepEqual(codesOf(refused), ["d ok", "e THROTTLING_QUOTA_EXCEEDED"]);
+    await using limited = await connectWithQuota("limited");
+    const late = await limited
+      .admin()
+      .topics.create(large("g", "h"), { timeoutMs: 5000, waitForQuota: "within-timeout" });
+    assert.deepEqual(codesOf(late), ["g ok", "h THROTTLING_QUOTA_EXCEEDED"]);
+    assert(simulation.nowMs - startMs < 1000);
+    await using other = await connectWithQuota("unhurried");
+    const created = await other
+      .admin()
+      .topics.create(large("e", "f"), { timeoutMs: 5000, waitForQuota: "beyond-timeout" });
+    assert.deepEqual(codesOf(created), ["e ok", "f ok"]);
+  }));
+
 test("without share groups, a queue names Kafka 4.2 and creates no topic", (t) =>
   play(async () => {
     hideApis(t, /SHARE/);
@@ -99,53 +152,4 @@ test("a queue names a disabled feature, and works with the same connections once
     await assert.rejects(queue.add({}), unsupported(/has share\.version=0.*samsa features upgrade share\.version=1/));
     await setLevel(1, "upgrade");
     await queue.add({});
-  }));
-
-async function connectWithQuota(clientId: string, warnings: string[] = []): Promise<Kafka> {
-  const kafka = connect({ clientId, logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
-  await kafka.admin().quotas.alter([{ entity: { clientId }, set: { controller_mutation_rate: 1 } }]);
-  return kafka;
-}
-
-const codesOf = (outcomes: readonly { name: string; error?: { code: string } | undefined }[]): string[] =>
-  outcomes.map(({ name, error }) => `${name} ${error?.code ?? "ok"}`);
-
-test("topics beyond controller_mutation_rate are created, enlarged and deleted after a wait", () =>
-  play(async () => {
-    const warnings: string[] = [];
-    await using kafka = await connectWithQuota("patient", warnings);
-    const { topics } = kafka.admin();
-    const wait = { waitForQuota: "within-timeout" } as const;
-    const created = await topics.create(
-      ["a", "b", "orders", "c"].map((name) => ({ name, partitions: 12 })),
-      wait,
-    );
-    assert.deepEqual(codesOf(created), ["a ok", "b ok", "orders TOPIC_ALREADY_EXISTS", "c ok"]);
-    assert.deepEqual(warnings, ["Waiting for the cluster's quota on creating and deleting partitions"]);
-    const enlarged = await topics.addPartitions(
-      ["a", "b"].map((name) => ({ name, partitions: 13 })),
-      wait,
-    );
-    assert.deepEqual(codesOf(enlarged), ["a ok", "b ok"]);
-    assert.deepEqual(codesOf(await topics.delete(["a", "b"], wait)), ["a ok", "b ok"]);
-  }));
-
-test("topics beyond the quota fail at once by default and if the wait outlasts the timeout, unless it may", () =>
-  play(async () => {
-    await using kafka = await connectWithQuota("hasty");
-    const large = (...names: string[]) => names.map((name) => ({ name, partitions: 20, replicationFactor: 1 }));
-    const startMs = simulation.nowMs;
-    const refused = await kafka.admin().topics.create(large("d", "e"));
-    assert.deepEqual(codesOf(refused), ["d ok", "e THROTTLING_QUOTA_EXCEEDED"]);
-    await using limited = await connectWithQuota("limited");
-    const late = await limited
-      .admin()
-      .topics.create(large("g", "h"), { timeoutMs: 5000, waitForQuota: "within-timeout" });
-    assert.deepEqual(codesOf(late), ["g ok", "h THROTTLING_QUOTA_EXCEEDED"]);
-    assert(simulation.nowMs - startMs < 1000);
-    await using other = await connectWithQuota("unhurried");
-    const created = await other
-      .admin()
-      .topics.create(large("e", "f"), { timeoutMs: 5000, waitForQuota: "beyond-timeout" });
-    assert.deepEqual(codesOf(created), ["e ok", "f ok"]);
   }));
