@@ -87,7 +87,9 @@ async function stop(name: string): Promise<void> {
 }
 
 const untilFinished = (name: string) =>
-  eventually(async () => assert.doesNotMatch(await connector("GET", `${name}/offsets`), /snapshot_completed|last_key|isUnfinished/));
+  eventually(async () =>
+    assert.doesNotMatch(await connector("GET", `${name}/offsets`), /snapshot_completed|last_key|isUnfinished/),
+  );
 
 const untilContent = (topic: string, rows: number, deleted: number[]) =>
   eventually(async () => assert.deepEqual(await contentOf(topic), { rows, deleted }));
