@@ -22,7 +22,7 @@ export function createLineWarner(terminal: Terminal, newestValues: readonly stri
       warnsOfBlankLine = line.toString("latin1", 0, 1) === "{";
       if (line.includes("\r"))
         terminal.writeMessage(
-          "Warning: the first record contains carriage returns, which are sent as data. If they are line ends, convert them with tr '\\r' '\\n'.",
+          "Warning: the first record contains carriage returns, because only a line feed ends a line. If they are line ends, convert them with tr '\\r' '\\n'.",
         );
     } else if (warnsOfBlankLine && line.length === 0) {
       warnsOfBlankLine = false;

@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
-const node = await startNode({ topics: { orders: 1, large: 1, keyed: 1, segments: 1, returns: 1, typed: 3 } });
+const node = await startNode({ topics: { orders: 1, large: 1, keyed: 1, segments: 1, typed: 3 } });
 const folder = await mkdtempDisposable(join(tmpdir(), "samsa-produce-"));
 after(() => node.stop().finally(() => folder.remove()));
 const samsa = (args: readonly string[], input = "") => callCommand({ brokers: node.bootstrapServers, input }, args);
@@ -64,18 +64,7 @@ test("samsa produce --key gives all records the key, and a blank line without a 
   assert.match(both.stderr, /cannot be combined/);
 });
 
-test("samsa produce splits input whose lines all end with a carriage return, but not HL7, and not for 0.8", async (context) => {
-  const produce = async (input: string): Promise<string> => (await samsa(["produce", "returns"], input)).stderr;
-  assert.match(await produce("book\rpen\r"), /each is sent as a record/);
-  assert.equal(await produce("ink\r"), "");
-  for (const input of ["a\rb\r\n", "c\nd\re\r", "MSH|1\rPID|2\r"]) await produce(input);
-  context.mock.property(process, "env", { ...process.env, SAMSA_COMPATIBILITY: "0.8" });
-  await produce("f\rg\r");
-  const { output } = await samsa(["consume", "returns", "--from-beginning", "--until-end"]);
-  assert.equal(output.toString(), "book\npen\nink\na\rb\nc\nd\re\nMSH|1\rPID|2\nf\rg\n");
-});
-
-test("samsa produce sends input with carriage returns within its only line as one record, with a warning", async () => {
+test("samsa produce sends input with carriage returns and no line feed as one record, with a warning", async () => {
   assert.match((await samsa(["produce", "segments"], "MSH|1\rPID|2")).stderr, /carriage returns/);
   const { output } = await samsa(["consume", "segments", "--tail"]);
   assert.equal(output.toString(), "MSH|1\rPID|2\n");

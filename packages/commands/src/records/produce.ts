@@ -14,7 +14,6 @@ import {
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { splitsAtReturns } from "../compat/carriage-returns.ts";
 import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { createTerminalWarningLogger } from "../terminal/warnings.ts";
@@ -161,8 +160,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
         let checking: Promise<void> | undefined;
         let count = 0;
-        const input = terminal.isTyped ? terminal.input : stripBom(terminal.input);
-        for await (const line of readLines(input, (whole) => splitsAtReturns(whole, terminal))) {
+        for await (const line of readLines(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
           const record = parseUnlessBlank(parse, line, ++count);
           if (record === undefined) continue;
           warnOfLine(line, count, record.value);

@@ -5,16 +5,9 @@ import { StartError } from "../calling/start-error.ts";
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 
-/**
- * A carriage return alone does not end a line, because it may be data, as between the segments of an HL7 message.
- * `splitsAtReturns` decides for an input that has no line feed, and several carriage returns with one at its end.
- */
-export async function* readLines(
-  input: AsyncIterable<Uint8Array>,
-  splitsAtReturns: (whole: Buffer) => boolean = () => false,
-): AsyncGenerator<Buffer> {
+/** A carriage return alone does not end a line, because it may be data, as between the segments of an HL7 message. */
+export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let begun: Buffer[] = [];
-  let hasLineFeed = false;
   for await (const chunk of input) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     let start = 0;
@@ -22,25 +15,11 @@ export async function* readLines(
       const last = bytes.subarray(start, end);
       yield withoutReturn(begun.length === 0 ? last : Buffer.concat([...begun, last]));
       begun = [];
-      hasLineFeed = true;
       start = end + 1;
     }
     if (start < bytes.length) begun.push(bytes.subarray(start));
   }
-  if (begun.length === 0) return;
-  const rest = Buffer.concat(begun);
-  const hasReturnEnds = !hasLineFeed && rest.at(-1) === carriageReturn && withoutReturn(rest).includes(carriageReturn);
-  if (hasReturnEnds && splitsAtReturns(rest)) yield* splitAtReturns(rest);
-  else yield withoutReturn(rest);
-}
-
-/** The bytes must end with a carriage return. */
-function* splitAtReturns(bytes: Buffer): Generator<Buffer> {
-  for (let start = 0; start < bytes.length; ) {
-    const end = bytes.indexOf(carriageReturn, start);
-    yield bytes.subarray(start, end);
-    start = end + 1;
-  }
+  if (begun.length > 0) yield withoutReturn(Buffer.concat(begun));
 }
 
 function withoutReturn(line: Buffer): Buffer {
