@@ -87,27 +87,11 @@ test("a node that was formatted without its advertised host name keeps its addre
   assert.equal(advertised("meta.properties", ".advertised-host-name"), "PLAINTEXT://a:9092");
 });
 
-test("Bitnami's variables without a listener send clients to the container's name, unless its data is older", () => {
+test("Bitnami's variables without a listener get a warning that clients are sent to localhost", () => {
   const plain = { ALLOW_PLAINTEXT_LISTENER: "yes" };
-  const advertised = (environment: Environment, ...names: string[]): string | undefined => {
-    const { settings } = start(
-      environment,
-      [],
-      names.map((name) => `${data}/${name}`),
-    );
-    return buildNodeConfig(validateServerProperties(settings).config, "kafka").advertisedListeners[0]?.host;
-  };
-  const others = [{ KAFKA_CFG_ZOOKEEPER_CONNECT: "zookeeper:2181" }, { KAFKA_CFG_PROCESS_ROLES: "controller,broker" }];
-  for (const environment of [plain, ...others]) {
-    assert.equal(advertised(environment), "kafka");
-    assert.equal(advertised(environment, "meta.properties"), "localhost");
-    assert.equal(advertised(environment, "meta.properties", ".advertised-container-name"), "kafka");
-  }
-  assert.match(start(plain).prepare.markerFile ?? "", /data\/\.advertised-container-name$/);
-  assert.match(start(plain, [], [`${data}/meta.properties`]).warnings.join(), /sent to localhost/);
-  assert.equal(advertised({ ...plain, SAMSA_COMPATIBILITY: "0.8" }), "localhost");
-  assert.equal(advertised({ ...plain, KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://a:9092" }), "a");
-  assert.equal(advertised(zooKeeper), "localhost");
+  const warns = (environment: Environment): boolean => /sent to localhost/.test(start(environment).warnings.join());
+  assert(warns(plain) && warns({ KAFKA_CFG_PROCESS_ROLES: "controller,broker" }));
+  assert(!warns({}) && !warns({ ...plain, KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://a:9092" }));
 });
 
 test("the variables of another service and shell commands get a message with the remedy", () => {

@@ -1,7 +1,7 @@
 /** What `samsa start --from-environment` takes from the variables, files and volumes of a container. */
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { compatibilityKey, isReleaseUpTo, parseRelease, splitCommaList } from "@samsa/env";
+import { join, resolve } from "node:path";
+import { splitCommaList } from "@samsa/env";
 import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
 import { isDiskless } from "../settings/samsa-keys.ts";
 import type { InitialTopic } from "../start/initial-topics.ts";
@@ -9,9 +9,9 @@ import { parseStorageFormatOptions } from "../storage/format-request.ts";
 import type { PrepareDirectoriesOptions } from "../storage/prepare-directories.ts";
 import { withBitnamiUsers } from "./bitnami-users.ts";
 import { namesSeveralControllers, oldAddressKeys } from "./derived-listeners.ts";
-import { describesSingleNode, settingsFromEnvironment } from "./environment-settings.ts";
+import { settingsFromEnvironment } from "./environment-settings.ts";
 import { secretFileSettings } from "./secret-files.ts";
-import { convertVariablesToSettings, type Environment, isForBitnami, type Warn } from "./variables.ts";
+import { convertVariablesToSettings, type Environment, type Warn } from "./variables.ts";
 import { ContainerVolumes, imageWorkingDirectory } from "./volumes.ts";
 
 type Settings = ReadonlyMap<string, string>;
@@ -47,10 +47,10 @@ export function readContainerStart(sources: ContainerSources): ContainerStart {
   const directory = volumes && logDirectoryIn(volumes, given, [file, environment.KAFKA_OPTS ?? ""]);
   const [first = ""] = splitCommaList(directory ?? given.get("log.dirs") ?? given.get("log.dir") ?? "data");
   const path = root === undefined ? first : join(root, resolve(imageWorkingDirectory, first));
-  const { markerFile, ...addressUse } = oldAddressKeys.some((key) => given.get(key))
-    ? oldAddressUse(given, path, warn)
-    : containerNameUse(environment, given, path, warn);
-  const derived = new Map(replaceDeprecatedKeys(settingsFromEnvironment(environment, { ofFile, ...addressUse, warn })));
+  const { ignoresOldAddress, markerFile } = oldAddressUse(given, path, warn);
+  const derived = new Map(
+    replaceDeprecatedKeys(settingsFromEnvironment(environment, { ofFile, ignoresOldAddress, warn })),
+  );
   // Like Apache Kafka's image, reads keystores only if a listener uses TLS.
   const isEncrypted = ["listeners", "advertised.listeners", "listener.security.protocol.map"].some((key) =>
     given.get(key)?.includes("SSL"),
@@ -88,42 +88,14 @@ function oldAddressUse(
   warn: Warn,
 ): { ignoresOldAddress: boolean; markerFile?: string } {
   if (given.get("process.roles") || given.get("advertised.listeners")) return { ignoresOldAddress: false };
+  if (!oldAddressKeys.some((key) => given.get(key))) return { ignoresOldAddress: false };
   const markerFile = join(directory, ".advertised-host-name");
-  if (isNewOrMarked(given, markerFile)) return { ignoresOldAddress: false, markerFile };
+  const isOlder = existsSync(join(directory, "meta.properties")) && !existsSync(markerFile);
+  if (!isOlder && !isDiskless(given)) return { ignoresOldAddress: false, markerFile };
   warn(
     "This node keeps its address in spite of KAFKA_ADVERTISED_HOST_NAME and its ports. Change it with KAFKA_ADVERTISED_LISTENERS",
   );
   return { ignoresOldAddress: true };
-}
-
-/**
- * Without any listener, Bitnami's image sends clients to the container's name. Releases up to 0.8 sent them to localhost,
- * which works for clients on the host. So the name only applies to a log directory that was formatted with it.
- */
-function containerNameUse(
-  environment: Environment,
-  given: Settings,
-  directory: string,
-  warn: Warn,
-): { advertisesName: boolean; markerFile?: string } {
-  const hasListeners = ["listeners", "advertised.listeners"].some((key) => given.get(key)?.trim());
-  if (hasListeners || !isForBitnami(environment) || !describesSingleNode(environment, given))
-    return { advertisesName: false };
-  const markerFile = join(directory, ".advertised-container-name");
-  const release = parseRelease(given.get(compatibilityKey) ?? environment.SAMSA_COMPATIBILITY ?? "");
-  if (isNewOrMarked(given, markerFile) && !isReleaseUpTo(release, "0.8")) {
-    warn(
-      "Clients are sent to the container's name, as in Bitnami's image. For clients on the host, set KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
-    );
-    return { advertisesName: true, markerFile };
-  }
-  warn("Clients are sent to localhost. For clients in other containers, set KAFKA_ADVERTISED_LISTENERS");
-  return { advertisesName: false };
-}
-
-/** Whether the marker's log directory is not formatted yet, or was formatted with it. A diskless node cannot tell. */
-function isNewOrMarked(given: Settings, markerFile: string): boolean {
-  return !isDiskless(given) && (existsSync(markerFile) || !existsSync(join(dirname(markerFile), "meta.properties")));
 }
 
 function clusterIdOptions(environment: Environment, given: Settings, warn: Warn): ContainerStart["prepare"] {

@@ -35,8 +35,7 @@ export function namesSeveralControllers(settings: Settings): boolean {
 /** The keys from before Kafka 3.0, which `advertised.listeners` overrides. */
 export const oldAddressKeys: readonly string[] = ["advertised.host.name", "advertised.port", "port"];
 
-/** `defaultHost`: where clients are sent if nothing names an address; empty for the machine's name. */
-export function withOldAddressKeys(given: Settings, defaultHost: string): Settings {
+export function withOldAddressKeys(given: Settings): Settings {
   const host = given.get("advertised.host.name")?.trim();
   if (given.has("advertised.listeners") || !(host || given.has("zookeeper.connect"))) return given;
   // Kubernetes and Docker's links set KAFKA_PORT to a URL.
@@ -46,20 +45,20 @@ export function withOldAddressKeys(given: Settings, defaultHost: string): Settin
   if (!host && listeners.length > 0) return given;
   const settings = new Map(given);
   const advertisedPort = portOf("advertised.port") ?? port;
-  settings.set("advertised.listeners", `${name}://${host || defaultHost}:${advertisedPort}`);
+  settings.set("advertised.listeners", `${name}://${host || "localhost"}:${advertisedPort}`);
   if (advertisedPort !== port && !given.has("listeners")) settings.set("listeners", `${name}://:${port}`);
   for (const key of oldAddressKeys) settings.delete(key);
   return settings;
 }
 
 /** `isSingleNode`: the node is its own quorum, unless the settings name one. */
-export function withDerivedListeners(given: Settings, isSingleNode: boolean, defaultHost: string): Settings {
+export function withDerivedListeners(given: Settings, isSingleNode: boolean): Settings {
   const settings = new Map([["controller.listener.names", "CONTROLLER"], ...given]);
   const controllers = splitCommaList(settings.get("controller.listener.names") ?? "");
   const [controller = ""] = controllers;
   if (!given.has("listeners")) {
     if (isSingleNode && !given.has("advertised.listeners"))
-      settings.set("advertised.listeners", `PLAINTEXT://${defaultHost}:9092`);
+      settings.set("advertised.listeners", "PLAINTEXT://localhost:9092");
     const open = settings.get("advertised.listeners")?.replaceAll(/:\/\/[^,]*:/g, "://:");
     if (open !== undefined) settings.set("listeners", open);
   }

@@ -6,7 +6,7 @@ import { splitCommaList } from "@samsa/env";
 import { replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
 import { namesQuorum, voterIds, withDerivedListeners, withOldAddressKeys } from "./derived-listeners.ts";
 import { checkForeignVariables, removeZooKeeper, replaceForeignClasses } from "./foreign-settings.ts";
-import { bitnamiPrefix, convertVariablesToSettings, type Environment, type Warn } from "./variables.ts";
+import { bitnamiPrefix, convertVariablesToSettings, type Environment, isForBitnami, type Warn } from "./variables.ts";
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -25,21 +25,18 @@ interface OtherSources {
   readonly ofFile?: Settings | undefined;
   /** `advertised.host.name`, `advertised.port` and `port` do not apply. */
   readonly ignoresOldAddress?: boolean;
-  /** Without any listener, clients are sent to the container's name instead of localhost. */
-  readonly advertisesName?: boolean;
   readonly warn?: Warn;
 }
 
 /** Throws `StartError`. */
 export function settingsFromEnvironment(
   environment: Environment,
-  { ofFile, ignoresOldAddress, advertisesName, warn = () => {} }: OtherSources = {},
+  { ofFile, ignoresOldAddress, warn = () => {} }: OtherSources = {},
 ): Settings {
   const written = new Map([...(ofFile ?? []), ...convertVariablesToSettings(environment)]);
   for (const key of keysUnsetIfEmpty) if (written.get(key)?.trim() === "") written.delete(key);
   const roles = written.get("process.roles");
-  const defaultHost = advertisesName === true ? "" : "localhost";
-  const given = new Map(roles === undefined && !ignoresOldAddress ? withOldAddressKeys(written, defaultHost) : written);
+  const given = new Map(roles === undefined && !ignoresOldAddress ? withOldAddressKeys(written) : written);
   checkForeignVariables(environment, given, warn);
   replaceForeignClasses(given, warn);
   // ZooKeeper would have generated an id.
@@ -51,16 +48,15 @@ export function settingsFromEnvironment(
     for (const [key, value] of replicationFactorOneSettings) defaults.set(key, value);
     defaults.set("process.roles", "broker,controller");
   }
-  const voters = voterIds(given);
-  const isSingleNode = describesSingleNode(environment, given);
-  if (isSingleNode) defaults.set("node.id", given.get("broker.id") ?? String(voters.length === 1 ? voters[0] : 1));
-  return withDerivedListeners(new Map([...defaults, ...given]), isSingleNode, defaultHost);
-}
-
-/** Bitnami's image also has defaults for a node with both roles. */
-export function describesSingleNode(environment: Environment, given: Settings): boolean {
-  const roles = given.get("process.roles")?.trim();
-  if (!roles) return true;
+  // Bitnami's image also has defaults for a node with both roles.
   const isBitnami = Object.keys(environment).some((name) => name.startsWith(bitnamiPrefix));
-  return isBitnami && splitCommaList(roles).length === 2 && (voterIds(given).length === 1 || !namesQuorum(given));
+  const voters = voterIds(given);
+  const isOwnQuorum = voters.length === 1 || !namesQuorum(given);
+  const isSingleNode = roles === undefined || (isBitnami && splitCommaList(roles).length === 2 && isOwnQuorum);
+  if (isSingleNode) defaults.set("node.id", given.get("broker.id") ?? String(voters.length === 1 ? voters[0] : 1));
+  if (isSingleNode && isForBitnami(environment) && !given.has("listeners") && !given.has("advertised.listeners"))
+    warn(
+      "Clients are sent to localhost, and not to the container's name as in Bitnami's image. For clients in other containers, set KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://SERVICE:9092",
+    );
+  return withDerivedListeners(new Map([...defaults, ...given]), isSingleNode);
 }
