@@ -97,7 +97,8 @@ export function detectCsvLayout(head: string, options: DetectionOptions): CsvLay
   const sampleLength = rows.length < rowsSeen && !hasOnlyComments ? offset + (rows.at(-1)?.end ?? 0) : undefined;
   const common = { delimiter, hasUnclearTitle: false, mayHaveSecondHeader: false, sampleLength };
   if (!hasHeader) {
-    const titleLength = options.isTitle === undefined ? 0 : header.end - header.row.length;
+    const first = rows.find(({ filled }) => filled > 0) ?? header;
+    const titleLength = options.isTitle === undefined ? 0 : first.end - first.row.length;
     return { ...common, columns: columnNames(header.cells.map(() => "")), start: offset + titleLength };
   }
   const title = rows.find(({ end, filled }) => filled > 0 && end < header.end);

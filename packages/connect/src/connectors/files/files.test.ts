@@ -497,6 +497,8 @@ test("title.rows.regex skips no row of data, also in a file without a header or 
   assert.equal((await read({ ...config, header: "false" })).values.length, 2);
   appendFileSync(join(folder, "titled.csv"), "Account,b\n");
   assert.deepEqual((await read(config, offset)).values, [{ kind: "Account", name: "b" }]);
+  save("titled.csv", "\nAccount,4711\n1,,\n2,b,c\n");
+  assert.equal((await read({ ...config, header: "false" })).values.length, 2);
 });
 
 test("skip.rows.regex leaves out the rows of units and totals, which are records without it", async () => {
