@@ -72,6 +72,16 @@ test("a consumer with fast handlers gets whole slices beside one with slow handl
     assert.match(order, /^S+f{5}Sf{5}S*$/);
   }));
 
+test("consumers whose handlers await I/O share a slice if other work blocks the event loop", () =>
+  withLoop(async ({ clock, block, turns }) => {
+    const pacers = Array.from({ length: 10 }, () => new HandlerPacer(clock));
+    await handle(new HandlerPacer(clock), () => {});
+    block(6);
+    const started: number[] = [];
+    await Promise.all(pacers.map((pacer) => handle(pacer, () => started.push(turns()))));
+    assert.deepEqual(started, Array(10).fill(3));
+  }));
+
 for (const [blockedMs, freeMs] of [
   [50, 0],
   [4000, 80],

@@ -3,7 +3,7 @@
  * would fire and no socket would be read: no heartbeat, no commit and no renewal of a lock.
  *
  * Invariants: all consumers, queues and tables of a process share one time slice, and no handler starts after its end.
- * Timers and sockets are handled before the next slice. Those that wait get a slice each, in turn.
+ * Timers and sockets are handled before the next slice. Those that wait get it in turn, each until it awaits I/O.
  */
 import { type Clock, foregroundSliceMs, sleep } from "@samsa/env";
 
@@ -17,6 +17,11 @@ const rest = { share: 1 / 50, msMin: 2, msMax: 250 };
  * handlers of a slice get a head start. For all handlers that would cost more than the fast ones take.
  */
 const headStart = { handlers: 16, microtasks: 32 };
+/**
+ * A consumer that starts no handler during so many microtasks awaits I/O. Watching for that slows fast handlers down, so
+ * it ends after so many of them.
+ */
+const handOver = { microtasks: 128, handlersMax: 256 };
 
 const slicesByClock = new WeakMap<Clock, SharedSlices>();
 
@@ -62,7 +67,7 @@ class SharedSlices {
 
   waitIfOver(): Promise<void> | undefined {
     if (this.#endMs === undefined) void this.#runSlice();
-    else if (this.#clock.monotonicMs() >= this.#endMs) return new Promise((resolve) => this.#waiting.push(resolve));
+    else if (this.#isOver) return new Promise((resolve) => this.#waiting.push(resolve));
     return undefined;
   }
 
@@ -75,7 +80,7 @@ class SharedSlices {
 
   async #giveHeadStart(): Promise<void> {
     const handlers = this.#handlers;
-    for (let count = 0; count < headStart.microtasks; count++) await undefined;
+    await awaitMicrotasks(headStart.microtasks);
     this.#handlersAhead = handlers;
   }
 
@@ -93,13 +98,30 @@ class SharedSlices {
     // A turn can end before its timers have fired, so a whole one follows.
     if (blockedMs >= foregroundSliceMs) await this.#endOfTurn();
     this.#endMs = undefined;
-    const next = this.#waiting.shift();
-    if (next === undefined) return;
+    if (this.#waiting.length === 0) return;
     void this.#runSlice();
-    next();
+    await this.#resumeWaiting();
+  }
+
+  /** The rest of a slice goes to the next in turn. Otherwise a busy process would start one handler in each slice. */
+  async #resumeWaiting(): Promise<void> {
+    let handlers = 0;
+    do {
+      if (this.#handlers === handlers) this.#waiting.shift()?.();
+      handlers = this.#handlers;
+      await awaitMicrotasks(handOver.microtasks);
+    } while (this.#waiting.length > 0 && this.#handlers <= handOver.handlersMax && !this.#isOver);
+  }
+
+  get #isOver(): boolean {
+    return this.#endMs !== undefined && this.#clock.monotonicMs() >= this.#endMs;
   }
 
   #endOfTurn(): Promise<void> {
     return new Promise((resolve) => this.#clock.defer(resolve));
   }
+}
+
+async function awaitMicrotasks(count: number): Promise<void> {
+  for (let done = 0; done < count; done++) await undefined;
 }
