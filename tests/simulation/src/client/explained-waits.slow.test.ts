@@ -121,7 +121,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await using first = startConsumer(options);
       await until("the first member reads", () => first.consumer.assignment.length > 0);
       await using spare = startConsumer(options);
-      await expectOneWarning(spare.warnings, /has no partitions, because others have them all/, options.group);
+      await expectOneWarning(spare.warnings, /^This member .* gets no records.*others have them all/, options.group);
       await using _third = startConsumer(options);
       await sleep(20_000);
       assert.deepEqual([first.warnings.length, spare.warnings.length], [0, 1]);

@@ -63,7 +63,7 @@ export class IdleMemberLog {
     const wait = this.#activity === "joining" ? explainRebalance(group) : ofMember;
     if (wait === undefined) return group.state === "Stable";
     if (!signal.aborted && !this.#logged.has(wait.cause))
-      this.#logger.warn(`No records arrive in the group ${groupId}. ${wait.message}`);
+      this.#logger.warn(`This member of the group ${groupId} gets no records. ${wait.message}`);
     this.#logged.add(wait.cause);
     return true;
   }
