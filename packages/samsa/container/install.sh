@@ -18,6 +18,9 @@ data="/var/lib/kafka /bitnami /opt/bitnami /kafka /kafka-logs /data /var/log/kaf
 mkdir -p $data /var/lib/kafka/data /var/lib/kafka/tables /bitnami/kafka/data /opt/bitnami/kafka/data /kafka/data /kafka/logs /kafka/kafka-logs /opt/kafka/data /opt/kafka/kafka-logs
 # Testcontainers for Rust writes its start script to /opt/kafka.
 chown -R "$1" $data /etc/kafka /etc/confluent /opt/kafka
+# A user id that the image does not know has the group root: `docker run --user 1234`, or any pod on OpenShift.
+chgrp -R 0 $data /etc/kafka /etc/confluent /opt/kafka
+find $data /etc/kafka /etc/confluent /opt/kafka -type d -exec chmod g+w {} +
 # Services with another user write here, such as Bitnami's 1001.
 chmod 1777 /tmp/kafka-logs /tmp/kraft-combined-logs /bitnami/kafka/data
 for home in /kafka /opt/bitnami/kafka; do ln -sfn /opt/kafka/bin "$home/bin"; done
