@@ -227,11 +227,7 @@ export class Kafka {
   consumer<Key = Buffer | null, Value = Buffer | null>(given: ConsumerOptions<Key, Value>): Consumer<Key, Value> {
     const { timeoutMs } = this.#settings;
     const options = validateConsumerOptions(given, this.#logger);
-    const settings = resolveConsumerSettings(
-      options as ConsumerOptions<never, never>,
-      ++this.#numbers,
-      this.#cluster.isBehindGateway,
-    );
+    const settings = resolveConsumerSettings(options as ConsumerOptions<never, never>, ++this.#numbers, this.#cluster);
     const cluster = this.#cluster;
     const logger = this.#logger;
     const context = {
@@ -362,7 +358,7 @@ export class Kafka {
     options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
     owner: Pick<PartitionReaderOptions, "arrived" | "outOfRange" | "truncated" | "replacedLogs" | "failed">,
   ): PartitionReader {
-    const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster.isBehindGateway);
+    const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
     return new PartitionReader({ cluster: this.#cluster, logger: this.#logger, settings, ...owner, closed });
   }
@@ -378,7 +374,9 @@ export class Kafka {
     readonly timeoutMs: number;
     readonly closed: () => void;
   } {
-    const settings = resolveConsumerSettings(validateConsumerOptions(options, this.#logger), ++this.#numbers);
+    const settings = resolveConsumerSettings(validateConsumerOptions(options, this.#logger), ++this.#numbers, {
+      world: this.#cluster.world,
+    });
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
     return { cluster: this.#cluster, logger: this.#logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
   }

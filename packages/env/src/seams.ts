@@ -12,6 +12,7 @@ export { messageOf, toError } from "./common/errors.ts";
 export { mapConcurrently } from "./common/map-concurrently.ts";
 export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
+export { scaledBudget } from "./common/scaled-budget.ts";
 export { sleep } from "./common/sleep.ts";
 export {
   decodeTextFile,

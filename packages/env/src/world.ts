@@ -22,6 +22,8 @@ export interface World {
   readonly logger: Logger;
   /** The release that `SAMSA_COMPATIBILITY` names. */
   readonly compatibility?: Release | undefined;
+  /** The factor for the default sizes of buffers and caches. It is below 1 for a node and its servers in a small container. */
+  readonly memoryScale?: number | undefined;
   /** Only on a diskless node. */
   readonly journal?: DirectoryJournal;
   /**

@@ -2,6 +2,7 @@
 
 export { readCompatibility } from "./compat/setting.ts";
 export { serverAddressKeys } from "./definition/define-server.ts";
+export { divideAmongNodes, nodeMemoryVariable, processMemoryLimitBytes } from "./node/memory-plan.ts";
 export { SidecarServers } from "./node/node-servers.ts";
 export {
   checkServerSettings,

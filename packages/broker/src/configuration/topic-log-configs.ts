@@ -2,6 +2,7 @@
  * The settings of the logs and of their cleaner for a metadata image. A topic's overrides take precedence over the
  * broker's configuration in effect; the other settings are broker keys.
  */
+import { scaledBudget, type World } from "@samsa/env";
 import type { CleanerConfig, LogConfig } from "@samsa/log";
 import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
@@ -10,9 +11,11 @@ import type { EffectiveConfiguration } from "./effective-configuration.ts";
 
 export class TopicLogConfigs {
   readonly #configuration: EffectiveConfiguration;
+  readonly #world: Pick<World, "memoryScale">;
   #last: Effective | undefined;
 
-  constructor(configuration: EffectiveConfiguration) {
+  constructor(configuration: EffectiveConfiguration, world: Pick<World, "memoryScale">) {
+    this.#world = world;
     this.#configuration = configuration;
   }
 
@@ -32,10 +35,12 @@ export class TopicLogConfigs {
   /** `log.cleaner.*` of the node, without the topics' overrides. */
   cleaner(image: MetadataImage): CleanerConfig {
     const { broker } = this.#effective(image);
+    const dedupeKey = "log.cleaner.dedupe.buffer.size";
+    const dedupeBytes = broker.number(dedupeKey);
     return {
       isEnabled: broker.boolean("log.cleaner.enable"),
       backoffMs: broker.number("log.cleaner.backoff.ms"),
-      dedupeBufferBytes: broker.number("log.cleaner.dedupe.buffer.size"),
+      dedupeBufferBytes: broker.isSet(dedupeKey) ? dedupeBytes : scaledBudget(this.#world, dedupeBytes),
       loadFactor: broker.number("log.cleaner.io.buffer.load.factor"),
       ioBytesPerSecondMax: broker.number("log.cleaner.io.max.bytes.per.second"),
     };

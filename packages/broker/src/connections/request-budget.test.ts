@@ -98,3 +98,13 @@ test("when blocked requests exceed their memory limit, the broker closes the con
   assert.deepStrictEqual(refused(), [1, 0, 0, 0]);
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
+
+test("a small budget closes no connection whose held-up requests fit into their own bound", () => {
+  const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 1000, heldUpBytesMax: 10_000 });
+  const [large, other] = [new Connection(budget), new Connection(budget)];
+  budget.setHeldUp(large, 1, 8000);
+  budget.setHeldUp(other, 1, 100);
+  assert.strictEqual(large.refusedTimes, 0);
+  budget.setHeldUp(other, 1, 2000);
+  assert.strictEqual(large.refusedTimes, 1);
+});

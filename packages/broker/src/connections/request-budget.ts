@@ -11,7 +11,7 @@
  * request.
  *
  * Requests that wait for their own client count for neither bound, since nothing the node does would make room again.
- * They have a bound of their own, with as many bytes. Above it, the connections that hold most are closed. A client
+ * They have a bound of their own, by default with as many bytes. Above it, the connections that hold most are closed. A client
  * with one small request behind a waiting fetch is not affected.
  *
  * Invariant: what was added is subtracted exactly once, so the counts are zero when nothing is held.
@@ -33,6 +33,7 @@ const tooMuchHeldUp = "too many requests behind its own waiting fetch or unread 
 export class RequestMemoryBudget {
   readonly #requestsMax: number;
   readonly #bytesMax: number;
+  readonly #heldUpBytesMax: number;
   #requests = 0;
   #requestsFull = false;
   #bytes = 0;
@@ -43,9 +44,10 @@ export class RequestMemoryBudget {
   readonly #producers = new Set<PausableConnection>();
   readonly #paused = new Set<PausableConnection>();
 
-  constructor(options: { requestsMax: number; bytesMax: number }) {
+  constructor(options: { requestsMax: number; bytesMax: number; heldUpBytesMax?: number }) {
     this.#requestsMax = options.requestsMax;
     this.#bytesMax = options.bytesMax;
+    this.#heldUpBytesMax = options.heldUpBytesMax ?? options.bytesMax;
   }
 
   get full(): boolean {
@@ -98,7 +100,7 @@ export class RequestMemoryBudget {
     const heldBytes = bytes + requests * requestOverheadBytes;
     this.#heldUpBytes += heldBytes - (this.#heldUp.get(connection) ?? 0);
     this.#heldUp.set(connection, heldBytes);
-    if (this.#heldUpBytes > this.#bytesMax) this.#closeLargestHeldUp(connection);
+    if (this.#heldUpBytes > this.#heldUpBytesMax) this.#closeLargestHeldUp(connection);
   }
 
   /** Nothing of the connection waits for its own client any more. Idempotent. */
@@ -131,7 +133,7 @@ export class RequestMemoryBudget {
   #closeLargestHeldUp(spared: PausableConnection): void {
     const others = [...this.#heldUp].filter(([connection]) => connection !== spared);
     for (const [connection] of others.sort(([, left], [, right]) => right - left)) {
-      if (this.#heldUpBytes <= this.#bytesMax) return;
+      if (this.#heldUpBytes <= this.#heldUpBytesMax) return;
       this.clearHeldUp(connection);
       connection.refuse(tooMuchHeldUp);
     }

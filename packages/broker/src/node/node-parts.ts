@@ -93,7 +93,7 @@ type OpenedParts = Awaited<ReturnType<typeof openParts>>;
 async function openParts(startup: NodeStartupContext, configuration: EffectiveConfiguration) {
   const { world } = startup;
   const { config, tls } = startup.options;
-  const logConfigs = new TopicLogConfigs(configuration);
+  const logConfigs = new TopicLogConfigs(configuration, world);
   const limits = new DynamicConnectionLimits({ network: config.network, configuration, world });
   await limits.findHosts();
   const servicesByRole: ServicesByListenerRole = { broker: { current: undefined }, controller: { current: undefined } };

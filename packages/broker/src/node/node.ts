@@ -17,7 +17,14 @@
 
 import assert from "node:assert";
 import { describeServersApi, type PeerServerRequest } from "@samsa/client/connections";
-import { type BufferPool, createBufferPool, type TlsListenerOptions, toError, type World } from "@samsa/env";
+import {
+  type BufferPool,
+  createBufferPool,
+  scaledBudget,
+  type TlsListenerOptions,
+  toError,
+  type World,
+} from "@samsa/env";
 import { readMetaProperties, type SegmentDescription } from "@samsa/log";
 import { readAuthorizerSettings } from "@samsa/metadata/configuration";
 import type { CreateTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
@@ -128,7 +135,7 @@ export async function createNode(world: World, config: NodeConfig, options: Node
       `node.id is ${config.nodeId}, but ${directory} was formatted for node ${properties.nodeId}`,
     );
   }
-  const pool = options.pool ?? createBufferPool({ bytesMax: bufferPoolIdleBytesMax });
+  const pool = options.pool ?? createBufferPool({ bytesMax: scaledBudget(world, bufferPoolIdleBytesMax) });
   const authorizer = options.authorizer ?? configuredAuthorizer(world, config);
   return new RunningNode(world, { config, pool, authorizer, faults: options.faults, clusterId: properties.clusterId });
 }

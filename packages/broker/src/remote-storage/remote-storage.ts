@@ -5,7 +5,7 @@
  * Invariant: nothing is read before all earlier records of the partition were replayed.
  */
 import type { BrokerHealth } from "@samsa/client/connections";
-import { messageOf, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
+import { messageOf, type ObjectStore, ObjectStoreError, scaledBudget, sleep, type World } from "@samsa/env";
 import {
   emptyReadResult,
   type LocalLogStartState,
@@ -90,7 +90,7 @@ export class RemoteStorage implements RemoteLogAccess {
       replay: (record) => this.#replay(record),
       loaded: () => this.#loaded(),
     });
-    const cache = new ObjectCache({ bytesMax: cacheBytesMax, loadsMax });
+    const cache = new ObjectCache({ bytesMax: scaledBudget(world, cacheBytesMax), loadsMax });
     const caughtUp = (partition: TieredPartition): Promise<void> => this.#topic.caughtUp(partition);
     this.#reader = new RemoteReader(world, { world, store, prefix, cache, decryption, caughtUp });
     const storeContext = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };

@@ -5,6 +5,7 @@
  * Invariants: a slice looks like a compacted batch, with the original offsets, timestamps and producer. A corrupt batch
  * is never sliced, because the slice would get a valid CRC.
  */
+import { scaledBudget, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, decompress, recordBatch, recordBatchHeaderBytes, visitRecords } from "@samsa/protocol/records";
 import { slicedBatchBytesMax, slicedBatchesCacheBytesMax } from "../limits.ts";
@@ -28,7 +29,13 @@ const memoryOf = ({ bytes, offsets }: RecordIndex): number => bytes.length + 16 
 export class BatchSlicer {
   /** The batches whose last record is not acquired yet, the oldest first. */
   readonly #indexes = new Map<string, RecordIndex>();
+  readonly #bytesMax: number;
   #bytes = 0;
+
+  /** The cache always has room for one batch, which would otherwise be indexed again for each of its parts. */
+  constructor(world: Pick<World, "memoryScale"> = {}) {
+    this.#bytesMax = Math.max(scaledBudget(world, slicedBatchesCacheBytesMax), 2 * slicedBatchBytesMax);
+  }
 
   /**
    * Returns a batch with the records in `range`, or undefined if the whole batch should be sent. `partitionKey` tells
@@ -56,7 +63,7 @@ export class BatchSlicer {
     this.#indexes.set(key, index);
     this.#bytes += memoryOf(index);
     for (const oldest of this.#indexes.keys()) {
-      if (this.#bytes <= slicedBatchesCacheBytesMax) break;
+      if (this.#bytes <= this.#bytesMax) break;
       this.#remove(oldest);
     }
     return index;

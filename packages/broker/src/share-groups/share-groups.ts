@@ -14,7 +14,7 @@ import { cachedShareGroupSettings, type ShareGroupSettings } from "./share-setti
 const deadLettersLevel = 2;
 
 export interface LeaderSharePartitionsOptions {
-  readonly world: Pick<World, "clock" | "logger">;
+  readonly world: Pick<World, "clock" | "logger" | "memoryScale">;
   readonly partitions: HostedPartitions;
   readonly configuration: EffectiveConfiguration;
   readonly store: ShareStateStore;
@@ -28,7 +28,7 @@ interface LedGroup {
 
 export class LeaderSharePartitions {
   readonly sessions: ShareSessions;
-  readonly slicer: BatchSlicer = new BatchSlicer();
+  readonly slicer: BatchSlicer;
   readonly #options: LeaderSharePartitionsOptions;
   readonly #groups = new Map<string, LedGroup>();
   readonly #context: LeaderSharePartitionContext;
@@ -38,6 +38,7 @@ export class LeaderSharePartitions {
     this.#options = options;
     const { world, store, configuration, partitions } = options;
     const { clock } = world;
+    this.slicer = new BatchSlicer(world);
     const logger = world.logger.child("ShareGroups");
     const broker = () => configuration.current;
     this.#deadLetters = new DeadLetterQueueWriter({ ...options.deadLetters, clock, logger, partitions, broker });

@@ -1,4 +1,5 @@
 /** The options of a consumer. */
+import { scaledBudget, type World } from "@samsa/env";
 import { int32Max } from "../check-options.ts";
 import type { TopicPartition, TopicPartitionOffset } from "../offsets/topic-partition.ts";
 import type { ValueType } from "../values/value-type.ts";
@@ -184,7 +185,7 @@ const directDefaults = { bufferBytes: 52_428_800, fetchPartitionBytesMax: 1_048_
 export function resolveConsumerSettings(
   options: ConsumerOptions<never, never>,
   number: number,
-  isBehindGateway = false,
+  { isBehindGateway = false, world = {} }: { isBehindGateway?: boolean; world?: Pick<World, "memoryScale"> } = {},
 ): ConsumerSettings {
   const defaults = isBehindGateway ? gatewayDefaults : directDefaults;
   return {
@@ -200,7 +201,7 @@ export function resolveConsumerSettings(
     handlerTimeoutMs: intervalOf(options.handlerTimeoutMs ?? 0),
     autoCommit: options.autoCommit ?? true,
     commitIntervalMs: intervalOf(options.commitIntervalMs ?? 5000),
-    bufferBytes: options.bufferBytes ?? defaults.bufferBytes,
+    bufferBytes: options.bufferBytes ?? scaledBudget(world, defaults.bufferBytes),
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 52_428_800,
     fetchPartitionBytesMax: options.fetchPartitionBytesMax ?? options.partitionBytes ?? defaults.fetchPartitionBytesMax,

@@ -5,6 +5,7 @@
  */
 
 import { json } from "@samsa/client";
+import { scaledBudget, type World } from "@samsa/env";
 import { parseRoundedJson } from "@samsa/values";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { estimateValueBytes } from "../connector/values/value-bytes.ts";
@@ -29,6 +30,7 @@ export interface QueuedBatch {
 }
 
 export class SourceQueue {
+  readonly #bytesMax: number;
   readonly #copiesRecords: boolean;
   #waiting: QueuedBatch[] = [];
   #batches = 0;
@@ -36,7 +38,8 @@ export class SourceQueue {
   #bytes = 0;
 
   /** `copiesRecords`: the source may change its records after it has yielded them. */
-  constructor({ copiesRecords }: { readonly copiesRecords: boolean }) {
+  constructor({ copiesRecords, memoryScale }: { readonly copiesRecords: boolean } & Pick<World, "memoryScale">) {
+    this.#bytesMax = scaledBudget({ memoryScale }, sourceQueueBytesMax);
     this.#copiesRecords = copiesRecords;
   }
 
@@ -46,7 +49,7 @@ export class SourceQueue {
 
   get isFull(): boolean {
     // A batch without records needs memory, too.
-    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= sourceQueueBytesMax;
+    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= this.#bytesMax;
   }
 
   /** Throws TaskStopped if the batch does not have the documented form. */

@@ -134,7 +134,8 @@ class SourceTask {
       const defaults = options.interceptor.topics?.defaultsOf(topic);
       return { ...own, ...defaults, configs: { ...defaults?.configs, ...own.configs } };
     });
-    this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true });
+    const { memoryScale } = context.kafka.cluster.world;
+    this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true, memoryScale });
     this.#bad = new BadRecordReporter(context);
     this.#stalls = new SourceStallWatch(context.watch, context.kafka.cluster.world.clock);
     this.#lag = new SourceLagTracker(context.counts);

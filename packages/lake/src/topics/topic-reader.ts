@@ -8,7 +8,7 @@ import {
   findOriginalBatchCrc,
   type RawRecord,
 } from "@samsa/client/internals";
-import { sleep } from "@samsa/env";
+import { scaledBudget, sleep } from "@samsa/env";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableSourceTopic } from "../table/table-metadata.ts";
@@ -231,7 +231,8 @@ export class TopicReader {
 
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
   async read(from: PartitionPositions, { rows = rowsMax, ...options }: TopicReadOptions): Promise<TopicReadResult> {
-    const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
+    const bytes = scaledBudget(this.#kafka.cluster.world, bytesMax);
+    const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytes / from.size) };
     const parts = await Promise.all(
       Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
     );

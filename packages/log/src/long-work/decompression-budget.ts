@@ -6,7 +6,7 @@
  * Invariants: a turn decompresses and parses for little more than `turnMsMax`; batches that are processed in steps use
  * at most `inflatedBytesInFlightMax`, unless a single one needs more.
  */
-import type { Clock } from "@samsa/env";
+import { type Clock, scaledBudget } from "@samsa/env";
 import { MemoryBudget } from "./memory-budget.ts";
 
 /**
@@ -21,7 +21,7 @@ const inflatedBytesInFlightMax = 64 * 1024 * 1024;
 /** Limits how much a node decompresses in one turn of the event loop. */
 export class DecompressionBudget {
   /** The memory for batches that are processed in steps. */
-  readonly memory = new MemoryBudget(inflatedBytesInFlightMax);
+  readonly memory: MemoryBudget;
   readonly #clock: Clock;
   #spentBytes = 0;
   #spentMs = 0;
@@ -43,7 +43,8 @@ export class DecompressionBudget {
     this.#schedule();
   };
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, memoryScale?: number) {
+    this.memory = new MemoryBudget(scaledBudget({ memoryScale }, inflatedBytesInFlightMax));
     this.#clock = clock;
   }
 

@@ -7,7 +7,10 @@ import { dirname, join, resolve } from "node:path";
 import { commandLinePrefix, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import {
+  divideAmongNodes,
   formatServerFlags,
+  nodeMemoryVariable,
+  processMemoryLimitBytes,
   type RequestedServers,
   serverAddressKeys,
   serverDefinitions,
@@ -112,6 +115,8 @@ export async function runLocalBrokers(
   const [firstNode] = files.keys();
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
+  const servers = serverDefinitions.filter(({ name }) => request.names.includes("all") || request.names.includes(name));
+  const memory = divideAmongNodes(processMemoryLimitBytes(), { nodes: files.size, servers: servers.length });
   const supervisor = new NodeProcessSupervisor({
     clock: world.clock,
     logger,
@@ -126,7 +131,8 @@ export async function runLocalBrokers(
         options.logLevel,
         ...audit,
       ];
-      return startNodeProcess(id, args, options.logFormat);
+      const memoryBytes = id === firstNode ? memory.first : memory.other;
+      return startNodeProcess(id, args, options.logFormat, { [nodeMemoryVariable]: String(memoryBytes) });
     },
     allReady,
   });

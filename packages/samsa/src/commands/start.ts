@@ -161,15 +161,16 @@ async function runNode(
   const real = createRealWorld({
     logger: logger.withLevel(auditLoggerName, auditLevel).withLevel(auditTrailLoggerName, auditLevel),
   });
-  const world = hasDefaultListeners ? { ...real, network: withIpv6Loopback(real.network) } : real;
+  const unscaled = hasDefaultListeners ? { ...real, network: withIpv6Loopback(real.network) } : real;
   const servers = new SidecarServers({
-    world,
+    world: unscaled,
     config,
     requested,
     folder: container?.serversFolder ?? dirname(resolve(configuredLogDirectories(config)[0] ?? "")),
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
     howToSet: (setting) => `--override ${setting}`,
   });
+  const world = { ...unscaled, memoryScale: servers.memoryScale };
   const serve = (diskless?: DisklessNode): Promise<number> =>
     serveUntilStopped(diskless?.world ?? world, config, {
       prepare,

@@ -241,7 +241,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     };
     const node = await explainStartFailures(world, config, async () => {
       await prepareLogDirectories(world, config, { formatEmpty: true, configFile: undefined });
-      const created = await createNode(world, nodeConfig, { faults });
+      const created = await createNode({ ...world, memoryScale: servers.memoryScale }, nodeConfig, { faults });
       await created.start();
       return created;
     });

@@ -35,6 +35,7 @@ export interface ServerSetupMessage {
   readonly settings: unknown;
   readonly address: ServerAddress;
   readonly isHttps: boolean;
+  readonly memoryScale: number | undefined;
   /** Whether the server runs on while its port is in use. */
   readonly isPortOptional: boolean;
   /** Undefined unless the server acts as the node. */

@@ -254,6 +254,7 @@ export class SidecarServer {
       kind: "setup",
       settings,
       isHttps,
+      memoryScale: this.#environment.world.memoryScale,
       address: { ...address, port: this.#port },
       isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),
       siblings: await this.#siblings(),

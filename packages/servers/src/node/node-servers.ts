@@ -14,6 +14,7 @@ import { serverDefinitions } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
 import { formatSamples } from "../watching/server-metrics.ts";
+import { type MemoryPlan, planMemory } from "./memory-plan.ts";
 import { type SidecarEnvironment, SidecarServer } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
 
@@ -29,6 +30,7 @@ const siblingTokenBytes = 32;
 const otherBrokers = { waitMsMax: 10_000, pollMs: 100 };
 
 export class SidecarServers {
+  readonly #memory: MemoryPlan;
   readonly #options: SidecarServersOptions;
   readonly #planned: readonly PlannedServer[];
   readonly #servers = new Map<string, SidecarServer>();
@@ -39,6 +41,17 @@ export class SidecarServers {
   constructor(options: SidecarServersOptions) {
     this.#options = options;
     this.#planned = planServers(options.config, options.requested, options.folder);
+    const chosen = this.#planned.filter(({ isRequired, isRequested }) => isRequired || isRequested);
+    this.#memory = planMemory(
+      options.config.layers.fixed,
+      chosen.map(({ definition }) => definition.name),
+    );
+    if (this.#memory.warning !== undefined) options.world.logger.warn(this.#memory.warning);
+  }
+
+  /** For the node's `World`. The node shares its memory with the servers. */
+  get memoryScale(): number {
+    return this.#memory.scale;
   }
 
   /**
@@ -55,6 +68,7 @@ export class SidecarServers {
     const { world } = this.#options;
     const environment: SidecarEnvironment = {
       ...this.#options,
+      world: { ...world, memoryScale: this.memoryScale },
       node,
       watched: this.watched(node),
       siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),

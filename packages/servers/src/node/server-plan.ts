@@ -8,6 +8,7 @@ import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "..
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
 import { type Properties, readPortSetting, type SettingDefinition } from "../settings/setting-values.ts";
+import { memorySetting } from "./memory-plan.ts";
 
 /** The servers to start, as a list of names or `all`. */
 const serversKey = "samsa.servers";
@@ -24,6 +25,7 @@ export const commonServerSettingKeys: readonly SettingDefinition[] = [
     defaultValue: defaultHost,
     description: "The address on which all servers listen; `0.0.0.0` for all addresses.",
   },
+  memorySetting,
   compatibilitySetting,
   healthCompatibilitySetting,
   ...metricsKeyDefinitions,

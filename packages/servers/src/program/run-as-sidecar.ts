@@ -80,11 +80,22 @@ function setupMessage(): Promise<ServerSetupMessage> {
 
 function setupOf(
   name: string,
-  { address, isHttps, isPortOptional, own, users, tokenUsers, voucher, routes, siblings }: ServerSetupMessage,
+  {
+    address,
+    isHttps,
+    memoryScale,
+    isPortOptional,
+    own,
+    users,
+    tokenUsers,
+    voucher,
+    routes,
+    siblings,
+  }: ServerSetupMessage,
   { server: certificate, own: ownCertificate, tokens }: ByCertificatePurpose<ServerCertificate>,
   logger: Logger,
 ): ServerSetup {
-  const world = withLocalListenerRoutes(createRealWorld({ logger }), routes);
+  const world = withLocalListenerRoutes({ ...createRealWorld({ logger }), memoryScale }, routes);
   const connection = (login?: "token"): KafkaOptions => {
     const trusted = certificate?.clientTls;
     if (login === undefined || tokenUsers === undefined)

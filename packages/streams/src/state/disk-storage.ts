@@ -5,7 +5,15 @@
  * any.
  */
 import { KafkaError } from "@samsa/client";
-import { type Clock, type FileLock, type FileSystem, type Logger, messageOf, type Random } from "@samsa/env";
+import {
+  type Clock,
+  type FileLock,
+  type FileSystem,
+  type Logger,
+  messageOf,
+  type Random,
+  scaledBudget,
+} from "@samsa/env";
 import type { RootDatabase } from "lmdb";
 import type { StateStorage } from "../stores/task-state.ts";
 import {
@@ -26,6 +34,7 @@ export interface DiskStorageOptions {
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly random: Random;
+  readonly memoryScale?: number | undefined;
   /** Returns the task's stores that have no changelog. Their rows exist only here, so they never expire. */
   readonly storesWithoutChangelog?: (task: string) => readonly string[];
   /** The maximum age of changes that are not on disk yet; 10 seconds by default. */
@@ -199,7 +208,7 @@ class DiskStorage implements StateStorage {
 
   /** With `kept`, all other stores are cleared. */
   async #opened(path: string, kept?: readonly string[]): Promise<DiskTaskState> {
-    const { mergeIntervalMs = 10_000, changedBytesMax = 64 * 1024 * 1024 } = this.#options;
+    const { mergeIntervalMs = 10_000, changedBytesMax = scaledBudget(this.#options, 64 * 1024 * 1024) } = this.#options;
     const environment = this.#openAt(path);
     const options: DiskTaskStateOptions = {
       ...this.#options,

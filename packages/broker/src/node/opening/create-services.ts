@@ -1,7 +1,7 @@
 /** Combines the parts of a node into the services of request handlers. */
 
 import { ShareGroupRequests } from "@samsa/coordinator";
-import type { World } from "@samsa/env";
+import { scaledBudget, type World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -114,7 +114,11 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     shareGroupRequests: new ShareGroupRequests(groups, shareCoordinator.states),
     producerIds,
     parkedFetches: new DelayedFetches(clock),
-    unsentFetchBytes: new UnsentFetchBytes({ clock, readers: listeners, bytesMax: fetchBytesUnsentMax }),
+    unsentFetchBytes: new UnsentFetchBytes({
+      clock,
+      readers: listeners,
+      bytesMax: scaledBudget(world, fetchBytesUnsentMax),
+    }),
     fetchSessions: new FetchSessions({
       clock,
       random,

@@ -2,6 +2,7 @@
  * Binds a node's listeners. Requests wait until each is opened, so port 0 has become a real port before it is
  * advertised.
  */
+import { scaledBudget } from "@samsa/env";
 import { BrokerConfig, usesSasl } from "@samsa/metadata/configuration";
 import { ConnectionCounts } from "@samsa/transport";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
@@ -27,13 +28,15 @@ export async function openListeners(
   const { world, options } = startup;
   const { config, pool, tls } = options;
   const { network } = config;
+  const givenBytes = Number.isFinite(network.queuedRequestBytesMax) ? network.queuedRequestBytesMax : undefined;
+  // Above these bounds connections are closed, so each has room for the largest request.
+  const withLargestRequest = (bytes: number): number => Math.max(scaledBudget(world, bytes), network.requestBytesMax);
   const budget = new RequestMemoryBudget({
     requestsMax: network.queuedRequestsMax,
-    bytesMax: Number.isFinite(network.queuedRequestBytesMax) ? network.queuedRequestBytesMax : requestBytesHeldMax,
+    bytesMax: givenBytes ?? scaledBudget(world, requestBytesHeldMax),
+    heldUpBytesMax: givenBytes ?? Math.min(requestBytesHeldMax, withLargestRequest(requestBytesHeldMax)),
   });
-  const partialRequests = new PartialRequestLimiter({
-    bytesMax: Math.max(partialRequestBytesMax, network.requestBytesMax),
-  });
+  const partialRequests = new PartialRequestLimiter({ bytesMax: withLargestRequest(partialRequestBytesMax) });
   const logins = {
     frameBytesMax: Math.min(
       BrokerConfig.ofFile(config.properties).number("sasl.server.max.receive.size"),

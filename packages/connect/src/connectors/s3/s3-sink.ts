@@ -8,7 +8,7 @@
  * it is written, and each repetition has the same records, key and format. A repetition that cannot replace a stored
  * object is skipped.
  */
-import { hasParentSegment, type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
+import { hasParentSegment, type ObjectStore, ObjectStoreError, objectContentFromBytes, scaledBudget } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
 import { messageWithCauses } from "../../connect-error.ts";
 import {
@@ -245,7 +245,8 @@ class S3Objects {
     this.#waitingBytes += row.length;
     const isFull = object.rows.length >= config["flush.size"] || object.sizeInBytes >= config["flush.bytes"];
     if (isFull && !lacksRecords(object)) await this.#finish(object);
-    else if (this.#waitingBytes > waitingBytesMax) await this.#finishLargest();
+    else if (this.#waitingBytes > scaledBudget(this.#context.kafka.cluster.world, waitingBytesMax))
+      await this.#finishLargest();
   }
 
   #endsBefore(object: OpenObject, { offset, timestampMs }: SinkRecord): boolean {

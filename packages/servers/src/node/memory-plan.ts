@@ -1,0 +1,71 @@
+/**
+ * Divides the memory of a container among a node and its servers (docs/internals/memory.md). Each process first gets
+ * what it needs without buffers. The rest decides by which factor all buffers and caches shrink (`scaledBudget`).
+ */
+import { readIntegerSetting, type SettingDefinition } from "../settings/setting-values.ts";
+
+const mebibyte = 1024 * 1024;
+/** `ownBytes`: code, heap and threads under load. `budgetBytes`: the default budgets that one load fills at once. */
+const node = { ownBytes: 160 * mebibyte, budgetBytes: 1024 * mebibyte };
+const server = { ownBytes: 64 * mebibyte, budgetBytes: 192 * mebibyte };
+/** The process of `--brokers` that only starts the nodes. */
+const launcherBytes = 48 * mebibyte;
+/** Below this, buffers hold too few requests of the usual megabyte, and save little. */
+const scaleMin = 1 / 16;
+
+export const memorySetting = {
+  key: "samsa.memory.bytes",
+  defaultValue: 0,
+  lowest: -1,
+  description:
+    "The memory of the node and its servers, which [their buffers and caches follow](../operate/capacity.md#a-memory-limit). With 0 it is the limit of the container or the systemd unit, and -1 keeps the full sizes.",
+} satisfies SettingDefinition & { readonly lowest: number };
+
+/** Tells a node of `--brokers` its part of the container. */
+export const nodeMemoryVariable = "SAMSA_NODE_MEMORY_BYTES";
+
+export interface MemoryPlan {
+  /** For `World.memoryScale` in the node and in each server. */
+  readonly scale: number;
+  readonly warning?: string;
+}
+
+/** Returns Infinity without a limit. Node reports that as 0 or as a huge number, and other runtimes may not know it. */
+export function processMemoryLimitBytes(): number {
+  const bytes = Number(process.env[nodeMemoryVariable]) || process.constrainedMemory?.();
+  return bytes > 0 && bytes < Number.MAX_SAFE_INTEGER ? bytes : Number.POSITIVE_INFINITY;
+}
+
+/** `servers`: the names of those that the user has chosen. Throws `StartError` for an invalid setting. */
+export function planMemory(
+  properties: ReadonlyMap<string, string>,
+  servers: readonly string[],
+  processLimitBytes: number = processMemoryLimitBytes(),
+): MemoryPlan {
+  const limitBytes = readIntegerSetting(properties, memorySetting.key, memorySetting) || processLimitBytes;
+  if (limitBytes < 0) return { scale: 1 };
+  const { ownBytes, budgetBytes, leastBytes } = needsOf(servers.length);
+  if (limitBytes >= leastBytes) return { scale: Math.min(1, (limitBytes - ownBytes) / budgetBytes) };
+  const subject = servers.length === 0 ? "a node" : `a node with ${servers.join(", ")}`;
+  const remedy = servers.length === 0 ? "Raise the limit" : "Raise the limit, or start fewer servers";
+  return {
+    scale: scaleMin,
+    warning: `The memory limit of ${Math.floor(limitBytes / mebibyte)} MiB is too small: ${subject} needs ${Math.ceil(leastBytes / mebibyte)} MiB, and may be killed under load. ${remedy}`,
+  };
+}
+
+/** Returns the memory for the first node of `--brokers`, which has the servers, and for each other one. */
+export function divideAmongNodes(
+  limitBytes: number,
+  { nodes, servers }: { readonly nodes: number; readonly servers: number },
+): { readonly first: number; readonly other: number } {
+  const [first, other] = [needsOf(servers).leastBytes, needsOf(0).leastBytes];
+  const factor = Math.max(mebibyte, limitBytes - launcherBytes) / (first + (nodes - 1) * other);
+  return { first: Math.floor(first * factor), other: Math.floor(other * factor) };
+}
+
+function needsOf(servers: number): Record<"ownBytes" | "budgetBytes" | "leastBytes", number> {
+  const ownBytes = node.ownBytes + servers * server.ownBytes;
+  const budgetBytes = node.budgetBytes + servers * server.budgetBytes;
+  return { ownBytes, budgetBytes, leastBytes: ownBytes + scaleMin * budgetBytes };
+}
