@@ -24,9 +24,11 @@ export const mysqlDirectory = (version: string): string => join(cacheDirectory, 
 /** PostgreSQL refuses to run as root, and other users may not read root's home. */
 const postgresDirectory = join(process.getuid?.() === 0 ? "/var/tmp/samsa-interop" : cacheDirectory, "postgres-server");
 const sourceDirectory = join(import.meta.dirname, "..", "clients");
+export const guestScript: string = join(sourceDirectory, "platforms", "guest.sh");
 
 export const paths = {
   cache: cacheDirectory,
+  guest: join(cacheDirectory, "guest"),
   wine: join(cacheDirectory, "wine"),
   kafkaLibs: join(kafkaDirectory(kafkaVersion), "libs"),
   python: join(cacheDirectory, "python", "bin", "python"),
@@ -388,6 +390,15 @@ function installRuntime(name: Runtime): void {
     once(paths.wine, "10", () => sh("bash", [join(sourceDirectory, "platforms/install-wine.sh"), paths.wine]));
 }
 
+function installGuest(): void {
+  debian("qemu-system-x86_64", ["qemu-system-x86"]);
+  debian("ssh", ["openssh-client"]);
+  debian("busybox", ["busybox"]);
+  debian("mke2fs", ["e2fsprogs"]);
+  debian("systemctl", ["systemd"]);
+  sh("bash", [guestScript, paths.guest, "make"]);
+}
+
 export type Prerequisite =
   | Runtime
   | "buildah"
@@ -399,6 +410,7 @@ export type Prerequisite =
   | "debezium"
   | "ip"
   | "go"
+  | "guest"
   | "kcat"
   | "xfsprogs"
   | "psql"
@@ -443,6 +455,7 @@ export function install(needs: readonly Prerequisite[]): void {
     if (need === "psql") debian("psql", ["postgresql-client"]);
     if (need in runtimes) installRuntime(need as Runtime);
     if (need === "buildah") for (const name of ["buildah", "busybox"]) debian(name, [name]);
+    if (need === "guest") installGuest();
     if (need === "kcat") debian("kcat", ["kcat"]);
     if (need === "xfsprogs") debian("xfs_io", ["xfsprogs"]);
     if (need === "python") installPython(paths.python, "requirements.txt");

@@ -70,6 +70,7 @@ export const packageSuites: readonly Suite[] = [
     ["deploy"],
     [
       { name: "deploy-files", needs: ["prometheus", "systemd"], core: true },
+      { name: "docker", needs: ["buildah", "guest"], soak: true },
       { name: "kubernetes", needs: ["kubernetes"], short: { only: /warns about tables/ } },
     ],
   ),
