@@ -11,6 +11,7 @@ import { createRealWorld, type Logger } from "@samsa/env";
 import {
   Admin,
   DeadLetterWriter,
+  explainWait,
   FencedWriter,
   GroupMember,
   loadTableClass,
@@ -31,6 +32,7 @@ import { validateConsumerOptions } from "./consumer/consumer-option-rules.ts";
 import type { BadRecord, ConsumerOptions, ConsumerSettings } from "./consumer/consumer-options.ts";
 import { resolveConsumerSettings } from "./consumer/consumer-options.ts";
 import type { GroupMemberOptions } from "./consumer/group/classic/group-member.ts";
+import type { WaitExplainer } from "./consumer/group/idle-member-log.ts";
 import { PartitionReader, type PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 import { ClientActivityRecorder } from "./diagnostics/activity.ts";
 import { KafkaError } from "./kafka-error.ts";
@@ -234,6 +236,7 @@ export class Kafka {
       cluster,
       logger,
       settings,
+      explainWait,
       timeoutMs,
       deadLetter: (topic: string, record: BadRecord) => this.#deadLetter(topic, record, settings.group),
       isClosingOthers: () => this.#isStoppingConsumers && this.#parts.size + this.#applications.size > 0,
@@ -372,13 +375,21 @@ export class Kafka {
     readonly logger: Logger;
     readonly settings: ConsumerSettings;
     readonly timeoutMs: number;
+    readonly explainWait: WaitExplainer;
     readonly closed: () => void;
   } {
     const settings = resolveConsumerSettings(validateConsumerOptions(options, this.#logger), ++this.#numbers, {
       world: this.#cluster.world,
     });
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
-    return { cluster: this.#cluster, logger: this.#logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
+    return {
+      cluster: this.#cluster,
+      logger: this.#logger,
+      settings,
+      timeoutMs: this.#settings.timeoutMs,
+      explainWait,
+      closed,
+    };
   }
 
   /** @internal */

@@ -41,6 +41,7 @@ import {
 import { AssignedPartitions } from "./group/assigned-partitions.ts";
 import { OffsetCommitter } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
+import type { WaitExplainer } from "./group/idle-member-log.ts";
 import type { Membership } from "./group/membership.ts";
 import { MissingTopicLog } from "./group/missing-topic-log.ts";
 import { PausedPartitions } from "./group/paused-partitions.ts";
@@ -70,6 +71,7 @@ export interface ConsumerContext {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
+  readonly explainWait: WaitExplainer;
   /** The default timeout of a call. */
   readonly timeoutMs: number;
   /** Writes a record that cannot be processed to the topic, unchanged except for headers with the reason. */

@@ -16,6 +16,7 @@ import { checkMethods } from "../check-calls.ts";
 import * as calls from "../generated/calls.ts";
 
 export { Admin } from "../admin/admin.ts";
+export { explainWait } from "../admin/groups/explain-wait.ts";
 
 checkMethods(AclsAdmin, calls.methodsOfAclsAdmin);
 checkMethods(ClusterAdmin, calls.methodsOfClusterAdmin);

@@ -74,6 +74,9 @@ export class Queue {
 export const loadTableClass: typeof parts.loadTableClass = async () =>
   (await importClientModule(() => import("./tables.ts"))).TopicTable;
 
+export const explainWait: typeof parts.explainWait = async (...given) =>
+  (await import("./administration.ts")).explainWait(...given);
+
 /** For Samsa's other packages, which run in Node. */
 function missing(): never {
   throw new Error("GroupMember and FencedWriter are not available in browsers");

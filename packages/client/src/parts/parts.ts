@@ -5,6 +5,7 @@
 import { TopicTable } from "../table/topic-table.ts";
 
 export { Admin } from "../admin/admin.ts";
+export { explainWait } from "../admin/groups/explain-wait.ts";
 export { DeadLetterWriter } from "../consumer/dead-letters.ts";
 export { GroupMember } from "../consumer/group/classic/group-member.ts";
 export { FencedWriter } from "../producer/fenced-writer.ts";

@@ -6,6 +6,7 @@ import { KafkaError } from "@samsa/client";
 import {
   type Cluster,
   type Deadline,
+  explainWait,
   type HeartbeatMemberState,
   HeartbeatMembership,
   IdleMemberLog,
@@ -78,7 +79,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     logger,
     groupId,
     instanceId: undefined,
-    idleLog: new IdleMemberLog(options),
+    idleLog: new IdleMemberLog({ cluster, logger, explainWait }),
     nameOf: (task) => `${task.role} ${formatTaskId(task)}`,
     waitsFor({ code }) {
       // A closed application that used the classic protocol remains a member until its session expires.

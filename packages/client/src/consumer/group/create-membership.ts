@@ -4,6 +4,7 @@ import { groupMembership } from "#groups";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { ConsumerOptions, ConsumerSettings } from "../consumer-options.ts";
+import type { WaitExplainer } from "./idle-member-log.ts";
 import { ManualAssignment } from "./manual-assignment.ts";
 import type { Membership } from "./membership.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
@@ -12,6 +13,7 @@ export interface MembershipOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
+  readonly explainWait: WaitExplainer;
   /** Undefined when the application has chosen the partitions itself. */
   readonly topics: SubscribedTopics | undefined;
 }

@@ -1,33 +1,43 @@
 /** Logs why a member has had no partitions for some time: each cause once, until the member gets some. */
 import { type Logger, sleep } from "@samsa/env";
-import { describeGroupWithTopics } from "../../admin/groups/describe-group.ts";
-import {
-  explainMemberWait,
-  explainRebalance,
-  explainTakenInstanceId,
-  type MemberWait,
-} from "../../admin/groups/group-waits.ts";
-import { AdminRequestSender } from "../../admin/requests/requests.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
 
 /** In an ordinary rebalance the other members respond with their next heartbeat, within about six seconds. */
 const logAfterMs = 8000;
-const describeMsMax = 5000;
 
 /** `joining`: a classic group has not responded to the member's join yet. */
 export type MemberActivity = "joining" | "idle" | "working" | "left";
 
+/** Describes the group. The administration does that, which is above the consumer. */
+export type WaitExplainer = (
+  cluster: Cluster,
+  identity: GroupIdentity,
+  isJoining: boolean,
+  signal: AbortSignal,
+) => Promise<{
+  readonly isStable: boolean;
+  readonly wait: { readonly cause: string; readonly message: string } | undefined;
+}>;
+
+export interface IdleMemberLogOptions {
+  readonly cluster: Cluster;
+  readonly logger: Logger;
+  readonly explainWait: WaitExplainer;
+}
+
 export class IdleMemberLog {
   readonly #cluster: Cluster;
   readonly #logger: Logger;
-  readonly #logged = new Set<MemberWait["cause"]>();
+  readonly #explainWait: WaitExplainer;
+  readonly #logged = new Set<string>();
   #activity: MemberActivity = "left";
   /** Set while a check is pending. */
   #checking: AbortController | undefined;
 
-  constructor({ cluster, logger }: { readonly cluster: Cluster; readonly logger: Logger }) {
+  constructor({ cluster, logger, explainWait }: IdleMemberLogOptions) {
+    this.#explainWait = explainWait;
     this.#cluster = cluster;
     this.#logger = logger;
   }
@@ -55,15 +65,11 @@ export class IdleMemberLog {
   }
 
   /** Resolves with false if a later description of the group may show more. */
-  async #explain({ groupId, memberId, instanceId }: GroupIdentity, signal: AbortSignal): Promise<boolean> {
-    const requests = new AdminRequestSender(this.#cluster, { timeoutMs: describeMsMax });
-    const group = await describeGroupWithTopics(requests, groupId, requests.deadline({ signal }));
-    const own = group.members.find((member) => member.memberId === memberId);
-    const ofMember = own === undefined ? explainTakenInstanceId(group, instanceId) : explainMemberWait(group, own);
-    const wait = this.#activity === "joining" ? explainRebalance(group) : ofMember;
-    if (wait === undefined) return group.state === "Stable";
+  async #explain(identity: GroupIdentity, signal: AbortSignal): Promise<boolean> {
+    const { isStable, wait } = await this.#explainWait(this.#cluster, identity, this.#activity === "joining", signal);
+    if (wait === undefined) return isStable;
     if (!signal.aborted && !this.#logged.has(wait.cause))
-      this.#logger.warn(`This member of the group ${groupId} gets no records. ${wait.message}`);
+      this.#logger.warn(`This member of the group ${identity.groupId} gets no records. ${wait.message}`);
     this.#logged.add(wait.cause);
     return true;
   }

@@ -7,7 +7,6 @@
  * Invariants: only one request of the membership is under way at a time; a partition that was `assigned` is `revoked`
  * or `lost` before another member gets it.
  */
-import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { heartbeatRequest } from "@samsa/protocol/messages/heartbeat-request";
 import { heartbeatResponse } from "@samsa/protocol/messages/heartbeat-response";
@@ -17,7 +16,6 @@ import { leaveGroupRequest } from "@samsa/protocol/messages/leave-group-request"
 import { leaveGroupResponse } from "@samsa/protocol/messages/leave-group-response";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import type { Cluster } from "../../../cluster/cluster.ts";
 import { coordinatorErrorCodes } from "../../../cluster/coordinator-errors.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
 import type { ApiDefinition, RequestBuilder } from "../../../connections/api.ts";
@@ -28,7 +26,7 @@ import { isRetriableGroupError, isRetriablePartitionError } from "../../../offse
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import { InterruptibleHeartbeatWait } from "../heartbeat-delay.ts";
-import { IdleMemberLog } from "../idle-member-log.ts";
+import { IdleMemberLog, type IdleMemberLogOptions } from "../idle-member-log.ts";
 import type { AssignmentListener, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
@@ -61,9 +59,7 @@ const responseMsMax = 10_000;
  */
 const instanceVersions = { join: 5, sync: 3, heartbeat: 3, leave: 3 } as const;
 
-export interface ClassicMembershipOptions {
-  readonly cluster: Cluster;
-  readonly logger: Logger;
+export interface ClassicMembershipOptions extends IdleMemberLogOptions {
   readonly settings: ConsumerSettings;
   readonly groupId: string;
   readonly topics: SubscribedTopics;

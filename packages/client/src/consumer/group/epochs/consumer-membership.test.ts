@@ -46,6 +46,7 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
     },
   };
   const membership = createConsumerMembership({
+    explainWait: async () => ({ isStable: true, wait: undefined }),
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,
     settings: resolveConsumerSettings({ group: "g" }, 1),
@@ -80,6 +81,7 @@ for (const [condition, isSent, expected] of [
       },
     };
     const membership = createConsumerMembership({
+      explainWait: async () => ({ isStable: true, wait: undefined }),
       cluster: cluster as unknown as Cluster,
       logger: silentLogger,
       settings: resolveConsumerSettings({ group: "g" }, 1),

@@ -4,16 +4,16 @@ import { consumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer
 import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
-import { IdleMemberLog } from "../idle-member-log.ts";
+import { IdleMemberLog, type IdleMemberLogOptions } from "../idle-member-log.ts";
 import { type SubscribedTopics, toRe2Pattern } from "../subscribed-topics.ts";
-import { type HeartbeatMemberState, HeartbeatMembership, type HeartbeatProtocol } from "./heartbeat-membership.ts";
+import { type HeartbeatMemberState, HeartbeatMembership } from "./heartbeat-membership.ts";
 import { type PartitionWithTopicId, resolveAssignedPartitions, topicIdPartitionKey } from "./partitions-by-id.ts";
 
 const api = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
 const patternVersion = 1;
 
-export interface ConsumerMembershipOptions
-  extends Pick<HeartbeatProtocol<PartitionWithTopicId>, "cluster" | "logger" | "groupId"> {
+export interface ConsumerMembershipOptions extends IdleMemberLogOptions {
+  readonly groupId: string;
   readonly settings: ConsumerSettings;
   readonly topics: SubscribedTopics;
 }
