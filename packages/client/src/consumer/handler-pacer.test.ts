@@ -1,3 +1,4 @@
+/** The turns that handlers leave to the event loop, with a simulated clock. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";

@@ -38,11 +38,17 @@ async function consume(topic: string, group: string): Promise<void> {
     value: json(),
     onBadRecord,
   });
-  await Array.fromAsync(consumer);
+  await readAll(consumer);
+}
+
+async function readAll<Item>(consumer: AsyncIterable<Item>): Promise<Item[]> {
+  const items: Item[] = [];
+  for await (const item of consumer) items.push(item);
+  return items;
 }
 
 async function recordsOf(topic: string, partition = 0) {
-  const records = await Array.fromAsync(
+  const records = await readAll(
     kafka.consumer({ partitions: [{ topic, partition, offset: 0 }], from: "earliest", until: "end" }),
   );
   return records.map(({ key, value, headerList }) => ({
@@ -193,7 +199,7 @@ test("letters of streams, connectors and share groups lose only the headers of t
     "connect-mails: of a sink",
   ]);
   assert.match((await samsa("redrive kinds-dead --all")).stderr, /^The dead letter 0:6 .* source connector/);
-  const records = await Array.fromAsync(kafka.consumer({ topics: "kinds", from: "earliest", until: "end" }));
+  const records = await readAll(kafka.consumer({ topics: "kinds", from: "earliest", until: "end" }));
   assert.deepEqual(
     records
       .slice(1)

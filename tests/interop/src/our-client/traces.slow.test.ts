@@ -178,7 +178,9 @@ test("retries, delayed jobs and dead letters stay in their record's trace if the
   await using _application = await tracer.startActiveSpan("start", (span) => {
     void queue.work(refuse, { attempts: 2, backoffMs: 300 });
     void running.run(refuse);
-    void Array.fromAsync(looping);
+    void (async () => {
+      for await (const _ of looping);
+    })();
     span.end();
     return run(builder, { applicationId: "paying", brokers, logger: silentLogger, onBadRecord });
   });

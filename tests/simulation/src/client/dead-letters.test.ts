@@ -98,5 +98,7 @@ test("a seek while a loop waits for a dead letter drops the record after that", 
       void scene.sleep(1).then(() => consumer.seek({ topic: "sought", partition: 0, offset: 2 }));
     await using kafka = scene.connect({ logger: { ...silentLogger, warn: seek } });
     const consumer = consumerOf(kafka, "sought");
-    assert.deepEqual(await Array.fromAsync(valuesOf(consumer, "records")), [2]);
+    const values: number[] = [];
+    for await (const value of valuesOf(consumer, "records")) values.push(value);
+    assert.deepEqual(values, [2]);
   }));
