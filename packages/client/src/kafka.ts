@@ -359,7 +359,10 @@ export class Kafka {
    */
   partitionReader(
     options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
-    owner: Pick<PartitionReaderOptions, "arrived" | "outOfRange" | "truncated" | "replacedLogs" | "failed">,
+    owner: Pick<
+      PartitionReaderOptions,
+      "arrived" | "outOfRange" | "truncated" | "replacedLogs" | "isDurable" | "failed"
+    >,
   ): PartitionReader {
     const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);

@@ -140,11 +140,11 @@ export class SimulatedCluster {
   }
 
   /** Unsynced data is lost, completely or in part. */
-  losePower(id: number): void {
+  losePower(id: number, options?: Parameters<Simulation["crash"]>[1]): void {
     this.#lives.delete(id);
     if (this.#dead.has(id)) return;
     this.#dead.add(id);
-    this.simulation.crash(simulatedHostName(id));
+    this.simulation.crash(simulatedHostName(id), options);
   }
 
   /**

@@ -161,6 +161,19 @@ for (const isAway of [false, true])
       await stop();
     }));
 
+test("a topic keeps following a single node that loses power just after its records were copied", () =>
+  withPair(1, async (pair) => {
+    await pair.create("orders");
+    const stop = pair.follow();
+    await pair.write("orders", ["old"]);
+    await pair.equal("orders");
+    pair.source.losePower(11, { unsynced: "lost" });
+    await pair.source.start();
+    await pair.write("orders", ["new", "newer"]);
+    await pair.equal("orders");
+    await stop();
+  }));
+
 test("a compacted topic stops if the source removed a tombstone while the follower was away, and others continue", () =>
   withPair(
     1,

@@ -118,7 +118,8 @@ export async function runSinkTask(
     interceptor && new SinkTables(context, { consumer, interceptor, definitions: storage.definitions });
   const ending = new AbortController();
   const task: SinkTask = new SinkTask(context, sink, interceptor);
-  if (sink.offsets !== undefined) consumer.requireDurableRecords();
+  // Also a sink without offsets of its own may use them as ids or versions.
+  consumer.requireDurableRecords();
   const replacedLogs = new ReplacedLogDetector(kafka.cluster, (message) => context.logger.warn(message));
   consumer.detectReplacedLogs(replacedLogs, ({ topic, partition, offset }, nextOffset) => {
     const from = framework["consumer.override.auto.offset.reset"];

@@ -296,7 +296,7 @@ export class TopicReader {
   ): Promise<FetchResponse | undefined> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;
-    const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: true, bytesMax };
+    const request = { topicId, currentLeaderEpoch: leaderEpoch, isReadCommitted: true, isDurable: true, bytesMax };
     for (let reads = 0; reads <= emptyReads.max; reads++) {
       if (reads > 0) await sleep(cluster.world.clock, emptyReads.pauseMs);
       const deadline = new Deadline(cluster.world.clock, responseMsMax);

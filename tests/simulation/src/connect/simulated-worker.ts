@@ -1,5 +1,5 @@
 /** One Connect worker on its host, through all restarts. */
-import { PluginRegistry, Worker } from "@samsa/connect";
+import { type ConnectorPlugin, PluginRegistry, Worker } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 import type { Simulation } from "@samsa/env/simulated";
 import type { OutsideSystem } from "./outside-system.ts";
@@ -11,6 +11,8 @@ export interface SimulatedWorkerOptions {
   readonly system: OutsideSystem;
   /** Of the worker's topics; 3 by default. */
   readonly replicationFactor?: number;
+  /** Besides those of the system. */
+  readonly plugins?: readonly ConnectorPlugin[];
 }
 
 export class SimulatedWorker {
@@ -49,7 +51,7 @@ export class SimulatedWorker {
     const worker = new Worker({
       connection: { brokers, requestTimeoutMs: 3000, connectTimeoutMs: 1000, timeoutMs: 120_000 },
       world: this.#simulation.world(host),
-      plugins: new PluginRegistry(plugins, "1"),
+      plugins: new PluginRegistry([...plugins, ...(this.#options.plugins ?? [])], "1"),
       secrets: { env: () => undefined, file: async () => undefined },
       defaults: {},
       groupId: "connect-cluster",

@@ -26,6 +26,8 @@ export interface FetchOnceOptions {
   readonly currentLeaderEpoch?: number;
   /** The read rejects at once with the partition's UNKNOWN_SERVER_ERROR, which is retried by default. */
   readonly isServerErrorFinal?: boolean;
+  /** The broker first syncs records that have no other replica. */
+  readonly isDurable?: boolean;
 }
 
 export interface FetchOnceResult {
@@ -60,6 +62,7 @@ export function fetchOnce(
         partitionBytesMax: bytesMax,
         isReadCommitted,
         rack: "",
+        isDurable: options.isDurable === true,
       },
     );
     const response = await cluster.send({ broker }, api, message, { deadline });

@@ -25,6 +25,8 @@ export interface PartitionReaderOptions {
   readonly truncated?: (partition: ConsumedPartitionState, position: LogPosition) => void;
   /** With it, `outOfRange` is also called for a position in a replaced log. */
   readonly replacedLogs?: ReplacedLogDetector;
+  /** Brokers first sync records that have no other replica. */
+  readonly isDurable?: boolean;
   readonly failed: (error: unknown) => void;
   readonly closed: () => void;
 }
@@ -47,6 +49,7 @@ export class PartitionReader {
         partition.seek(offset, leaderEpoch));
     this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
     this.#fetcher.replacedLogs = options.replacedLogs;
+    this.#fetcher.isDurable = options.isDurable === true;
   }
 
   /**

@@ -96,6 +96,7 @@ export class MirroredPartitions {
         outOfRange: (state) => this.#rejected(state),
         truncated: (state, { offset, leaderEpoch }) => this.#truncated(state, offset, leaderEpoch),
         replacedLogs: this.#replacedLogs,
+        isDurable: true,
         failed: options.failed,
       },
     );
