@@ -89,7 +89,7 @@ export class JobWriter {
   }
 
   /** Writes a record that is not a job. */
-  writeText(topic: string, value: string): Promise<unknown> {
+  writeText(topic: string, value: string): Promise<{ readonly offset: number }> {
     return this.#producer.send(topic, { value, partition: 0 });
   }
 

@@ -36,6 +36,7 @@ export async function* readRange(
     partitions: [{ topic, partition, offset: start }],
     from: "earliest",
     until: "end",
+    onDeleted() {},
   });
   try {
     for await (const records of consumer.batches({ bytesMax: 1_048_576 })) {

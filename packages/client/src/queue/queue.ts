@@ -45,6 +45,7 @@ import {
 } from "./queue-setup.ts";
 import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
+import { withRemovalLock } from "./removal-markers.ts";
 
 export interface QueueContext {
   readonly kafka: Kafka;
@@ -201,7 +202,7 @@ export class Queue<Value, Input = never> {
    * @internal
    */
   async removeDeadJobs(ids: readonly string[], removal: Required<Removal>): Promise<number> {
-    return this.#dead.remove(ids, removal, this.#deadline({}));
+    return this.#locked(() => this.#dead.remove(ids, removal, this.#deadline({})));
   }
 
   /**
@@ -209,7 +210,7 @@ export class Queue<Value, Input = never> {
    * @internal
    */
   async purgeMarkedJobs({ dryRun }: { readonly dryRun: boolean }): Promise<number> {
-    return dryRun ? this.#dead.countMarked() : this.#dead.purge(this.#deadline({}));
+    return dryRun ? this.#dead.countMarked() : this.#locked(() => this.#dead.purge(this.#deadline({})));
   }
 
   /** Deletes the pending, delayed and dead jobs, and resolves with their numbers. Running jobs continue. */
@@ -259,6 +260,10 @@ export class Queue<Value, Input = never> {
     const { signal } = this.#givingUp;
     if (this.#setUp !== undefined) await this.#deadline({ signal }).wait(this.#setUp.catch(() => {}));
     await this.#writer.close(signal).finally(() => this.#context.closed(this as unknown as Queue<never>));
+  }
+
+  #locked(work: () => Promise<number>): Promise<number> {
+    return withRemovalLock(this.#context.kafka, this.name, this.#writer, work);
   }
 
   /** Without a timeout, each request has that of the client. */

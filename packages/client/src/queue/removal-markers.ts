@@ -2,14 +2,21 @@
  * Markers for dead jobs that were retried or discarded, but are still in their log behind older ones. Each is a record
  * `TOPIC_ID PARTITION OFFSET` in a topic of its own, because readers of the dead topic would take it for a job.
  *
+ * Tools that write the other jobs again take turns, by the records `lock` and `unlock OFFSET` in the same topic.
+ *
  * Invariant: a marker applies only to the dead topic with its id, so it never hides a job of a recreated queue.
  */
+import { sleep } from "@samsa/env";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, removedTopicOf, type StoredJob } from "./job-record.ts";
 import type { JobWriter } from "./job-writer.ts";
 import { type PartitionRange, readRange, readRanges } from "./offset-ranges.ts";
 import { unlimited } from "./queue-setup.ts";
+
+/** The holder of a lock has ended if it keeps it for longer. */
+const lockMsMax = 60_000;
+const lockCheckMs = 100;
 
 /** Permissions for exactly three topics hide the fourth, and its name can be too long. */
 function withoutTopic(error: unknown): never[] {
@@ -68,12 +75,55 @@ export function writeMarker(writer: JobWriter, queue: string, range: PartitionRa
   return writer.writeText(removedTopicOf(queue), `${range.topicId} ${range.partition} ${offset}`);
 }
 
-/** Deletes the oldest markers, as far as their jobs are deleted. */
+const isLock = ({ value }: StoredJob): boolean => String(value) === "lock";
+
+/** Returns the offsets of all locks, each with whether it is released. Of the others the first is held. */
+async function readLocks(kafka: Kafka, queue: string): Promise<ReadonlyMap<number, boolean>> {
+  const locks = new Map<number, boolean>();
+  for await (const records of readMarkerRecords(kafka, queue))
+    for (const record of records) {
+      const [word, offset] = String(record.value).split(" ");
+      if (isLock(record)) locks.set(record.offset, false);
+      else if (word === "unlock") locks.set(Number(offset), true);
+    }
+  return locks;
+}
+
+/** Runs `work` after that of earlier callers in all processes. Without permissions for the markers it runs at once. */
+export async function withRemovalLock<Result>(
+  kafka: Kafka,
+  queue: string,
+  writer: JobWriter,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  if (!(await prepareMarkers(kafka, queue, writer))) return work();
+  const { clock } = kafka.cluster.world;
+  const unlock = (offset: number) => writer.writeText(removedTopicOf(queue), `unlock ${offset}`);
+  const { offset: own } = await writer.writeText(removedTopicOf(queue), "lock");
+  try {
+    for (let held = { offset: -1, sinceMs: 0 }; ; await sleep(clock, lockCheckMs)) {
+      const [first = own] = [...(await readLocks(kafka, queue))].find(([, isReleased]) => !isReleased) ?? [];
+      if (first >= own) return await work();
+      if (first !== held.offset) held = { offset: first, sinceMs: clock.monotonicMs() };
+      else if (clock.monotonicMs() - held.sinceMs > lockMsMax) await unlock(first);
+    }
+  } finally {
+    // After a failure the lock expires, and the next call deletes it.
+    await unlock(own)
+      .then(() => deleteObsoleteMarkers(kafka, queue))
+      .catch(() => {});
+  }
+}
+
+/** Deletes the oldest markers, as far as their jobs are deleted, and the released locks. */
 export async function deleteObsoleteMarkers(kafka: Kafka, queue: string): Promise<void> {
   const dead = await readRanges(kafka.admin(), deadTopicOf(queue));
+  const locks = await readLocks(kafka, queue);
   let offset = 0;
   for await (const markers of readMarkerRecords(kafka, queue)) {
-    const valid = markers.find((marker) => findMarkedJob(marker, dead) !== undefined);
+    const valid = markers.find((marker) =>
+      isLock(marker) ? !locks.get(marker.offset) : findMarkedJob(marker, dead) !== undefined,
+    );
     offset = valid?.offset ?? (markers.at(-1) as StoredJob).offset + 1;
     if (valid !== undefined) break;
   }

@@ -65,6 +65,23 @@ test("samsa queues shows, retries and discards single jobs and empties a queue, 
   assert.equal(await samsa("queues", "empty", "mails"), "Deleted jobs of mails: 1 pending, 0 delayed, 0 dead.\n");
 });
 
+test("commands that discard different dead jobs at once duplicate none, and leave no lock", async () => {
+  await using node = await startNode();
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const mails = kafka.queue("mails");
+  await mails.add("pending");
+  const jobs = Array.from("0123456789", (id) => ({ value: "v".repeat(50_000), headers: { "samsa.job.id": id } }));
+  await kafka.producer().send("mails.dead", jobs);
+  await Promise.all(
+    Array.from("357", (id) => callCommand({ brokers: node.bootstrapServers }, ["queues", "discard", "mails", id])),
+  );
+  assert.equal((await mails.deadJobs()).map(({ id }) => id).join(""), "0124689");
+  await callCommand({ brokers: node.bootstrapServers }, ["queues", "purge", "mails"]);
+  const offsetAt = async (at: "earliest" | "latest") =>
+    (await kafka.admin().records.offsets([{ topic: "mails.dead.removed", partition: 0 }], at))[0]?.offset;
+  assert.equal(await offsetAt("earliest"), await offsetAt("latest"));
+});
+
 test("a reader without markers sees no discarded job, or the command says so and purge removes it", async () => {
   await using node = await startNode();
   await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });

@@ -78,6 +78,21 @@ test("two programs that remove different dead jobs at once duplicate none, and n
     );
   }));
 
+test("a tool waits a minute for the lock of one that was killed, and the next one does not wait", () =>
+  scene.play(async () => {
+    const queue = await withDeadJobs("locked", 200);
+    await queue.discard("1");
+    await scene.kafka.producer().send("locked.dead.removed", { value: "lock" });
+    const secondsOf = async (id: string): Promise<number> => {
+      const startMs = scene.simulation.nowMs;
+      assert.equal(await queue.removeDeadJobs([id], { action: "discard", allowsMarkers: () => false }), 1);
+      return (scene.simulation.nowMs - startMs) / 1000;
+    };
+    const [first, second] = [await secondsOf("5"), await secondsOf("7")];
+    assert(first > 60 && first < 65 && second < 5, `${first} and ${second} s`);
+    assert.equal(await storedRecords("locked.dead"), 197);
+  }));
+
 test("the markers of a deleted dead topic hide no job of its successor", () =>
   scene.play(async () => {
     const queue = await withDeadJobs("recreated", 200);
