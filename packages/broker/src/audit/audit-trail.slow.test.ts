@@ -107,6 +107,8 @@ test("the purges of repartition topics and of a queue's delayed jobs are no even
   const topics = ["app-x-repartition", "orders.delayed", "orders.dead", "flights.delayed"];
   const events = await eventsOf(async (admin) => {
     await admin.topics.create(topics.map((name) => ({ name, partitions: 1 })));
+    // A broker may not know the new topics yet.
+    while ((await admin.topics.describe(topics)).some(({ error }) => error !== undefined));
     await admin.records.delete(topics.map((topic) => ({ topic, partition: 0, offset: 0 })));
   });
   assert.deepEqual(
