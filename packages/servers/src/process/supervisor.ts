@@ -40,7 +40,7 @@ const pauseMs = { min: 1000, max: 30_000 };
 const stableMs = 60_000;
 /** Node aborts without a message if it cannot create a thread. */
 const abortAdvice =
-  ". It aborted at its start, probably at a limit of processes and threads: raise that (--pids-limit, TasksMax, ulimit -u), or lower UV_THREADPOOL_SIZE";
+  ". It aborted at its start, probably at a limit of processes and threads: raise that (Docker's pids-limit, systemd's TasksMax, ulimit -u), or lower UV_THREADPOOL_SIZE";
 
 export class NodeProcessSupervisor {
   readonly #options: NodeProcessSupervisorOptions;
