@@ -229,7 +229,9 @@ for (const group of ["billing", "workers"]) {
         const { kafka } = cluster;
         const admin = kafka.admin();
         const { code, stderr } = await restore(cluster, async () => {
-          if (isLost) await losePower(cluster);
+          // A single node has synced the offsets, so a power failure alone loses none.
+          await losePower(cluster);
+          if (isLost) assert.ifError((await admin.groups.delete([group]))[0]?.error);
           const options = { topics: "orders", group };
           const consumer = group === "billing" ? kafka.consumer(options) : kafka.shareConsumer(options);
           void consumer[Symbol.asyncIterator]().next();
