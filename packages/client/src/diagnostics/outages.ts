@@ -82,7 +82,7 @@ export class OutageLog {
     const isDue = refusedMs >= logAtMs;
     if (isDue)
       this.#logger.warn(
-        `The cluster has no coordinator for the ${subject}; retrying. Either the coordinator's partition has no leader, or its broker refuses new groups and transactional ids at their limit. samsa health names the cause`,
+        `The cluster has no coordinator for the ${subject}; retrying. It is down, or refuses new ones at their limit: see samsa health`,
       );
     this.#refusals.delete(subject);
     this.#refusals.set(subject, { logAtMs: isDue ? Number.POSITIVE_INFINITY : logAtMs, refusedMs });

@@ -20,10 +20,11 @@ import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { FetchOperation } from "../../fetching/fetch-operation.ts";
 import { readFetchReplicaId } from "../../fetching/sessions/fetch-sessions.ts";
 import { defineHandler } from "../handler.ts";
+import { readingDurableField } from "./durable-field.ts";
 
 export const fetchHandler = defineHandler({
   name: "FETCH",
-  request: durableFetchRequest,
+  request: readingDurableField(durableFetchRequest),
   response: fetchResponse,
   versions: { lowest: 4, highest: 18 },
   authorize: "each item",

@@ -29,6 +29,7 @@ import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { DelayedProduce } from "./delayed-produce.ts";
+import { readingDurableField } from "./durable-field.ts";
 import { isTransactionalBatch, produceRecordsErrorCode } from "./produce-validation.ts";
 import {
   needsTransactionVerification,
@@ -44,7 +45,7 @@ const adminClientId = "__admin_client";
 
 export const produceHandler = defineHandler({
   name: "PRODUCE",
-  request: durableProduceRequest,
+  request: readingDurableField(durableProduceRequest),
   response: produceResponse,
   versions: { lowest: 3, highest: 13, advertisedLowest: 0 },
   authorize: "each item",

@@ -4,7 +4,7 @@
  */
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { RequestBuilder } from "../../connections/api.ts";
-import { durableProduceRequest } from "../../connections/durable-messages.ts";
+import { durableProduceRequest } from "../../connections/durable-produce.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
