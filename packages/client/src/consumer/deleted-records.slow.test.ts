@@ -47,19 +47,23 @@ async function readWithGap(topic: string, of: Kafka, onDeleted?: (records: Delet
   return values;
 }
 
-const left = ["0", "1", "6", "7", "8", "9"];
+/** Returns the first missed offset. A fetch that is in flight at the pause still gets the next record. */
+function firstMissedOf(values: readonly string[]): number {
+  assert.match(values.join(""), /^012?6789$/);
+  return values.indexOf("6");
+}
 
 test("a consumer notifies the application of records that were deleted before they were read", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const reported: DeletedRecords[] = [];
-  assert.deepEqual(await readWithGap("told", kafka, (records) => reported.push(records)), left);
-  assert.deepEqual(reported, [{ topic: "told", partition: 0, offset: 2, nextOffset: 6 }]);
+  const offset = firstMissedOf(await readWithGap("told", kafka, (records) => reported.push(records)));
+  assert.deepEqual(reported, [{ topic: "told", partition: 0, offset, nextOffset: 6 }]);
 });
 
 test("a consumer behind a gateway logs that unread records were deleted, if the application has no callback for them", async () => {
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => warnings.push(fields) };
   await using kafka = new Kafka({ brokers: gateway.url, logger });
-  assert.deepEqual(await readWithGap("logged", kafka), left);
-  assert.deepEqual(warnings, [{ topic: "logged", partition: 0, offset: 2, nextOffset: 6 }]);
+  const offset = firstMissedOf(await readWithGap("logged", kafka));
+  assert.deepEqual(warnings, [{ topic: "logged", partition: 0, offset, nextOffset: 6 }]);
 });
