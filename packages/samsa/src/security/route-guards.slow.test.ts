@@ -76,6 +76,7 @@ const consoleInputs: Readonly<Record<string, object>> = {
   addPartitions: { partitions: 2 },
   createTopic: { partitions: 1 },
   findPositions: { partitions: [0] },
+  listWaitingJobs: { state: "pending", from: start },
   planReset: { topics: [{ name: "pay" }] },
   produceRecord: { value: "" },
   readNewestRows: { isLatest: false },
