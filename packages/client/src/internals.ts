@@ -16,6 +16,7 @@ export {
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
 export { stalledMemberTag } from "./admin/groups/describe-streams-group.ts";
+export { eventTimeEntries, eventTimeOfOffset } from "./admin/groups/event-time.ts";
 export { explainWait } from "./admin/groups/explain-wait.ts";
 export { explainGroupWaits, explainMissingTopics, subscriptionOf } from "./admin/groups/group-waits.ts";
 export type { TopicToCreate } from "./admin/topics.ts";

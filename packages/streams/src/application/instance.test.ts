@@ -18,7 +18,7 @@ const task = {
   name: "0_0",
   hasWork: false,
   processNext: () => false,
-  task: { runTimers: () => undefined, unfinished: 0 },
+  task: { runTimers: () => undefined, prepareCommit: () => true, unfinished: 0 },
   sendChanges() {},
   offsetsToCommit: () => [{ topic: "in", partition: 0, offset: 1 }],
   committed: async () => {},

@@ -344,6 +344,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     let offsets: readonly OffsetWithTopicId[][];
     try {
       if (isExactlyOnce) drainMs = await this.#drainAll(tasks);
+      for (const { task } of tasks) while (!task.prepareCommit()) await this.#drain(task);
       for (const task of tasks) task.sendChanges();
       offsets = tasks.map((task) => task.offsetsToCommit());
       await output.commit(() => this.#commitNow(offsets.flat()));

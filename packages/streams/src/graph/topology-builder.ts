@@ -17,6 +17,7 @@ import type {
   Topology,
   TopologyStep,
 } from "./topology.ts";
+import type { WatermarkSettings } from "./watermark-settings.ts";
 
 /** The default types of keys and values. */
 export interface DefaultRecordTypes {
@@ -57,6 +58,9 @@ export class TopologyBuilder implements Topology {
   readonly repartitionTopics: Set<string> = new Set();
   readonly repartitionPartitions: Map<string, number> = new Map();
   readonly awaitedTables: Map<string, string> = new Map();
+  watermarks: WatermarkSettings | undefined;
+  readonly untimedSources: Set<string> = new Set();
+  lateRecordsTopic: string | undefined;
   readonly lateListeners: ((reason: string) => void)[] = [];
   readonly topicsToCreate: TopicToCreate[] = [];
   readonly deciders: DeciderDescription[] = [];

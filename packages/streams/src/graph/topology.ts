@@ -5,6 +5,7 @@ import type { OperatorFactory } from "../operators/operator.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
+import type { WatermarkSettings } from "./watermark-settings.ts";
 
 export interface SourceStep {
   readonly kind: "source";
@@ -106,6 +107,11 @@ export interface Topology {
   readonly repartitionPartitions: ReadonlyMap<string, number>;
   /** The source topic of each table that joins wait for, by its repartition topic. */
   readonly awaitedTables: Map<string, string>;
+  /** Undefined if windows close by stream time, as in Kafka Streams. */
+  readonly watermarks: WatermarkSettings | undefined;
+  /** The sources that neither advance a watermark nor hold it back. */
+  readonly untimedSources: ReadonlySet<string>;
+  readonly lateRecordsTopic: string | undefined;
   /** Called for records that arrive after a grace period. */
   readonly lateListeners: ((reason: string) => void)[];
   /** External topics that the application creates if they are missing. */

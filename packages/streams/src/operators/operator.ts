@@ -9,6 +9,15 @@ export interface Operator<Key = unknown, Value = unknown> {
   process(record: StreamRecord<Key, Value>): void;
   /** Called when all results of the current record have been forwarded, before a commit. */
   flush?(): void;
+  /**
+   * Called before each commit, parents first and without a current record. If it holds work, the commit waits for that
+   * and calls it again. An error ends the application.
+   */
+  beforeCommit?(): void;
+  /** Called when the watermark has advanced and after a restart, parents first and without a current record. */
+  advanceWatermark?(watermarkMs: number): void;
+  /** The upper limit for the watermark that the task passes on to other tasks. */
+  readonly watermarkHoldMs?: number | undefined;
   /** While it is true, the task takes no new records. */
   readonly isFull?: boolean;
   close?(): void | Promise<void>;
@@ -45,6 +54,10 @@ export interface OperatorContext {
   readonly origin: Origin | undefined;
   /** The highest timestamp of all records of the task so far. */
   readonly streamTimeMs: number;
+  /** The smallest time of the task's inputs; -1 if it is unknown. It never goes back. */
+  readonly watermarkMs: number;
+  /** The time of the current record's input partition, by which it is late; -1 if it cannot be late. */
+  readonly inputTimeMs: number;
   /** The current wall-clock time. */
   readonly nowMs: number;
   readonly clock: Clock;

@@ -20,6 +20,10 @@ export class PendingAsyncCalls {
   readonly #ended: CompletedAsyncCall[] = [];
   #nextEnd: PromiseWithResolvers<void> | undefined;
 
+  get count(): number {
+    return this.#count;
+  }
+
   get isEmpty(): boolean {
     return this.#count === 0;
   }

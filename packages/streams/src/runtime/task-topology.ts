@@ -54,6 +54,7 @@ export class TaskTopology {
   readonly #operators: { readonly name: string; readonly operator: Operator }[] = [];
   /** The origin of the forwarded record, if it was buffered before. */
   #heldOrigin: Origin | undefined;
+  #commitFailure: Error | undefined;
   /** The operators that can be full. */
   readonly #bounded: readonly Operator[];
   readonly #flushing: readonly { readonly name: string; readonly operator: Operator }[];
@@ -101,6 +102,20 @@ export class TaskTopology {
 
   flush(): void {
     for (const { name, operator } of this.#flushing) this.inStep(name, () => operator.flush?.());
+  }
+
+  /** An error is thrown again by each later call, because a commit would lose what the step has buffered. */
+  beforeCommit(): void {
+    if (this.#commitFailure !== undefined) throw this.#commitFailure;
+    for (const { name, operator } of this.#operators) {
+      try {
+        operator.beforeCommit?.();
+      } catch (error) {
+        this.#commitFailure = failure(name, "commit", error);
+        throw this.#commitFailure;
+      }
+    }
+    this.flush();
   }
 
   /** Closes all steps, even if one throws. */
@@ -209,6 +224,8 @@ export class TaskTopology {
       get streamTimeMs() {
         return task.streamTimeMs;
       },
+      watermarkMs: -1,
+      inputTimeMs: -1,
       get nowMs() {
         return clock.nowMs();
       },
@@ -296,7 +313,7 @@ function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
   throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);
 }
 
-function failure(step: string, what: "start" | "close", error: unknown): Error {
+function failure(step: string, what: "start" | "commit" | "close", error: unknown): Error {
   const reason = messageOf(error);
   return new Error(`${step} cannot ${what}: ${reason}`, { cause: error });
 }

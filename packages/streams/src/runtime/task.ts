@@ -205,6 +205,15 @@ export class StreamTask {
     return this.#clockTimers.nextMs;
   }
 
+  /** Lets the steps forward what they have buffered. If it returns false, await `drained` and call it again. */
+  prepareCommit(): boolean {
+    if (this.#state !== "running") return true;
+    this.#record = undefined;
+    const { count } = this.#pendingWork;
+    this.#steps.beforeCommit();
+    return this.#pendingWork.count === count;
+  }
+
   /** The progress in each topic: up to the first record whose asynchronous steps have not ended. */
   get done(): ReadonlyMap<string, TopicProgress> {
     return this.#progress.done;

@@ -237,6 +237,8 @@ export class TestDriver {
   #processNext(): boolean {
     for (const record of this.#globalRecords.splice(0)) this.#globalTables.update(record);
     try {
+      if (this.#task.processNext()) return true;
+      this.#task.prepareCommit();
       return this.#task.processNext();
     } catch (error) {
       return this.#skipFailed(error);

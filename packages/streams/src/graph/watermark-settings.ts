@@ -1,0 +1,30 @@
+/** The option `watermarks` of a builder. */
+import { checkWholeNumbers } from "../checks/whole-numbers.ts";
+
+/** How event time advances in an application with watermarks. */
+export interface WatermarkOptions {
+  /**
+   * A partition that is read to its end and gets no record for this long no longer holds time back; 5 seconds by
+   * default.
+   */
+  readonly idleMs?: number;
+  /**
+   * While all partitions are idle, time follows the clock at this distance, so that the last windows close. By default
+   * it waits for the next record.
+   */
+  readonly clockLagMs?: number;
+  /**
+   * A time from the `timestamp` function that is further ahead of the record's own timestamp closes no windows; 10
+   * minutes by default.
+   */
+  readonly maxAheadMs?: number;
+}
+
+export type WatermarkSettings = Required<WatermarkOptions>;
+
+export function resolveWatermarkSettings(options: boolean | WatermarkOptions): WatermarkSettings | undefined {
+  if (options === false) return undefined;
+  const { idleMs = 5000, clockLagMs = Number.MAX_SAFE_INTEGER, maxAheadMs = 600_000 } = options === true ? {} : options;
+  checkWholeNumbers({ idleMs, clockLagMs, maxAheadMs }, 0);
+  return { idleMs, clockLagMs, maxAheadMs };
+}
