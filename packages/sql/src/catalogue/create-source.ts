@@ -13,6 +13,7 @@ import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByStep } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { outputTopicPrefixOf } from "./settings.ts";
+import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
 
 export function createSource(
   create: CreateSource,
@@ -140,10 +141,13 @@ function createAs(
     },
     message: `Created query with ID ${id}`,
     queryId: id,
-    ...(writer && old && { warnings: replacedQueryWarnings(writer.plan.step, planned.step, [old, source]) }),
+    warnings:
+      writer && old
+        ? replacedQueryWarnings(writer.plan.step, planned.step, [old, source])
+        : missingGraceWarnings(select),
     topic: {
       name: source.topic,
-      properties,
+      properties: withWindowRetention(properties, source, select),
       isTable: kind === "TABLE",
       ...(first === undefined ? {} : { likeTopic: first.topic }),
     },

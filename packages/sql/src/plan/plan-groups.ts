@@ -18,10 +18,10 @@ import type { PlanStage } from "./stage.ts";
 import { type AggregateCall, type AggregateStep, type AggregationWindow, toKeyWindow } from "./steps.ts";
 
 /**
- * The default grace period is a day, as it once was in Kafka Streams. With EMIT FINAL it is zero, since results would
- * otherwise be a day late.
+ * A window and its default grace period together last a day, as once in Kafka Streams. With EMIT FINAL the period is
+ * zero, since results would otherwise be a day late.
  */
-const defaultGraceMs = 86_400_000;
+export const defaultGraceMs = 86_400_000;
 
 /** Windows that a row may belong to. Each has its own aggregate, which every row updates. */
 const windowsOfRowMax = 100_000;
