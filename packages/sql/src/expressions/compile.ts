@@ -120,6 +120,8 @@ class ScopedCompiler implements ExpressionCompiler {
         );
       case "lambda":
         throw new StatementError(node, "A lambda is only allowed as an argument of functions such as TRANSFORM.");
+      case "subquery":
+        throw new StatementError(node, "A subquery is not allowed here.");
       default:
         return compileLiteral(node);
     }

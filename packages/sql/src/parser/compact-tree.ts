@@ -15,7 +15,9 @@ function isObject(value: unknown): value is object {
 }
 
 function isPrinted(key: string, value: unknown): boolean {
-  return key !== "at" && value !== false && !(Array.isArray(value) && value.length === 0);
+  return (
+    !["at", "written", "queryText"].includes(key) && value !== false && !(Array.isArray(value) && value.length === 0)
+  );
 }
 
 function propertyText(key: string, value: unknown): string {

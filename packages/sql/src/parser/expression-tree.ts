@@ -1,5 +1,6 @@
 /** The nodes of expressions. */
 import type { DataType } from "./data-types.ts";
+import type { CallClauses, SubqueryExpression } from "./standard/query-tree.ts";
 import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
 export type Expression =
@@ -16,7 +17,8 @@ export type Expression =
   | ArrayConstructor
   | MapConstructor
   | StructConstructor
-  | LambdaExpression;
+  | LambdaExpression
+  | SubqueryExpression;
 
 /** `name` or `source.name`. */
 export interface ColumnReference extends SyntaxNode {
@@ -98,7 +100,7 @@ export interface SubscriptExpression extends SyntaxNode {
 }
 
 /** `COUNT(*)` has `"*"` as its arguments. */
-export interface FunctionCall extends SyntaxNode {
+export interface FunctionCall extends SyntaxNode, CallClauses {
   readonly type: "call";
   readonly name: Identifier;
   readonly arguments: readonly Expression[] | "*";

@@ -13,3 +13,6 @@ export const nestingDepthMax = 200;
 
 /** Chained operators in one statement, as in `a + b + c`. Each makes the tree one level deeper. */
 export const chainedOperatorsMax = 2_000;
+
+/** Joins, set operations and subqueries in one standard query. Each can make its plan one level deeper. */
+export const relationsMax = 200;

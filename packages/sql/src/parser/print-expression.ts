@@ -55,6 +55,8 @@ function printBare(expression: Expression): string {
       return `STRUCT(${expression.fields.map(({ name, value }) => `${printIdentifier(name)} := ${printExpression(value)}`).join(", ")})`;
     case "lambda":
       return `${printParameters(expression.parameters)} => ${printExpression(expression.body)}`;
+    case "subquery":
+      return "(SELECT …)";
     default:
       return printLiteral(expression);
   }

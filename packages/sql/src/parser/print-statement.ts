@@ -17,6 +17,7 @@ import { formatPrintStatement } from "./statements/print-topic.ts";
 import { printQueryControl } from "./statements/running-queries.ts";
 import { printDefineVariable, printSetProperty } from "./statements/settings.ts";
 import { printShowStatement } from "./statements/show.ts";
+import { printCreateView, printStandardSelect } from "./statements/views.ts";
 
 type Printers = {
   readonly [Type in Statement["type"]]: (statement: Extract<Statement, { readonly type: Type }>) => string;
@@ -24,6 +25,8 @@ type Printers = {
 
 const printers: Printers = {
   select: printSelect,
+  "standard select": printStandardSelect,
+  "create view": printCreateView,
   "create source": printCreateSource,
   "alter source": printAlterSource,
   "drop source": printDropSource,

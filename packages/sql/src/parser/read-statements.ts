@@ -2,7 +2,6 @@
 import type { Token } from "./lexer.ts";
 import { statementsPerTextMax } from "./limits.ts";
 import { readTextLiteral } from "./names.ts";
-import { readSelect } from "./select.ts";
 import type { ExplainStatement, Statement } from "./statement.ts";
 import { tryReadAssertValuesOrSource } from "./statements/assert-content.ts";
 import { readAssertTopicOrSchema } from "./statements/assert-existence.ts";
@@ -17,6 +16,7 @@ import { readPrintStatement } from "./statements/print-topic.ts";
 import { readQueryControl } from "./statements/running-queries.ts";
 import { readDefineVariable, readSetProperty } from "./statements/settings.ts";
 import { readShowStatement } from "./statements/show.ts";
+import { readTopLevelQuery, tryReadCreateView } from "./statements/views.ts";
 import { TokenReader } from "./token-reader.ts";
 import type { WithoutTextRange } from "./tree.ts";
 
@@ -69,10 +69,16 @@ function isAtEnd(reader: TokenReader): boolean {
   return reader.next.kind === "end";
 }
 
+function startsQuery(reader: TokenReader): boolean {
+  return ["SELECT", "WITH", "VALUES"].includes(reader.wordAhead(0)) || reader.symbolAhead(0) === "(";
+}
+
 function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
   reader.expecting("a statement", firstWords);
-  if (kind === "word" && value === "SELECT") return readSelect(reader);
+  if (startsQuery(reader)) return readTopLevelQuery(reader);
+  if (reader.wordAhead(0) === "REFRESH")
+    reader.refuse("REFRESH is not supported, since a view is always kept up to date");
   const read = kind === "word" ? readers.get(value) : undefined;
   if (read === undefined) return reader.fail();
   reader.advance();
@@ -82,7 +88,9 @@ function readStatement(reader: TokenReader): Statement {
 function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
   if (reader.takeWord("TYPE")) return readCreateType(reader);
   const isConnector = reader.isWord("SOURCE") && reader.peek(1).value === "CONNECTOR";
-  return isConnector || reader.isWord("SINK") ? readCreateConnector(reader) : readCreateSource(reader);
+  return isConnector || reader.isWord("SINK")
+    ? readCreateConnector(reader)
+    : (tryReadCreateView(reader) ?? readCreateSource(reader));
 }
 
 function readAlter(reader: TokenReader): WithoutTextRange<Statement> {
@@ -98,7 +106,7 @@ function readDrop(reader: TokenReader): WithoutTextRange<Statement> {
 function readExplain(reader: TokenReader): WithoutTextRange<ExplainStatement> {
   const { kind, value } = reader.next;
   const isAlone = reader.peek(1).kind === "end" || reader.symbolAhead(1) === ";";
-  if (kind === "word" && firstWords.includes(value) && !isAlone) {
+  if ((startsQuery(reader) || (kind === "word" && firstWords.includes(value))) && !isAlone) {
     return { type: "explain", what: reader.nested(() => readStatement(reader)) };
   }
   reader.expecting("a statement", firstWords);

@@ -98,7 +98,7 @@ export function readSelect(reader: TokenReader): SelectStatement {
 }
 
 /** Returns an object with that property; without it if the value is undefined. */
-function present<Key extends string, Value>(key: Key, value: Value | undefined): { [name in Key]?: Value } {
+export function present<Key extends string, Value>(key: Key, value: Value | undefined): { [name in Key]?: Value } {
   return value === undefined ? {} : ({ [key]: value } as { [name in Key]?: Value });
 }
 
@@ -122,7 +122,7 @@ function readItem(reader: TokenReader): SelectItem {
   return { type: "value", value, ...present("alias", reader.takeAlias()), at: reader.since(start) };
 }
 
-function takeCondition(reader: TokenReader, word: string): Expression | undefined {
+export function takeCondition(reader: TokenReader, word: string): Expression | undefined {
   return reader.takeWord(word) ? readExpression(reader) : undefined;
 }
 
@@ -151,7 +151,7 @@ function readOrder(reader: TokenReader): OrderByItem {
   return { by, isDescending, at: reader.since(by.at.start) };
 }
 
-function takeEmit(reader: TokenReader): SelectStatement["emit"] {
+export function takeEmit(reader: TokenReader): SelectStatement["emit"] {
   if (!reader.takeWord("EMIT")) return undefined;
   if (reader.takeWord("CHANGES")) return "CHANGES";
   reader.expectWord("FINAL");

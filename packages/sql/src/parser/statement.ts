@@ -13,10 +13,13 @@ import type { PrintStatement } from "./statements/print-topic.ts";
 import type { QueryControlStatement } from "./statements/running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./statements/settings.ts";
 import type { ShowStatement } from "./statements/show.ts";
+import type { CreateView, StandardSelect } from "./statements/views.ts";
 import type { Identifier, SyntaxNode } from "./tree.ts";
 
 export type Statement =
   | SelectStatement
+  | StandardSelect
+  | CreateView
   | CreateSource
   | AlterSource
   | DropSource

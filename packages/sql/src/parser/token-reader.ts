@@ -3,9 +3,10 @@
  * expected, and suggest the one that a misspelt word was meant to be.
  */
 import { distinctErrorText, findDistinct } from "./distinct.ts";
+import type { Expression } from "./expression-tree.ts";
 import { readTokens, type Token } from "./lexer.ts";
-import { chainedOperatorsMax, nestingDepthMax } from "./limits.ts";
-import { reservedWords } from "./names.ts";
+import { chainedOperatorsMax, nestingDepthMax, relationsMax } from "./limits.ts";
+import { printTextLiteral, reservedWords } from "./names.ts";
 import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
 import type { Identifier, TextRange } from "./tree.ts";
@@ -15,11 +16,30 @@ const shownTokenLengthMax = 40;
 
 const kindNames = { number: "a number", text: "a text in quotes" } as const;
 
+/** What another dialect than ksqlDB's changes in the parsers that both share. */
+export interface Dialect {
+  readonly reservedWords: ReadonlySet<string>;
+  readonly readExpression: (reader: TokenReader) => Expression;
+}
+
+/** One way to read the next tokens. */
+export interface Reading<Result> {
+  readonly dialect?: Dialect;
+  readonly read: (reader: TokenReader) => Result;
+}
+
+/** Ends a reading. An SqlError would count the lines of the whole text for each statement. */
+class ReadingRefused extends Error {
+  offset = 0;
+}
+
 export class TokenReader {
+  #reading: Reading<unknown> | undefined;
   readonly #text: string;
   readonly #tokens: readonly Token[];
   #position = 0;
   #depth = 0;
+  #relations = 0;
   #chainedOperators = 0;
   /** The alternatives that the parser has tried at this token. */
   #expected: string[] = [];
@@ -31,6 +51,43 @@ export class TokenReader {
   constructor(text: string, tokens: readonly Token[] = readTokens(text)) {
     this.#text = text;
     this.#tokens = tokens;
+  }
+
+  get dialect(): Dialect | undefined {
+    return this.#reading?.dialect;
+  }
+
+  /** Returns the first reading that succeeds. Otherwise throws the error of the first of those that came furthest. */
+  firstOf<Result>(...readings: readonly Reading<Result>[]): Result {
+    let furthest = { position: -1, offset: 0, reason: "" };
+    for (const reading of readings) {
+      const reader = new TokenReader(this.#text, this.#tokens);
+      [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
+      try {
+        const result = reading.read(reader);
+        [this.#position, this.#expected, this.#possible] = [reader.#position, reader.#expected, reader.#possible];
+        this.#doubtful = reader.#doubtful;
+        return result;
+      } catch (error) {
+        if (!(error instanceof ReadingRefused)) throw error;
+        if (reader.#position > furthest.position)
+          furthest = { position: reader.#position, offset: error.offset, reason: error.message };
+      }
+    }
+    return this.refuse(furthest.reason, furthest.offset);
+  }
+
+  /** Also returns the text that was read, with literals in place of the parameters of a template. */
+  withText<Result>(read: () => Result): readonly [Result, string] {
+    const first = this.#position;
+    let [text, copied] = ["", this.next.start];
+    const result = read();
+    for (const { kind, value, start, end } of this.#tokens.slice(first, this.#position)) {
+      if (this.#text[start] !== "$") continue;
+      text += `${this.#text.slice(copied, start)} ${kind === "text" ? printTextLiteral(value) : value} `;
+      copied = end;
+    }
+    return [result, (text + this.#text.slice(copied, this.since(copied).end)).trimEnd()];
   }
 
   get next(): Token {
@@ -48,6 +105,12 @@ export class TokenReader {
   symbolAhead(ahead: number): string | undefined {
     const { kind, value } = this.peek(ahead);
     return kind === "symbol" ? value : undefined;
+  }
+
+  /** Like `peek`, but returns an empty text if the token is not a word. */
+  wordAhead(ahead: number): string {
+    const { kind, value } = this.peek(ahead);
+    return kind === "word" ? value : "";
   }
 
   /** The range from `start` to the end of the last token that was read. */
@@ -102,16 +165,25 @@ export class TokenReader {
   isName(what = "a name"): boolean {
     this.#expected.push(what);
     const { kind, value } = this.next;
-    return kind === "quoted name" || (kind === "word" && !reservedWords.has(value));
+    return kind === "quoted name" || (kind === "word" && !(this.dialect?.reservedWords ?? reservedWords).has(value));
   }
 
   /** `keywords` are valid at this position too; an error later may suggest that the name is a misspelt one of them. */
   readName(what?: string, keywords?: ReadonlySet<string>): Identifier {
     if (!this.isName(what)) this.fail();
     const token = this.next;
-    this.advance();
+    const name = this.readLabel();
     if (keywords !== undefined) this.#doubtful = { token, keywords };
-    return { name: token.value, at: { start: token.start, end: token.end } };
+    return name;
+  }
+
+  /** Reads a name where a reserved word is one too. */
+  readLabel(): Identifier {
+    const { kind, value: name, start, end } = this.next;
+    if (kind !== "word" && kind !== "quoted name") this.fail("a name");
+    this.advance();
+    if (this.dialect === undefined) return { name, at: { start, end } };
+    return { name, written: kind === "word" ? this.#text.slice(start, end) : name, at: { start, end } };
   }
 
   /** Reads a name in its original case. */
@@ -123,7 +195,7 @@ export class TokenReader {
 
   /** `[[AS] name]`. Without AS, the name may be a misspelt keyword, as in `SELECT id FORM orders`. */
   takeAlias(): Identifier | undefined {
-    if (this.takeWord("AS")) return this.readName();
+    if (this.takeWord("AS")) return this.dialect === undefined ? this.readName() : this.readLabel();
     return this.isName() ? this.readName(undefined, reservedWords) : undefined;
   }
 
@@ -165,6 +237,11 @@ export class TokenReader {
     }
   }
 
+  countRelation(): void {
+    if (++this.#relations > relationsMax)
+      this.refuse(`a query can have at most ${relationsMax} joins, set operations and subqueries`);
+  }
+
   beginStatement(): void {
     this.#chainedOperators = 0;
   }
@@ -172,7 +249,7 @@ export class TokenReader {
   /** Throws an SqlError: the next token is none of the expected alternatives. */
   fail(what?: string): never {
     const distinct = findDistinct(this.#tokens.slice(Math.max(0, this.#position - 3), this.#position));
-    if (distinct !== undefined) throw new SqlError(this.#text, distinct.start, distinctErrorText);
+    if (distinct !== undefined && this.dialect === undefined) this.refuse(distinctErrorText, distinct.start);
     if (what !== undefined) this.#expected.push(what);
     const expected = [...new Set(this.#expected)];
     const found = this.next;
@@ -191,12 +268,13 @@ export class TokenReader {
     const meant = token.kind === "word" ? findClosestName(token.value, keywords) : undefined;
     if (meant === undefined) return;
     const reason = `unexpected ${this.#shown(token)}. Did you mean ${meant}?`;
-    throw new SqlError(this.#text, token.start, reason);
+    this.refuse(reason, token.start);
   }
 
-  /** Throws an SqlError at the next token. */
-  refuse(reason: string): never {
-    throw new SqlError(this.#text, this.next.start, reason);
+  /** Throws an SqlError at the next token, or at `offset`. */
+  refuse(reason: string, offset = this.next.start): never {
+    if (this.#reading !== undefined) throw Object.assign(new ReadingRefused(reason), { offset });
+    throw new SqlError(this.#text, offset, reason);
   }
 
   #shown({ kind, value, start, end }: Token): string {

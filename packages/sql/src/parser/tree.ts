@@ -13,6 +13,8 @@ export interface SyntaxNode {
 /** The name in upper case, unless it was quoted. */
 export interface Identifier extends SyntaxNode {
   readonly name: string;
+  /** The spelling in the text, without quotes. Only in standard queries. */
+  readonly written?: string;
 }
 
 /** `name = value` in WITH. The parser does not check the names. */

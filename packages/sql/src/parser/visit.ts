@@ -1,4 +1,4 @@
-/** Traverses expressions. */
+/** Traverses expressions, but not the queries inside them. */
 import type { Expression } from "./expression-tree.ts";
 
 /** Returns the expression with some parts replaced. `replace` is called for the outermost parts first. */
@@ -14,7 +14,10 @@ function replacedIn(part: unknown, replace: (part: Expression) => Expression | u
   if (typeof part !== "object" || part === null) return part;
   const other = isExpression(part) ? replace(part) : undefined;
   if (other !== undefined) return other;
-  const entries = Object.entries(part).map(([key, value]) => [key, key === "at" ? value : replacedIn(value, replace)]);
+  const entries = Object.entries(part).map(([key, value]) => [
+    key,
+    key === "at" || key === "query" ? value : replacedIn(value, replace),
+  ]);
   return Object.fromEntries(entries);
 }
 
@@ -40,6 +43,7 @@ const expressionTypes: ReadonlySet<string> = new Set<Expression["type"]>([
   "map",
   "struct",
   "lambda",
+  "subquery",
 ]);
 
 function isExpression(part: object): part is Expression {

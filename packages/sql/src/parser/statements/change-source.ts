@@ -2,7 +2,7 @@
  * Changes and drops a stream or table:
  *
  *     ALTER STREAM | TABLE name ADD [COLUMN] column, …
- *     DROP STREAM | TABLE [IF EXISTS] name [DELETE TOPIC]
+ *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [DELETE TOPIC]
  */
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../columns.ts";
 import { printIdentifier } from "../names.ts";
@@ -20,6 +20,8 @@ export interface AlterSource extends SyntaxNode {
 export interface DropSource extends SyntaxNode {
   readonly type: "drop source";
   readonly kind: SourceKind;
+  /** The kind of a view is TABLE. */
+  readonly isView?: true;
   readonly isIfExists: boolean;
   readonly name: Identifier;
   readonly isTopicDeleted: boolean;
@@ -44,12 +46,20 @@ export function printAlterSource({ kind, name, addedColumns }: AlterSource): str
 
 /** Parses what follows DROP. */
 export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource> {
-  const kind = readSourceKind(reader);
+  const isView = reader.takeWord("MATERIALIZED", "VIEW") || reader.takeWord("VIEW");
+  const kind = isView ? "TABLE" : readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = reader.readName();
-  return { type: "drop source", kind, isIfExists, name, isTopicDeleted: reader.takeWord("DELETE", "TOPIC") };
+  return {
+    type: "drop source",
+    kind,
+    ...(isView && { isView }),
+    isIfExists,
+    name,
+    isTopicDeleted: reader.takeWord("DELETE", "TOPIC"),
+  };
 }
 
-export function printDropSource({ kind, isIfExists, name, isTopicDeleted }: DropSource): string {
-  return `DROP ${kind} ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+export function printDropSource({ kind, isView, isIfExists, name, isTopicDeleted }: DropSource): string {
+  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
 }

@@ -3,11 +3,12 @@
  *
  *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
  */
-import { type ColumnDefinition, printColumnDefinitions, readColumnDefinitions } from "../columns.ts";
+import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../columns.ts";
 import { printIdentifier, printProperties, readProperties } from "../names.ts";
 import { printSelect, readSelect, type SelectStatement } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../tree.ts";
+import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
 
 export interface CreateSource extends SyntaxNode {
   readonly type: "create source";
@@ -18,6 +19,7 @@ export interface CreateSource extends SyntaxNode {
   readonly isIfNotExists: boolean;
   readonly name: Identifier;
   readonly columns: readonly ColumnDefinition[];
+  readonly watermark?: WatermarkClause;
   readonly properties: readonly WithClauseProperty[];
   readonly query?: SelectStatement;
 }
@@ -37,14 +39,38 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = reader.readName();
-  const columns = readColumnDefinitions(reader);
+  const hasElements = reader.isSymbol("(");
+  const elements = hasElements ? readElements(reader, kind) : { columns: [] };
   const properties = readProperties(reader);
-  const isQuery = columns.length === 0 && !isReadOnly && reader.takeWord("AS");
+  const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
   const query = isQuery ? { query: readSelect(reader) } : {};
-  return { type: "create source", kind, isReplacing, isReadOnly, isIfNotExists, name, columns, properties, ...query };
+  return {
+    type: "create source",
+    kind,
+    isReplacing,
+    isReadOnly,
+    isIfNotExists,
+    name,
+    ...elements,
+    properties,
+    ...query,
+  };
+}
+
+function readElements(reader: TokenReader, kind: SourceKind): Pick<CreateSource, "columns" | "watermark"> {
+  const elements = reader.inParentheses(() =>
+    reader.list(() => tryReadWatermark(reader) ?? readColumnDefinition(reader)),
+  );
+  const [watermark, second] = elements.filter((element) => "delayMs" in element);
+  if (watermark !== undefined && kind === "TABLE")
+    reader.refuse("only a stream can have a WATERMARK", watermark.at.start);
+  if (second !== undefined) reader.refuse("a stream can have only one WATERMARK", second.at.start);
+  return { columns: elements.filter((element) => "dataType" in element), ...(watermark && { watermark }) };
 }
 
 export function printCreateSource(create: CreateSource): string {
+  const elements = create.columns.map(printColumnDefinition);
+  if (create.watermark !== undefined) elements.push(printWatermark(create.watermark));
   return [
     "CREATE ",
     create.isReplacing ? "OR REPLACE " : "",
@@ -52,7 +78,7 @@ export function printCreateSource(create: CreateSource): string {
     `${create.kind} `,
     create.isIfNotExists ? "IF NOT EXISTS " : "",
     printIdentifier(create.name),
-    printColumnDefinitions(create.columns),
+    elements.length === 0 ? "" : ` (${elements.join(", ")})`,
     printProperties(create.properties),
     create.query === undefined ? "" : ` AS ${printSelect(create.query)}`,
   ].join("");

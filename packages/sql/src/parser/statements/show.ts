@@ -13,6 +13,7 @@ export interface ShowStatement extends SyntaxNode {
 const shown = [
   "STREAMS",
   "TABLES",
+  "VIEWS",
   "TOPICS",
   "QUERIES",
   "FUNCTIONS",
@@ -28,6 +29,7 @@ const shown = [
 /** Parses what follows SHOW or LIST. */
 export function readShowStatement(reader: TokenReader): WithoutTextRange<ShowStatement> {
   const isAll = reader.takeWord("ALL");
+  if (!isAll && reader.wordAhead(1) === "VIEWS") reader.takeWord("MATERIALIZED");
   const what =
     (isAll ? (["TOPICS"] as const) : shown).find((words) => {
       const [first = "", ...others] = words.split(" ");

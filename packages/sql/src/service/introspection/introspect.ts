@@ -55,6 +55,8 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
       return showSources("STREAM", isExtended, context);
     case "TABLES":
       return showSources("TABLE", isExtended, context);
+    case "VIEWS":
+      throw new Error("SHOW VIEWS is not supported yet.");
     case "TOPICS":
       return showTopics(statement, kafka);
     case "QUERIES":
