@@ -129,8 +129,12 @@ export function readProtocolJsonLinesFile<T>(file: string): T[] {
 
 /** All messages of the facts. */
 export function readMessageSchemas(): MessageSchema[] {
+  const ownFields = readProtocolJsonLinesFile<RawField & { readonly message: string }>("own-fields");
   return schemaFiles.flatMap((file) =>
-    readProtocolJsonLinesFile<RawMessage>(file).map((raw) => new SchemaParser(raw, `${file}.jsonl`).message()),
+    readProtocolJsonLinesFile<RawMessage>(file).map((raw) => {
+      const fields = [...raw.fields, ...ownFields.filter(({ message }) => message === raw.name)];
+      return new SchemaParser({ ...raw, fields }, `${file}.jsonl`).message();
+    }),
   );
 }
 

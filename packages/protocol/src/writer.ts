@@ -238,13 +238,6 @@ export class Writer {
     this.raw(value);
   }
 
-  /** For a message that has just ended without tagged fields. `fields` begins with their number. */
-  replaceEmptyTaggedFields(fields: Buffer): void {
-    assert(this.#position > this.#start && this.#buffer[this.#position - 1] === 0, "the message has tagged fields");
-    this.#position--;
-    this.raw(fields);
-  }
-
   /** Writes the bytes without a length. */
   raw(value: Buffer | readonly Buffer[]): void {
     if (ArrayBuffer.isView(value)) this.#one(value);

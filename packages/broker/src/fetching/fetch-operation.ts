@@ -5,7 +5,6 @@
  * not worth sending; a waiting fetch holds neither records nor its request, only the state of its partitions, whose
  * number `DelayedFetches` bounds.
  */
-import type { DurableRequest } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
@@ -38,7 +37,7 @@ export const unreadablePartitionErrors: ReadonlySet<number> = new Set([
 ]);
 
 export class FetchOperation {
-  readonly #exchange: RequestResponseExchange<DurableRequest<FetchRequest>, FetchResponse>;
+  readonly #exchange: RequestResponseExchange<FetchRequest, FetchResponse>;
   readonly #services: NodeServices;
   readonly #context: FetchContext;
   #readable: ResolvedFetchPartition[] = [];
@@ -53,7 +52,7 @@ export class FetchOperation {
   #parked: DelayedFetch | undefined;
 
   constructor(
-    exchange: RequestResponseExchange<DurableRequest<FetchRequest>, FetchResponse>,
+    exchange: RequestResponseExchange<FetchRequest, FetchResponse>,
     services: NodeServices,
     context: FetchContext,
   ) {

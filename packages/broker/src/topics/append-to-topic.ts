@@ -1,6 +1,7 @@
 /** Writes a batch of the node itself to a topic, here or at the leader of the partition. */
-import { durableProduceRequest } from "@samsa/client/connections";
+
 import { errorCode } from "@samsa/protocol";
+import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import { whenDurable } from "../partitions/only-copy.ts";
@@ -13,7 +14,7 @@ export interface TopicAppendContext {
   readonly brokers: InterBrokerClient;
 }
 
-const produceApi = { request: durableProduceRequest, response: produceResponse, lowestVersion: 3 };
+const produceApi = { request: produceRequest, response: produceResponse, lowestVersion: 3 };
 const requestTimeoutMs = 30_000;
 
 /** Resolves with an error code. `sourceIndex` modulo the number of partitions selects one. */

@@ -6,8 +6,6 @@ export { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 export type { BrokerConnection } from "./broker-connection.ts";
 export type { ConnectionSettings } from "./connection-settings.ts";
 export { ConnectionPool, type ConnectionPurpose } from "./connections.ts";
-export { type DurableRequest, durableFetchRequest, durableField } from "./durable-messages.ts";
-export { durableProduceRequest } from "./durable-produce.ts";
 export { selectProducersRequest } from "./producers-message.ts";
 export { apiVersionsCodec } from "./sasl/api-versions-codec.ts";
 export { createSaslAuthenticator, type PasswordLogin, type SaslOptions } from "./sasl/authenticator.ts";

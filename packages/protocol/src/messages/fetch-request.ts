@@ -29,6 +29,8 @@ export interface FetchRequest {
   forgottenTopicsData: FetchRequestForgottenTopic[];
   /** From version 11 on. */
   rackId: string;
+  /** From version 12 on. */
+  isDurable: boolean;
 }
 
 export interface FetchRequestForgottenTopic {
@@ -104,6 +106,7 @@ function readFetchRequest(reader: Reader, version: number): FetchRequest {
     : 0;
   const forgottenTopicsData = readForgottenTopicElements(reader, version, forgottenTopicsDataLength, "forgottenTopicsData");
   const rackId = version >= 12 ? reader.compactString("rackId") : version >= 11 ? reader.string("rackId") : "";
+  let isDurable: boolean = false;
   for (let left = version >= 12 ? reader.uvarint("tagged fields") : 0; left > 0; left--) {
     const tag = reader.uvarint("tag");
     const end = reader.taggedFieldEnd();
@@ -117,6 +120,11 @@ function readFetchRequest(reader: Reader, version: number): FetchRequest {
         if (!(version >= 15)) throw tagNotInVersionError(tag, version);
         replicaState = readField(reader, version, readReplicaState, "replicaState");
         reader.checkTaggedFieldEnd(end, "replicaState");
+        break;
+      }
+      case 9095: {
+        isDurable = reader.bool("isDurable");
+        reader.checkTaggedFieldEnd(end, "isDurable");
         break;
       }
       default:
@@ -136,6 +144,7 @@ function readFetchRequest(reader: Reader, version: number): FetchRequest {
     topics,
     forgottenTopicsData,
     rackId,
+    isDurable,
   };
 }
 
@@ -320,10 +329,12 @@ function writeFetchRequest(writer: Writer, version: number, message: Encodable<F
   } else if ((version >= 11 && version <= 11)) {
     writer.string(rackId, "rackId");
   }
+  const isDurable = message.isDurable ?? false;
   if (version >= 12) {
     const hasClusterId = clusterId !== null;
     const hasReplicaState = version >= 15 && !isDefaultReplicaState(replicaState);
-    writer.uvarint((hasClusterId ? 1 : 0) + (hasReplicaState ? 1 : 0));
+    const hasIsDurable = isDurable;
+    writer.uvarint((hasClusterId ? 1 : 0) + (hasReplicaState ? 1 : 0) + (hasIsDurable ? 1 : 0));
     if (hasClusterId) {
       const begin = writer.beginTaggedField(0);
       writer.compactNullableString(clusterId, "clusterId");
@@ -333,6 +344,11 @@ function writeFetchRequest(writer: Writer, version: number, message: Encodable<F
       const begin = writer.beginTaggedField(1);
       writeField(writer, version, replicaState, writeReplicaState, "replicaState");
       writer.endTaggedField(begin);
+    }
+    if (hasIsDurable) {
+      writer.uvarint(9095);
+      writer.uvarint(1);
+      writer.bool(isDurable);
     }
   }
 }

@@ -12,6 +12,8 @@ export interface ProduceRequest {
   acks: number;
   timeoutMs: number;
   topicData: ProduceRequestTopicProduceData[];
+  /** From version 9 on. */
+  isDurable: boolean;
 }
 
 export interface ProduceRequestTopicProduceData {
@@ -49,12 +51,26 @@ function readProduceRequest(reader: Reader, version: number): ProduceRequest {
     : version >= 9 ? reader.compactArrayLength(3, "topicData")
     : reader.arrayLength(6, "topicData");
   const topicData = readTopicProduceDataElements(reader, version, topicDataLength, "topicData");
-  if (version >= 9) reader.skipTaggedFields();
+  let isDurable: boolean = false;
+  for (let left = version >= 9 ? reader.uvarint("tagged fields") : 0; left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 9095: {
+        isDurable = reader.bool("isDurable");
+        reader.checkTaggedFieldEnd(end, "isDurable");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     transactionalId,
     acks,
     timeoutMs,
     topicData,
+    isDurable,
   };
 }
 
@@ -129,7 +145,16 @@ function writeProduceRequest(writer: Writer, version: number, message: Encodable
     writer.arrayLength(topicData.length);
     writeTopicProduceDataElements(writer, version, topicData, "topicData");
   }
-  if (version >= 9) writer.uvarint(0);
+  const isDurable = message.isDurable ?? false;
+  if (version >= 9) {
+    const hasIsDurable = isDurable;
+    writer.uvarint((hasIsDurable ? 1 : 0));
+    if (hasIsDurable) {
+      writer.uvarint(9095);
+      writer.uvarint(1);
+      writer.bool(isDurable);
+    }
+  }
 }
 
 function writeTopicProduceDataElements(

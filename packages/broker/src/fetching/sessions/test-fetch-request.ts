@@ -49,5 +49,6 @@ export function buildTestFetchRequest({
     ],
     forgottenTopicsData: [{ topic: "t", topicId: zeroUuid, partitions: [...forget] }],
     rackId: "",
+    isDurable: false,
   };
 }

@@ -15,16 +15,15 @@
  *   order.
  * - While clients have not received too many records (`fetchBytesUnsentMax`), a fetch gets one batch.
  */
-import { durableFetchRequest } from "@samsa/client/connections";
+import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { FetchOperation } from "../../fetching/fetch-operation.ts";
 import { readFetchReplicaId } from "../../fetching/sessions/fetch-sessions.ts";
 import { defineHandler } from "../handler.ts";
-import { readingDurableField } from "./durable-field.ts";
 
 export const fetchHandler = defineHandler({
   name: "FETCH",
-  request: readingDurableField(durableFetchRequest),
+  request: fetchRequest,
   response: fetchResponse,
   versions: { lowest: 4, highest: 18 },
   authorize: "each item",

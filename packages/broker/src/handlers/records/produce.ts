@@ -8,13 +8,13 @@
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
  * (`produce-verification.ts`). Those of a transaction or a durable producer are synced if no other replica has them.
  */
-import { type DurableRequest, durableProduceRequest } from "@samsa/client/connections";
 import { type AppendResult, refusedAppendResult } from "@samsa/log";
 import { errorByCode, errorCode, zeroUuid } from "@samsa/protocol";
-import type {
-  ProduceRequest,
-  ProduceRequestPartitionProduceData,
-  ProduceRequestTopicProduceData,
+import {
+  type ProduceRequest,
+  type ProduceRequestPartitionProduceData,
+  type ProduceRequestTopicProduceData,
+  produceRequest,
 } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
@@ -29,7 +29,6 @@ import { missingPartitionErrorCode } from "../../topics/missing-partition.ts";
 import { defineHandler, type RequestResponseExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { DelayedProduce } from "./delayed-produce.ts";
-import { readingDurableField } from "./durable-field.ts";
 import { isTransactionalBatch, produceRecordsErrorCode } from "./produce-validation.ts";
 import {
   needsTransactionVerification,
@@ -45,7 +44,7 @@ const adminClientId = "__admin_client";
 
 export const produceHandler = defineHandler({
   name: "PRODUCE",
-  request: readingDurableField(durableProduceRequest),
+  request: produceRequest,
   response: produceResponse,
   versions: { lowest: 3, highest: 13, advertisedLowest: 0 },
   authorize: "each item",
@@ -72,7 +71,7 @@ interface WaitingAppend extends RecordsAwaitingVerification {
 
 /** The appends of one request; it responds when all are done. */
 class ProduceOperation {
-  readonly #exchange: RequestResponseExchange<DurableRequest<ProduceRequest>, ProduceResponse>;
+  readonly #exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>;
   readonly #services: NodeServices;
   readonly #outcomes: TopicOutcome[] = [];
   /**
@@ -87,10 +86,7 @@ class ProduceOperation {
   /** Undefined if no append waits for other replicas. */
   #replication: DelayedProduce | undefined;
 
-  constructor(
-    exchange: RequestResponseExchange<DurableRequest<ProduceRequest>, ProduceResponse>,
-    services: NodeServices,
-  ) {
+  constructor(exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
     this.#exchange = exchange;
     this.#services = services;
     const { request, connection } = exchange;
@@ -186,7 +182,7 @@ class ProduceOperation {
   /** A transaction's producer may outlive a power failure of this node, and would then commit the rest. */
   #committed(partition: HostedPartition, outcome: TopicOutcome, at: number, result: AppendResult): void {
     const { isDurable, transactionalId } = this.#exchange.request;
-    const isReliedOn = (isDurable === true || transactionalId !== null) && result.error === errorCode.NONE;
+    const isReliedOn = (isDurable || transactionalId !== null) && result.error === errorCode.NONE;
     if (!isReliedOn || !needsSync(partition, result.lastOffset + 1)) {
       this.#done();
       return;

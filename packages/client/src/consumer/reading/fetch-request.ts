@@ -1,9 +1,8 @@
 /** The Fetch request in the form of each version. */
 import { zeroUuid } from "@samsa/protocol";
-import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
+import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
-import { type DurableRequest, durableFetchRequest } from "../../connections/durable-messages.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 
 /**
@@ -48,8 +47,8 @@ export interface FetchLimits {
 }
 
 interface Fetch {
-  readonly api: ApiDefinition<DurableRequest<FetchRequest>, FetchResponse>;
-  readonly message: RequestBuilder<DurableRequest<FetchRequest>>;
+  readonly api: ApiDefinition<FetchRequest, FetchResponse>;
+  readonly message: RequestBuilder<FetchRequest>;
 }
 
 export function sessionlessFetchPartitions(position: FetchPosition): FetchRequestPartitions {
@@ -62,7 +61,7 @@ export function sendFetchRequest(requested: FetchRequestPartitions, limits: Fetc
   const { sessionId, sessionEpoch, hasIds, positions, forgotten } = requested;
   return {
     api: {
-      request: durableFetchRequest,
+      request: fetchRequest,
       response: fetchResponse,
       highestVersion: hasIds ? topicIdVersion : topicIdVersion - 1,
     },

@@ -2,9 +2,9 @@
  * Writes the batches for the partitions that one broker leads into a Produce request, and reads the response for each of
  * them.
  */
+import { type ProduceRequest, produceRequest } from "@samsa/protocol/messages/produce-request";
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { RequestBuilder } from "../../connections/api.ts";
-import { durableProduceRequest } from "../../connections/durable-produce.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
@@ -25,7 +25,7 @@ export interface BatchResponse {
 }
 
 /** The next version identifies topics by id instead of name. */
-export const produceApi = { request: durableProduceRequest, response: produceResponse, highestVersion: 12 };
+export const produceApi = { request: produceRequest, response: produceResponse, highestVersion: 12 };
 /** From version 12 on, the broker itself adds partitions to the transaction. Brokers before 4.0 do not. */
 export const produceApiForTransactionV1 = { ...produceApi, highestVersion: 11 };
 
@@ -39,7 +39,7 @@ export interface ProduceOptions {
 export function buildProduceRequest(
   sent: readonly SentBatch[],
   { acks, timeoutMs, transactionalId, isDurable }: ProduceOptions,
-): RequestBuilder<Parameters<typeof durableProduceRequest.encode>[2]> {
+): RequestBuilder<ProduceRequest> {
   const topicData = Array.from(
     Map.groupBy(sent, ({ queue }) => queue.topic),
     ([name, ofTopic]) => ({

@@ -1,7 +1,7 @@
 /** Fetches whole batches of many partitions from one leader, without decompressing them. */
 import { KafkaError } from "@samsa/client";
-import { durableFetchRequest } from "@samsa/client/connections";
 import { errorCode, zeroUuid } from "@samsa/protocol";
+import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { BackupClient } from "../../backup/backup-client.ts";
 
@@ -36,7 +36,7 @@ export async function fetchBatches(
 ): Promise<FetchedBatches[]> {
   const hasIds = positions.every(({ topicId }) => topicId !== zeroUuid);
   const highestVersion = hasIds ? topicIdVersion : topicIdVersion - 1;
-  const api = { request: durableFetchRequest, response: fetchResponse, lowestVersion: 4, highestVersion };
+  const api = { request: fetchRequest, response: fetchResponse, lowestVersion: 4, highestVersion };
   const partitionMaxBytes = Math.min(maxBytes, Math.max(partitionBytesMin, Math.floor(maxBytes / positions.length)));
   const byTopic = Map.groupBy(positions, ({ topic }) => topic);
   const messageOf = (version: number) => ({
