@@ -40,7 +40,9 @@ before(async () => {
     },
     "SELECT * FROM gone EMIT CHANGES;": `[${header},\n{"row":{"columns":[3,null,null],"tombstone":true}}]`,
     "SELECT * FROM bad;": (response, { url }) =>
-      void response.end(`[${header}${url === "/query?warnings=true" ? ',\n{"warning":"CITY is INTEGER"}' : ""}]`),
+      void response.end(
+        `[${header}${url === "/query?warnings=true&heartbeats=true" ? ',\n{"warning":"CITY is INTEGER"}' : ""}]`,
+      ),
     "SELECT * FROM cities WHERE id = 1;": `[${header}]`,
     "DESCRIBE cities;": JSON.stringify([
       { "@type": "sourceDescription", sourceDescription: { type: "TABLE", writeQueries: [] }, warnings: [] },

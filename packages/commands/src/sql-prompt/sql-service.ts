@@ -87,7 +87,7 @@ export class SqlRestClient {
     signal: AbortSignal,
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
-    const response = await this.#request("query?warnings=true", bodyOf(ksql, state), signal);
+    const response = await this.#request("query?warnings=true&heartbeats=true", bodyOf(ksql, state), signal);
     if (response.status !== 200) await this.#contentOf(response);
     using _renewal = this.#sendRenewedTokens();
     const decoder = new TextDecoder();

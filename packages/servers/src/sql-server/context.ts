@@ -1,5 +1,4 @@
 /** The services that all endpoints share. */
-import type { Release } from "@samsa/env";
 import type { CommandStatusEntity, SqlEngine, StatementChangeListener } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
@@ -14,8 +13,6 @@ export interface SqlServerContext {
   readonly auditOf: (request: FastifyRequest) => StatementChangeListener;
   readonly limits: SqlServerLimits;
   readonly responses: StreamingResponses;
-  /** The value of `samsa.compatibility`. */
-  readonly release: Release | undefined;
 }
 
 export interface SqlCallerContext {

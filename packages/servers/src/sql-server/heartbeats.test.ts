@@ -34,40 +34,22 @@ for (const [path, accept, parse, items] of [
     assert.equal(parse(text).length, items);
   });
 
-for (const release of [undefined, "0.8"] as const)
-  test(`an idle push query at /query without a proxy sends empty lines, unless 0.8 is selected: ${release}`, async () => {
-    await using server = await startTestSqlServer({ heartbeatMs: 5 }, release);
+for (const path of ["/query", "/query-stream"])
+  test(`an idle query at ${path} without a proxy sends whitespace only with heartbeats=true`, async () => {
+    await using server = await startTestSqlServer({ heartbeatMs: 5 });
     await server.engine.execute(createOrders);
-    const url = `${server.address}/query`;
-    const request = { method: "POST", body: JSON.stringify({ ksql: sql }) };
+    const url = `${server.address}${path}`;
+    const request = { method: "POST", body: JSON.stringify({ sql, ksql: sql }) };
     const direct = await fetch(url, request);
-    const proxied = await fetch(url, { ...request, headers: { via: "1.1 proxy" } });
+    const withHeartbeats = await fetch(`${url}?heartbeats=true`, request);
     let text = "";
-    for await (const chunk of proxied.body ?? []) {
+    for await (const chunk of withHeartbeats.body ?? []) {
       text += Buffer.from(chunk).toString();
-      if (/\s{4}$/.test(text)) break;
+      if (/\s{3}$/.test(text)) break;
     }
     await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
-    const body = await direct.text();
-    assert.match(body, release === undefined ? /},\n\n+{"row"/ : /},\n{"row"/);
-    assert.equal(JSON.parse(body).length, 3);
+    assert.match(await direct.text(), /},?\n\S*\[1,"Oslo"]/);
   });
-
-test("an idle query at /query-stream without a proxy sends no whitespace", async () => {
-  await using server = await startTestSqlServer({ heartbeatMs: 5 });
-  await server.engine.execute(createOrders);
-  const url = `${server.address}/query-stream`;
-  const request = { method: "POST", body: JSON.stringify({ sql }) };
-  const direct = await fetch(url, request);
-  const proxied = await fetch(url, { ...request, headers: { via: "1.1 proxy" } });
-  let text = "";
-  for await (const chunk of proxied.body ?? []) {
-    text += Buffer.from(chunk).toString();
-    if (/\s{3}$/.test(text)) break;
-  }
-  await (await server.engine.inserter("orders")).insert({ id: 1, city: "Oslo" });
-  assert.match(await direct.text(), /}\n\[1,"Oslo"]\n$/);
-});
 
 test("an idle query over HTTP/2 sends PING frames, and each chunk stays one item", async () => {
   await using server = await startTestSqlServer({ heartbeatMs: 5 });

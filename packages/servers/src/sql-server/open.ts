@@ -42,7 +42,6 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
   const server = createSqlServer({
     ...http,
     engine,
-    release: release ?? world.compatibility,
     authenticate: sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor }),
   });
   return {

@@ -9,8 +9,6 @@ export interface StreamingResponseFormat<Item> {
   readonly item: (item: Item) => string;
   /** Whitespace that may stand between two items. */
   readonly heartbeat: string;
-  /** Whether clients expect the heartbeat also without a proxy. */
-  readonly isHeartbeatExpected?: boolean;
   readonly end: () => string;
   /** Replaces the end of the response after an error. */
   readonly failure: (error: unknown) => string;
@@ -54,7 +52,7 @@ export async function streamResponseItems<Item>(
   { items, form, trailers }: Items<Item>,
 ): Promise<void> {
   const { signal } = response;
-  response.begin(reply, form.mediaType, form.heartbeat, form.isHeartbeatExpected);
+  response.begin(reply, form.mediaType, form.heartbeat);
   let last: string;
   try {
     await response.send(form.begin);

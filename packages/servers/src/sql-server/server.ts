@@ -1,6 +1,5 @@
 /** ksqlDB's HTTP API in front of an engine. */
 
-import type { Release } from "@samsa/env";
 import { BoundedMap } from "@samsa/env";
 import type { SqlEngine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
@@ -33,8 +32,6 @@ interface SqlApiOptions extends HttpSecurityOptions {
   /** If undefined, all requests run as the server's own user. */
   readonly authenticate?: Authenticator | undefined;
   readonly limits?: Partial<SqlServerLimits>;
-  /** The value of `samsa.compatibility`. */
-  readonly release?: Release | undefined;
 }
 
 const endpoints = [
@@ -84,7 +81,6 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
     engine,
     callerOf,
     limits,
-    release: options.release,
     responses,
     auditOf: (request) => (change) => recordChange(request, describeSqlChange(change)),
   };

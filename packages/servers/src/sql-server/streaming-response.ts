@@ -45,14 +45,15 @@ export class StreamingResponse {
 
   /**
    * Takes over the response: nothing else may write to it from now on. `heartbeat` is whitespace that the format allows
-   * between two pieces. `isExpected`: ksqlDB sends it too, so clients skip it.
+   * between two pieces.
    */
-  begin(reply: FastifyReply, mediaType: string, heartbeat: string, isExpected = false): void {
+  begin(reply: FastifyReply, mediaType: string, heartbeat: string): void {
     reply.hijack();
     this.#response.writeHead(200, { "content-type": mediaType });
     this.#response.flushHeaders();
-    // A client that parses each chunk fails on other whitespace, so only a response that a proxy would close gets that.
-    const whitespace = isExpected || proxyHeaders.some((name) => name in reply.request.headers) ? heartbeat : "";
+    // A client that parses each chunk fails on whitespace, so it gets that only on request or behind a proxy.
+    const isRequested = (reply.request.query as { readonly heartbeats?: string }).heartbeats === "true";
+    const whitespace = isRequested || proxyHeaders.some((name) => name in reply.request.headers) ? heartbeat : "";
     this.#heartbeat = setInterval(() => this.#sendHeartbeat(whitespace), this.#heartbeatMs);
     void this.ended.then(() => clearInterval(this.#heartbeat));
   }

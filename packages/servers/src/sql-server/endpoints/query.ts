@@ -1,5 +1,4 @@
 /** `POST /query`: streams the rows of a query as one JSON array, each item on its own line. */
-import { isReleaseUpTo } from "@samsa/env";
 import { formatSqlType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
@@ -9,22 +8,16 @@ import { printTopicResponseFormat } from "../printed-lines.ts";
 import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
 import { type RowsResponseFormat, streamResponseItems, streamRows } from "../send-items.ts";
 
-export function serveQuery(server: FastifyInstance, { callerOf, responses, release }: SqlServerContext): void {
+export function serveQuery(server: FastifyInstance, { callerOf, responses }: SqlServerContext): void {
   server.post<{ Body: JsonBody }>("/query", async (request, reply) => {
     const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
     const text = requireStringField(request.body, "ksql");
     const session = sessionFromRequestBody(request.body);
     const response = responses.open(request, reply);
     const result = await callerOf(request).engine.query(text, session, response);
-    // ksqlDB sends empty lines while PRINT or a push query is idle. Up to 0.8 only proxies got them.
-    const isHeartbeatExpected = (result.type === "lines" || result.kind === "push") && !isReleaseUpTo(release, "0.8");
-    if (result.type === "lines") {
-      const form = { ...printTopicResponseFormat, isHeartbeatExpected };
-      await streamResponseItems(reply, response, { items: result.lines, form });
-    } else {
-      const form = (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType);
-      await streamRows(reply, response, result, { ...form, isHeartbeatExpected });
-    }
+    if (result.type === "lines")
+      await streamResponseItems(reply, response, { items: result.lines, form: printTopicResponseFormat });
+    else await streamRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }
 

@@ -1,7 +1,6 @@
 /** A server with a small engine, and functions for tests to send requests to it. */
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
-import type { Release } from "@samsa/env";
 import type { SqlServerLimits } from "../limits.ts";
 import { createSqlServer } from "../server.ts";
 import { FakeSqlEngine } from "./fake-engine.ts";
@@ -23,9 +22,9 @@ interface Served extends AsyncDisposable {
   lines(path: string, body: unknown, signal?: AbortSignal): Promise<AsyncIterator<string>>;
 }
 
-export async function startTestSqlServer(limits: Partial<SqlServerLimits> = {}, release?: Release): Promise<Served> {
+export async function startTestSqlServer(limits: Partial<SqlServerLimits> = {}): Promise<Served> {
   const engine = new FakeSqlEngine();
-  const server = createSqlServer({ engine, limits, release });
+  const server = createSqlServer({ engine, limits });
   const address = await server.listen({ host: "127.0.0.1", port: 0 });
   const request = (path: string, body: unknown, options: RequestInit = {}) =>
     fetch(`${address}${path}`, {
