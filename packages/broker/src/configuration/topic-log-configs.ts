@@ -51,8 +51,9 @@ export class TopicLogConfigs {
     return this.#effective(image).broker.number("replica.alter.log.dirs.io.max.bytes.per.second");
   }
 
+  /** A busy thread needs about 16 MiB. A given number shrinks too, because Apache Kafka's sample files set it. */
   ioThreads(image: MetadataImage): number {
-    return this.#effective(image).broker.number("num.io.threads");
+    return scaledBudget(this.#world, this.#effective(image).broker.number("num.io.threads"));
   }
 
   /** `producer.id.expiration.ms` */
