@@ -37,6 +37,12 @@ export function compileLike(
   };
 }
 
+/** Prepares a pattern for many texts. */
+export function likeMatcher(pattern: string, escapeSign: string): (text: string) => boolean {
+  const pieces = piecesOf(pattern, escapeSign);
+  return (text) => isLike(text, pieces);
+}
+
 function piecesOf(pattern: string, escapeSign: string | undefined): Piece[] {
   const pieces: (string | null)[][] = [[]];
   let isEscaped = false;

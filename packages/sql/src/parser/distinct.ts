@@ -1,8 +1,8 @@
-/** The language has no DISTINCT, as in ksqlDB. The word is a valid name, so its use can fail in several ways. */
+/** ksqlDB's dialect has no DISTINCT. The word is a valid name, so its use can fail in several ways. */
 import type { Token } from "./lexer.ts";
 
 export const distinctErrorText =
-  "DISTINCT is not supported. For each value once, use SELECT value, COUNT(*) … GROUP BY value. To count different values, use COUNT_DISTINCT(value)";
+  "DISTINCT is not supported here, but in CREATE MATERIALIZED VIEW. For each value once, use SELECT value, COUNT(*) … GROUP BY value. To count different values, use COUNT_DISTINCT(value)";
 
 /** Returns the DISTINCT of `SELECT DISTINCT` or `COUNT(DISTINCT` among the tokens. */
 export function findDistinct(tokens: readonly Token[]): Token | undefined {

@@ -1,4 +1,6 @@
 /** For suites that compare SQL with other programs: statements without a broker. */
+
+export { evaluateStandard, sampleColumns } from "../expressions/standard/evaluate-standard.ts";
 export { valueToJson } from "../values/json-text.ts";
 export { formatSqlValue } from "../values/value-text.ts";
 export { queryFinalRows } from "./final-rows.ts";

@@ -10,11 +10,14 @@ const textLengthMax = 16 * 1024 * 1024;
 /** Items in the array result of an expression. */
 export const arrayItemsMax = 1_000_000;
 
+export function checkTextLength(length: number): void {
+  if (length > textLengthMax)
+    throw new Error(`The text would have ${length} characters, but the limit is ${textLengthMax}.`);
+}
+
 /** Returns the value; throws if it is too large. */
 export function checkValueSize<Value extends SqlValue>(value: Value): Value {
-  if (typeof value === "string" && value.length > textLengthMax) {
-    throw new Error(`The text would have ${value.length} characters, but the limit is ${textLengthMax}.`);
-  }
+  if (typeof value === "string") checkTextLength(value.length);
   if (Array.isArray(value) && value.length > arrayItemsMax) {
     throw new Error(`The array would have ${value.length} items, but the limit is ${arrayItemsMax}.`);
   }

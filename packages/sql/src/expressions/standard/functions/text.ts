@@ -1,0 +1,157 @@
+/** The functions of texts. Positions start at 1 and count code points. */
+import { hash } from "node:crypto";
+import { checkTextLength } from "../../../values/limits.ts";
+import type { SqlValue } from "../../../values/sql-value.ts";
+import { cast } from "../conversions.ts";
+import { lenient, strict } from "../evaluation.ts";
+import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { textOf } from "../texts.ts";
+import { types } from "../types.ts";
+
+const surrogate = /[\ud800-\udfff]/;
+const beyondAscii = /[\u0080-\uffff]/;
+
+const lengthOf = (text: string): number => (surrogate.test(text) ? [...text].length : text.length);
+
+function slice(text: string, start: number, end?: number): string {
+  return surrogate.test(text) ? [...text].slice(start, end).join("") : text.slice(start, end);
+}
+
+/** Each character changes alone and stays one, so ß has no upper case. */
+export function lower(text: string): string {
+  return beyondAscii.test(text)
+    ? Array.from(text, (each) => slice(each.toLowerCase(), 0, 1)).join("")
+    : text.toLowerCase();
+}
+
+function upper(text: string): string {
+  const all = text.toUpperCase();
+  if (all.length === text.length) return all;
+  return Array.from(text, (each) => (each.toUpperCase().length === each.length ? each.toUpperCase() : each)).join("");
+}
+
+function substring(text: string, first: number, count = Number.POSITIVE_INFINITY): string {
+  if (count < 0) throw new Error("The length of a substring cannot be negative.");
+  return slice(text, Math.max(0, first - 1), Math.max(0, first - 1 + count));
+}
+
+function position(text: string, part: string): number {
+  const index = text.indexOf(part);
+  return index === -1 ? 0 : lengthOf(text.slice(0, index)) + 1;
+}
+
+function trimming(name: "ltrim" | "rtrim" | "btrim"): Overload {
+  return simple(name, "text text?", "text", (text: string, removed: string = " ") => {
+    const characters = surrogate.test(text) ? [...text] : text;
+    let [start, end] = [0, characters.length];
+    while (name !== "rtrim" && start < end && removed.includes(characters[start] ?? "")) start++;
+    while (name !== "ltrim" && start < end && removed.includes(characters[end - 1] ?? "")) end--;
+    return slice(text, start, end);
+  });
+}
+
+function repeat(text: string, count: number): string {
+  checkTextLength(text.length * count);
+  return text.repeat(Math.max(0, count));
+}
+
+function padding(name: "lpad" | "rpad"): Overload {
+  return simple(name, "text integer text?", "text", (text: string, length: number, fill: string = " ") => {
+    const missing = length - lengthOf(text);
+    if (missing <= 0 || fill === "") return slice(text, 0, Math.max(0, length));
+    const added = slice(repeat(fill, Math.ceil(missing / lengthOf(fill))), 0, missing);
+    return name === "lpad" ? added + text : text + added;
+  });
+}
+
+export const split = (text: string, separator: string): string[] => (separator === "" ? [text] : text.split(separator));
+
+export function join(parts: readonly string[], separator: string): string {
+  checkTextLength(parts.reduce((length, part) => length + part.length + separator.length, -separator.length));
+  return parts.join(separator);
+}
+
+function splitPart(text: string, separator: string, number: number): string {
+  if (number === 0) throw new Error("The position of split_part cannot be 0.");
+  if (number < 0 || separator === "") return split(text, separator).at(number < 0 ? number : number - 1) ?? "";
+  let start = 0;
+  for (let count = 1; count < number; count++) {
+    const found = text.indexOf(separator, start);
+    if (found === -1) return "";
+    start = found + separator.length;
+  }
+  const end = text.indexOf(separator, start);
+  return end === -1 ? text.slice(start) : text.slice(start, end);
+}
+
+function translate(text: string, from: string, to: string): string {
+  const replacements = [...to];
+  const table = new Map(Array.from(from, (each, index) => [each, replacements[index] ?? ""] as const).reverse());
+  return Array.from(text, (each) => table.get(each) ?? each).join("");
+}
+
+function format([pattern, ...values]: SqlValue[]): SqlValue {
+  if (typeof pattern !== "string") return null;
+  return pattern.replaceAll(/%.?/g, (sign) => {
+    if (sign === "%%") return "%";
+    if (sign !== "%s" || values.length === 0)
+      throw new Error("format supports %s and %%, and needs an argument for each %s.");
+    return String(values.shift() ?? "");
+  });
+}
+
+/** A function that takes values of any type as their texts, and NULL too. */
+function onTexts(name: string, parameters: string, call: (texts: SqlValue[]) => SqlValue): Overload {
+  const asText = (value: Argument) => strict(types.text, [value], (each: SqlValue) => textOf(each, value.type));
+  return prepared(name, parameters, (...values) => lenient(types.text, values.map(asText), call));
+}
+
+const present = (texts: readonly SqlValue[]): string[] => texts.filter((text) => typeof text === "string");
+
+export const textFunctions: readonly Overload[] = [
+  ...["text text", "text any", "any text"].map((parameters) =>
+    prepared("||", parameters, (...values) =>
+      strict(
+        types.text,
+        values.map((value) => cast(value, types.text)),
+        (one: string, other: string) => one + other,
+      ),
+    ),
+  ),
+  onTexts("concat", "any any*", (texts) => join(present(texts), "")),
+  onTexts("concat_ws", "text any any*", ([separator, ...texts]) =>
+    typeof separator === "string" ? join(present(texts), separator) : null,
+  ),
+  onTexts("format", "text any*", format),
+  simple("lower", "text", "text", lower),
+  simple("upper", "text", "text", upper),
+  simple("initcap", "text", "text", (text: string) => lower(text).replaceAll(/(?<![\p{L}\p{N}])\p{L}/gu, upper)),
+  simple("length,char_length,character_length", "text", "integer", lengthOf),
+  simple("octet_length", "text", "integer", (text: string) => Buffer.byteLength(text)),
+  simple("length,octet_length", "bytea", "integer", (bytes: Uint8Array) => bytes.length),
+  simple("substring,substr", "text integer integer?", "text", substring),
+  simple("left,::", "text integer", "text", (text: string, count: number) => slice(text, 0, count)),
+  simple("right", "text integer", "text", (text: string, count: number) => (count === 0 ? "" : slice(text, -count))),
+  simple("strpos", "text text", "integer", position),
+  simple("position", "text text", "integer", (part: string, text: string) => position(text, part)),
+  simple("starts_with", "text text", "boolean", (text: string, start: string) => text.startsWith(start)),
+  ...(["ltrim", "rtrim", "btrim"] as const).map(trimming),
+  ...(["lpad", "rpad"] as const).map(padding),
+  simple("repeat", "text integer", "text", repeat),
+  simple("reverse", "text", "text", (text: string) => [...text].reverse().join("")),
+  simple("replace", "text text text", "text", (text: string, from: string, to: string) => join(split(text, from), to)),
+  simple("translate", "text text text", "text", translate),
+  simple("split_part", "text text integer", "text", splitPart),
+  simple("ascii", "text", "integer", (text: string) => text.codePointAt(0) ?? 0),
+  simple("chr", "integer", "text", (code: number) => String.fromCodePoint(code)),
+  ...["text", "bytea"].map((type) => simple("md5", type, "text", (value: string | Uint8Array) => hash("md5", value))),
+  simple("sha256", "bytea", "bytea", (bytes: Uint8Array) => hash("sha256", bytes, "buffer")),
+  simple("encode", "bytea text", "text", (bytes: Uint8Array, encoding: string) => {
+    if (encoding === "hex") return Buffer.from(bytes).toString(encoding);
+    if (encoding === "base64")
+      return Buffer.from(bytes)
+        .toString(encoding)
+        .replaceAll(/[^=]{76}/g, "$&\n");
+    throw new Error("encode supports 'hex' and 'base64'.");
+  }),
+];

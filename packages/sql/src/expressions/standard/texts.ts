@@ -1,0 +1,116 @@
+/** Values as PostgreSQL writes them, as text and as JSON. */
+import { formatDecimal } from "@samsa/values";
+import { compactJson, splitJsonArray, splitJsonObject, trimIfValidJson } from "../../functions/json/json-parts.ts";
+import { parseDecimal } from "../../values/decimals.ts";
+import { formatMapKey } from "../../values/json-text.ts";
+import { checkValueSize } from "../../values/limits.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { formatSqlValue } from "../../values/value-text.ts";
+import { intervalText } from "./intervals.ts";
+import { clockText, timestampText } from "./times.ts";
+import { isInterval, openScale, typeName, variantOf } from "./types.ts";
+
+/** The value is not NULL. */
+export function textOf(value: SqlValue, type: SqlType): string {
+  switch (type.kind) {
+    case "BOOLEAN":
+      return value ? "t" : "f";
+    case "DOUBLE":
+      return doubleText(value as number);
+    case "DECIMAL":
+      return type.scale < openScale ? formatSqlValue(value, type) : formatSqlValue(value, type).replace(/\.?0+$/, "");
+    case "TIME":
+      return clockText(value as number);
+    case "TIMESTAMP":
+      return timestampText(value as number) + (variantOf(type) === "timestamptz" ? "+00" : "");
+    case "BYTES":
+      return `\\x${Buffer.from(value as Uint8Array).toString("hex")}`;
+    case "ARRAY":
+      return checkValueSize(`{${(value as Row).map((item) => itemText(item, type.items)).join(",")}}`);
+    case "MAP":
+    case "STRUCT":
+      return isInterval(type) ? intervalText(value) : jsonOf(value, type);
+    default:
+      return formatSqlValue(value, type);
+  }
+}
+
+function doubleText(value: number): string {
+  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
+  return Math.abs(value) >= 1e-4 && Math.abs(value) < 1e15
+    ? String(value)
+    : value.toExponential().replace(/(?<=e[+-])\d$/, "0$&");
+}
+
+function itemText(item: SqlValue, type: SqlType): string {
+  if (item === null) return "NULL";
+  const text = textOf(item, type);
+  return type.kind !== "ARRAY" && /^(?:null)?$|[\s{},"\\]/i.test(text)
+    ? `"${text.replaceAll(/["\\]/g, "\\$&")}"`
+    : text;
+}
+
+/** Splits the text of an array with one dimension, such as `{a,"b c",NULL}`. */
+export function itemsOfText(text: string): (string | null)[] {
+  const inner = /^\{(.*)\}$/s.exec(text.trim())?.[1]?.trim();
+  if (inner === "") return [];
+  const matches = [...`${inner},`.matchAll(/\s*(?:"((?:[^"\\]|\\.)*)"\s*|([^\s{}",\\][^{}",\\]*)),/gsy)];
+  if (inner === undefined || matches.reduce((length, [all]) => length + all.length, -1) !== inner.length)
+    throw new Error(`'${text}' is not an array. Expected for example '{a,b}'.`);
+  return matches.map(
+    ([, quoted, bare = ""]) => quoted?.replaceAll(/\\(.)/gs, "$1") ?? (/^null\s*$/i.test(bare) ? null : bare.trim()),
+  );
+}
+
+export function jsonOf(value: SqlValue, type: SqlType): string {
+  if (value === null || type.kind === "BOOLEAN" || typeName(type) === "json") return String(value);
+  if (type.kind === "ARRAY") return `[${(value as Row).map((item) => jsonOf(item, type.items)).join(",")}]`;
+  if (type.kind === "MAP")
+    return objectText(
+      Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => [
+        formatMapKey(key, type.keys),
+        jsonOf(item, type.values),
+      ]),
+    );
+  if (type.kind === "STRUCT" && !isInterval(type))
+    return objectText(
+      type.fields.map((field, index) => [field.name, jsonOf((value as Row)[index] ?? null, field.type)]),
+    );
+  const text = textOf(value, type);
+  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/\+00$/, "+00:00")}"`;
+  return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
+}
+
+export function objectText(entries: readonly (readonly [string, string])[], colon = ":", comma = ","): string {
+  return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
+}
+
+export function checkedJson(text: string): string {
+  const json = trimIfValidJson(text);
+  if (json === undefined) throw new Error(`'${text.slice(0, 100)}' is not valid JSON.`);
+  return json;
+}
+
+/** Each level of a jsonb value reads its text once more. */
+export const jsonDepthMax = 100;
+
+/** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
+export function jsonbOf(json: string, depth = 0): string {
+  if (depth > jsonDepthMax) throw new Error(`The JSON has more than ${jsonDepthMax} levels.`);
+  const items = splitJsonArray(json);
+  if (items !== undefined) return `[${items.map((item) => jsonbOf(item, depth + 1)).join(", ")}]`;
+  const fields = splitJsonObject(json);
+  if (fields === undefined) {
+    const number = parseDecimal(json);
+    return number === undefined ? compactJson(json) : formatDecimal(number.digits, number.scale);
+  }
+  const sorted = [...fields].sort(
+    ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : 1),
+  );
+  return objectText(
+    sorted.map(([key, item]) => [key, jsonbOf(item, depth + 1)]),
+    ": ",
+    ", ",
+  );
+}

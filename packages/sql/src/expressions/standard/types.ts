@@ -1,0 +1,80 @@
+/** PostgreSQL's types as SqlTypes. Stores and formats need not know those that ksqlDB lacks. */
+import { decimalPrecisionMax } from "../../values/limits.ts";
+import {
+  bigintType,
+  booleanType,
+  type DecimalSqlType,
+  doubleType,
+  intType,
+  type SqlType,
+  timestampType,
+  varcharType,
+} from "../../values/sql-type.ts";
+
+/** A variant has the values of its SqlType, but other casts and operators. */
+type Variant = "int2" | "json" | "jsonb" | "uuid" | "local" | "timestamptz";
+
+const variant = (type: SqlType, name: Variant): SqlType & { readonly variant: Variant } => ({ ...type, variant: name });
+
+export function variantOf(type: SqlType | null): Variant | undefined {
+  return type !== null && "variant" in type ? (type.variant as Variant) : undefined;
+}
+
+const intervalField = "interval in ms";
+
+export const intervalType: SqlType = {
+  kind: "STRUCT",
+  fields: [intervalField, "months", "days"].map((name) => ({ name, type: bigintType })),
+};
+
+export function isInterval(type: SqlType | null): boolean {
+  return type?.kind === "STRUCT" && type.fields[0]?.name === intervalField;
+}
+
+/** The decimal places of a number whose scale depends on its value in PostgreSQL, such as a quotient. */
+export const openScale = 20;
+
+export function decimalType(wholeDigits: number, scale: number): DecimalSqlType {
+  const precision = Math.max(1, wholeDigits + scale);
+  if (precision > decimalPrecisionMax)
+    throw new Error(`The result could have more than ${decimalPrecisionMax} digits. Use a CAST to numeric(38, 10).`);
+  return { kind: "DECIMAL", precision, scale };
+}
+
+/** By their names in casts and signatures. `timestamp` is that of a column, and `local` one that is known to lack a zone. */
+export const types = {
+  boolean: booleanType,
+  int2: variant(intType, "int2"),
+  integer: intType,
+  bigint: bigintType,
+  numeric: decimalType(30, openScale),
+  double: doubleType,
+  text: varcharType,
+  json: variant(varcharType, "json"),
+  jsonb: variant(varcharType, "jsonb"),
+  uuid: variant(varcharType, "uuid"),
+  bytea: { kind: "BYTES" },
+  date: { kind: "DATE" },
+  time: { kind: "TIME" },
+  timestamp: timestampType,
+  local: variant(timestampType, "local"),
+  timestamptz: variant(timestampType, "timestamptz"),
+  interval: intervalType,
+  "text[]": { kind: "ARRAY", items: varcharType },
+} as const satisfies Record<string, SqlType>;
+
+export const typesByName: ReadonlyMap<string, SqlType> = new Map(Object.entries(types));
+
+const namesByKind: Partial<Record<SqlType["kind"], string>> = {
+  INT: "integer",
+  DECIMAL: "numeric",
+  VARCHAR: "text",
+  BYTES: "bytea",
+};
+
+/** The name by which casts and overloads are chosen. */
+export function typeName(type: SqlType | null): string {
+  if (type === null) return "unknown";
+  if (isInterval(type)) return "interval";
+  return variantOf(type)?.startsWith("json") ? "json" : (namesByKind[type.kind] ?? type.kind.toLowerCase());
+}
