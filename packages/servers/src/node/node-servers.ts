@@ -41,12 +41,16 @@ export class SidecarServers {
   constructor(options: SidecarServersOptions) {
     this.#options = options;
     this.#planned = planServers(options.config, options.requested, options.folder);
-    const chosen = this.#planned.filter(({ isRequired, isRequested }) => isRequired || isRequested);
-    this.#memory = planMemory(
-      options.config.layers.fixed,
-      chosen.map(({ definition }) => definition.name),
-    );
+    this.#memory = this.#planMemory();
     if (this.#memory.warning !== undefined) options.world.logger.warn(this.#memory.warning);
+  }
+
+  /** Counts the chosen servers, and the one that has started on demand. */
+  #planMemory(onDemand?: string): MemoryPlan {
+    const names = this.#planned
+      .filter(({ definition, isRequired, isRequested }) => isRequired || isRequested || definition.name === onDemand)
+      .map(({ definition }) => definition.name);
+    return planMemory(this.#options.config.layers.fixed, names);
   }
 
   /** For the node's `World`. The node shares its memory with the servers. */
@@ -95,13 +99,14 @@ export class SidecarServers {
   #warnOfMissing(node: KafkaNode): void {
     const { world, config } = this.#options;
     if (!config.list("process.roles").includes("broker")) return;
-    const warned = new Set<string>();
+    const warned = new Set([this.#memory.warning]);
     let hasTables = false;
     node.tables.follow((tables) => {
       if (hasTables) return;
       hasTables = tables.length > 0;
-      for (const warning of this.#missing(node)) {
-        if (!warned.has(warning)) world.logger.warn(warning);
+      const memory = hasTables ? this.#planMemory(tablesServer.name) : this.#memory;
+      for (const warning of [...this.#missing(node), memory.warning]) {
+        if (warning !== undefined && !warned.has(warning)) world.logger.warn(warning);
         warned.add(warning);
       }
     });
