@@ -53,6 +53,7 @@ export {
 export type { DeciderTypes } from "./event-sourcing/decide-commands.ts";
 export { type Decider, type Given, given } from "./event-sourcing/decider.ts";
 export type { StoreSettings } from "./graph/topology-builder.ts";
+export type { WatermarkOptions } from "./graph/watermark-settings.ts";
 export type { Origin, TimerOptions } from "./operators/operator.ts";
 export type {
   Processor,

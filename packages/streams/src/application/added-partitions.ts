@@ -12,8 +12,7 @@ import {
   type Deadline,
   fetchCommittedOffsets,
 } from "@samsa/client/internals";
-import { ProtocolError } from "@samsa/protocol";
-import { decodeOffsetMetadata } from "../formats/index.ts";
+import { tryDecodeOffsetMetadata } from "./offset-metadata-text.ts";
 
 /** Names of stores cannot contain a colon. */
 const prefix = "samsa.partitions:";
@@ -28,12 +27,7 @@ export function isKnownPartitionsName(name: string): boolean {
 
 /** Returns undefined if the offset has no count. */
 export function knownPartitionsOf({ topic, metadata }: CommittedOffset): number | undefined {
-  try {
-    return decodeOffsetMetadata(metadata).processorTimesMs.get(knownPartitionsName(topic));
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
+  return tryDecodeOffsetMetadata(metadata)?.processorTimesMs.get(knownPartitionsName(topic));
 }
 
 export interface KnownPartitionsRequest {

@@ -10,6 +10,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import { findFailedCommand } from "../event-sourcing/failed-commands.ts";
+import { TimePlan } from "../graph/time-plan.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
@@ -37,6 +38,7 @@ import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purg
 import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
+import { WatermarkRounds } from "./time/watermark-rounds.ts";
 
 export interface ApplicationDependencies {
   readonly kafka: Kafka;
@@ -84,6 +86,7 @@ export class Application implements AsyncDisposable {
   readonly #instance: ApplicationInstance;
   readonly #group: HeartbeatMembership<AssignedTask>;
   readonly #purge: RepartitionTopicPurger;
+  readonly #watermarkRounds: WatermarkRounds | undefined;
   readonly #queries: InteractiveQueries;
   readonly #keyLocator: KeyLocator;
   /** The command senders, by the name of their decider. */
@@ -141,7 +144,9 @@ export class Application implements AsyncDisposable {
     const callMsMax = isExactlyOnce ? transactionTimeoutMs : Number.POSITIVE_INFINITY;
     const { clock } = kafka.cluster.world;
     this.#pacing = new CommitPacing({ clock, commitIntervalMs, transactionTimeoutMs: callMsMax });
+    const timePlan = new TimePlan(topology, applicationId);
     const opener = new TaskOpener({
+      timePlan,
       kafka,
       logger,
       topology,
@@ -191,6 +196,17 @@ export class Application implements AsyncDisposable {
       logger,
       committed: () => committed().filter(({ topic }) => repartitionTopics.has(topic)),
     });
+    this.#watermarkRounds =
+      topology.watermarks &&
+      new WatermarkRounds({
+        kafka,
+        logger,
+        applicationId,
+        plan: timePlan,
+        settings: topology.watermarks,
+        tasks: () => this.#instance.tasks,
+        failed,
+      });
     this.#statuses = new GroupStatusHandler({
       clock: kafka.cluster.world.clock,
       logger,
@@ -470,6 +486,7 @@ export class Application implements AsyncDisposable {
     const { clock } = kafka.cluster.world;
     const deadline = new Deadline(clock, timeoutMs);
     this.#purge.stop();
+    this.#watermarkRounds?.stop();
     this.#queries.close();
     await this.#group.leave(deadline);
     const hasLeft = !deadline.isOver;

@@ -309,7 +309,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     for (let idleTasks = 0; idleTasks < tasks.length; ) {
       const task = tasks[this.#turns++ % tasks.length] as ActiveTask;
       const isIdle = !this.#processTurn(task, endMs);
-      nextTimerMs = Math.min(nextTimerMs, task.task.runTimers() ?? nextTimerMs);
+      nextTimerMs = Math.min(nextTimerMs, task.runTimers() ?? nextTimerMs);
       if (this.#clock.monotonicMs() >= endMs) return true;
       idleTasks = isIdle ? idleTasks + 1 : 0;
     }

@@ -1,5 +1,6 @@
 /** The metadata that is committed with an offset. It has room for the times of about fifty steps. */
-import { encodeOffsetMetadata, type OffsetMetadata } from "../formats/index.ts";
+import { ProtocolError } from "@samsa/protocol";
+import { decodeOffsetMetadata, encodeOffsetMetadata, type OffsetMetadata } from "../formats/index.ts";
 import { isObservedStreamTimeName } from "../operators/observed-stream-time.ts";
 
 /** Brokers reject longer metadata, unless `offset.metadata.max.bytes` allows it. */
@@ -11,4 +12,14 @@ export function encodeOffsetMetadataWithinLimit({ partitionTimeMs, processorTime
   if (text.length <= lengthMax) return text;
   const needed = new Map([...processorTimesMs].filter(([name]) => !isObservedStreamTimeName(name)));
   return encodeOffsetMetadata({ partitionTimeMs, processorTimesMs: needed });
+}
+
+/** Returns undefined if the format is unknown. */
+export function tryDecodeOffsetMetadata(text: string): OffsetMetadata | undefined {
+  try {
+    return decodeOffsetMetadata(text);
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
 }

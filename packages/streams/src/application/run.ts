@@ -133,7 +133,14 @@ export async function runWithStateStorage(
   }
 }
 
-async function createTopics(kafka: Kafka, { topicsToCreate }: Topology, deadline: Deadline): Promise<void> {
+async function createTopics(
+  kafka: Kafka,
+  { topicsToCreate, lateRecordsTopic }: Topology,
+  deadline: Deadline,
+): Promise<void> {
+  // A refusal is ignored, because the user of an existing topic needs no permission to create it.
+  if (lateRecordsTopic !== undefined)
+    await kafka.admin().topics.create([{ name: lateRecordsTopic }], deadline.remaining);
   if (topicsToCreate.length === 0) return;
   for (const { error } of await kafka
     .admin()

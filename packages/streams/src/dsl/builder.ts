@@ -1,5 +1,5 @@
 /** Defines an application: the streams and tables that it reads from topics, and what it makes of them. */
-import type { ValueType } from "@samsa/client";
+import { KafkaError, type ValueType } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import type { DeciderTypes } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
@@ -9,6 +9,7 @@ import { describeTopology } from "../graph/describe.ts";
 import { mergeRepartitions } from "../graph/merge-repartitions.ts";
 import type { TimestampExtractor, Topology } from "../graph/topology.ts";
 import { type StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
+import { resolveWatermarkSettings, type WatermarkOptions } from "../graph/watermark-settings.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { type Aggregate, addCommandHandlerStep, type DeciderOptions } from "./aggregate.ts";
@@ -48,6 +49,16 @@ export interface BuilderOptions<Key = unknown, Value = unknown> {
    * `single-store-self-join`: a stream that is joined with itself needs one store instead of two.
    */
   readonly optimize?: readonly ("merge-repartitions" | "single-store-self-join")[];
+  /**
+   * Closes windows by the slowest input partition instead of the fastest, so that a backlog or a replay gives the same
+   * results as a live run. False by default, as in Kafka Streams.
+   */
+  readonly watermarks?: boolean | WatermarkOptions;
+  /**
+   * Receives the records that are too late for a window or a join, with their origin in the headers `samsa.late.*`. By
+   * default they are only counted and logged.
+   */
+  readonly lateRecordsTopic?: string;
 }
 
 /** Defines the topology of an application. Pass it to `run`, or to `test` in unit tests. */
@@ -62,9 +73,12 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
   /** `key` and `value` are the default types for sources and steps that specify none. */
   constructor(options: BuilderOptions<DefaultKey, DefaultValue> = {}) {
     checkCall(functions["new Builder"], [options]);
-    const { optimize = [], ...types } = options;
+    const { optimize = [], watermarks = false, lateRecordsTopic, ...types } = options;
     this.#mergesRepartitions = optimize.includes("merge-repartitions");
     this.#topology = new TopologyBuilder(types);
+    this.#topology.watermarks = resolveWatermarkSettings(watermarks);
+    if (lateRecordsTopic === "") throw new KafkaError("BAD_OPTION", "lateRecordsTopic must not be empty");
+    this.#topology.lateRecordsTopic = lateRecordsTopic;
     this.#topology.hasSingleStoreSelfJoins = optimize.includes("single-store-self-join");
   }
 

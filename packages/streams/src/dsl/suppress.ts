@@ -2,7 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { windowGraceMs } from "../graph/window-grace.ts";
+import { windowClosingOf } from "../graph/window-grace.ts";
 import { type SuppressOperatorOptions, suppressedValueGetter, suppressOperator } from "../operators/suppress.ts";
 import { defineSuppressBuffer } from "../stores/suppress-buffer.ts";
 import type { Windowed } from "../stores/window-store.ts";
@@ -63,23 +63,34 @@ export function addSuppression<Key, Value>(
   };
 }
 
-type When = Pick<SuppressOperatorOptions<unknown>, "timeOf" | "delayMs" | "emitsDeletions" | "whenFull">;
+type When = Pick<
+  SuppressOperatorOptions<unknown>,
+  "timeOf" | "delayMs" | "emitsDeletions" | "whenFull" | "resultsFromMs"
+>;
 
 function afterTime({ forMs, whenFull = "emit" }: UntilTime): When {
   checkWholeNumbers({ forMs }, 0);
-  return { timeOf: ({ timestamp }) => timestamp, delayMs: forMs, emitsDeletions: true, whenFull };
+  return {
+    timeOf: ({ timestamp }) => timestamp,
+    delayMs: forMs,
+    emitsDeletions: true,
+    whenFull,
+    resultsFromMs: (watermarkMs) => watermarkMs - forMs,
+  };
 }
 
 function afterWindow(topology: TopologyBuilder, table: string): When {
-  const delayMs = windowGraceMs(topology, table);
-  if (delayMs === undefined)
+  const windows = windowClosingOf(topology, table);
+  if (windows === undefined)
     throw new KafkaError(
       "BAD_OPTION",
       `${table} has no windows that close, so untilWindowCloses would never emit its rows`,
     );
   return {
     timeOf: ({ key }) => (key as Windowed<unknown>).endMs,
-    delayMs,
+    // Kafka Streams emits a window that includes its end a millisecond early, and again if it changes then.
+    delayMs: windows.graceMs + (windows.includesEnd && topology.watermarks !== undefined ? 1 : 0),
+    resultsFromMs: (watermarkMs) => windows.openFromMs(watermarkMs - windows.graceMs),
     emitsDeletions: false,
     whenFull: "stop",
   };

@@ -72,8 +72,6 @@ export class TopologyBuilder implements Topology {
   hasSingleStoreSelfJoins = false;
   /** Joins that have a result for records without a key. */
   readonly leftJoins: Set<string> = new Set();
-  /** How long after their end the windows of these steps accept late records. */
-  readonly windowGraceMs: Map<string, number> = new Map();
   /** The sources that reach a step without a topic in between, by the name of the step. */
   readonly #sources = new Map<string, readonly string[]>();
 
@@ -167,6 +165,11 @@ export class TopologyBuilder implements Topology {
 
   #checkUnread(name: string, topics: readonly string[]): void {
     for (const topic of topics) {
+      if (topic === this.lateRecordsTopic)
+        throw new KafkaError(
+          "BAD_OPTION",
+          `${name} cannot read ${topic}, the topic for late records: they could be late again for ever`,
+        );
       const isRead = (step: TopologyStep): boolean =>
         step.kind === "source" ? step.topics.includes(topic) : step.kind === "global" && step.topic === topic;
       const reader = this.steps.find(isRead);

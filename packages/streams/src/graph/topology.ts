@@ -129,3 +129,12 @@ export interface Topology {
 export function parentStepNames(step: TopologyStep): readonly string[] {
   return step.kind === "source" || step.kind === "global" ? [] : step.parents;
 }
+
+/** Returns the parents of a step, or the sinks that write a source's repartition topics. */
+export function stepsBefore({ steps, repartitionTopics }: Topology, name: string): readonly string[] {
+  const step = steps.find((each) => each.name === name);
+  if (step?.kind !== "source") return step === undefined ? [] : parentStepNames(step);
+  const topics = step.topics.filter((topic) => repartitionTopics.has(topic));
+  const writes = (each: TopologyStep): boolean => each.kind === "sink" && topics.some((topic) => topic === each.topic);
+  return steps.filter(writes).map((each) => each.name);
+}

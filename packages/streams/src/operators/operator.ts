@@ -16,6 +16,8 @@ export interface Operator<Key = unknown, Value = unknown> {
   beforeCommit?(): void;
   /** Called when the watermark has advanced and after a restart, parents first and without a current record. */
   advanceWatermark?(watermarkMs: number): void;
+  /** Called when the watermark has passed all steps, which may read this one's stores until then. */
+  expireState?(watermarkMs: number): void;
   /** The upper limit for the watermark that the task passes on to other tasks. */
   readonly watermarkHoldMs?: number | undefined;
   /** While it is true, the task takes no new records. */
@@ -54,7 +56,8 @@ export interface OperatorContext {
   readonly origin: Origin | undefined;
   /** The highest timestamp of all records of the task so far. */
   readonly streamTimeMs: number;
-  /** The smallest time of the task's inputs; -1 if it is unknown. It never goes back. */
+  readonly hasWatermarks: boolean;
+  /** The smallest time of the task's inputs, less the delays of earlier steps; -1 if unknown. It never goes back. */
   readonly watermarkMs: number;
   /** The time of the current record's input partition, by which it is late; -1 if it cannot be late. */
   readonly inputTimeMs: number;
@@ -70,6 +73,10 @@ export interface OperatorContext {
   forward(record: StreamRecord): void;
   /** Forwards a record that was buffered. Its results are attributed to its own origin, not to the current record. */
   forwardFrom(origin: Origin, record: StreamRecord): void;
+  /** Forwards a result that the step's `TimeRule` has held time back for, so that it is late for no other step. */
+  forwardOnTime(record: StreamRecord): void;
+  /** Emits one result. In `advanceWatermark` an error is handled as a bad record, so that the others still follow. */
+  emitResult(emit: () => void): void;
   /** The same object for all steps of a task, as a key for what they share in memory. */
   readonly task: object;
   /** Forwards the record to one child step. */
@@ -81,7 +88,7 @@ export interface OperatorContext {
   print(text: string, label?: string): void;
   /** Logs that a record is dropped. */
   skip(reason: string): void;
-  /** Notifies the listeners of the topology that the record has arrived after a grace period. */
+  /** Counts and logs that the current record has arrived after a grace period, and copies it to the late topic. */
   reportLate(reason: string): void;
   every(timer: TimerOptions): Timer;
   /**

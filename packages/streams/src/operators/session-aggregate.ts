@@ -3,10 +3,10 @@
 import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { AggregationDefinition } from "./aggregate.ts";
-import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory } from "./operator.ts";
 import { sessionValueGetter } from "./tables/table-rows.ts";
-import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
+import { lateAfter, withTimeRule } from "./time-rule.ts";
+import { createWindowResultEmitter, type EmitStrategy, windowTimeRule } from "./window-output.ts";
 
 /** Windows that end after a gap without records. `session()` creates them. */
 export interface SessionWindows {
@@ -29,25 +29,30 @@ export function sessionAggregateOperator<Key, Value, Total>(
   { store: storeName, initial, add, merge }: SessionAggregation<Key, Value, Total>,
   emit: EmitStrategy,
 ): OperatorFactory<Key | null, Value> {
-  return (context) => {
+  const windows = {
+    store: storeName,
+    rows: sessionValueGetter<Key, Total>(storeName),
+    // A record can extend the session until the gap has passed.
+    graceMs: graceMs + gapMs,
+    includesEnd: true,
+    openFromMs: (closeMs: number) => closeMs,
+  };
+  const isLate = lateAfter(graceMs);
+  return withTimeRule(windowTimeRule(emit, windows, isLate), (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(storeName);
-    const output = createWindowResultEmitter(emit, context, {
-      store: storeName,
-      rows: sessionValueGetter(storeName),
-      includesEnd: true,
-    });
-    const observed = new ObservedStreamTime(context, storeName);
+    const output = createWindowResultEmitter(emit, context, windows);
     /** Sessions are emitted with their end as the timestamp, without the headers of the record. */
     const emitTotal = (key: Windowed<Key>, change: RowChange<Total>, isNew: boolean): void =>
       output.update({ key, value: change, timestamp: key.endMs, headers: [] }, isNew);
     return {
-      start: () => output.start(),
+      ...output.hooks,
       process(record) {
         const { key, value, timestamp: time } = record;
         if (key === null) return skip("a record without a key cannot be aggregated");
-        const streamTime = observed.observe(time);
-        output.close(streamTime - graceMs - gapMs, record);
+        const streamTime = output.observe(record);
+        if (context.hasWatermarks && isLate(time, streamTime))
+          return context.reportLate("it is older than the grace period, so it is not counted");
         const near = totals
           .endingBetween(time - gapMs, Number.MAX_SAFE_INTEGER, key)
           .filter(({ startMs }) => startMs <= time + gapMs);
@@ -56,10 +61,8 @@ export function sessionAggregateOperator<Key, Value, Total>(
           startMs: Math.min(time, ...near.map(({ startMs }) => startMs)),
           endMs: Math.max(time, ...near.map(({ endMs }) => endMs)),
         };
-        if (session.endMs < streamTime - graceMs - gapMs) {
-          context.reportLate("its session has closed, so it is not counted");
-          return skip(`it is too late for its session from ${session.startMs} to ${session.endMs}`);
-        }
+        if (session.endMs < streamTime - graceMs - gapMs)
+          return context.reportLate("its session has closed, so it is not counted");
         let total = initial();
         for (const each of near) {
           const old = totals.get(each);
@@ -80,5 +83,5 @@ export function sessionAggregateOperator<Key, Value, Total>(
       totals.put(session, null, time);
       emitTotal(session, { value: null, old }, false);
     }
-  };
+  });
 }

@@ -8,10 +8,15 @@ import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { AggregationDefinition } from "./aggregate.ts";
-import { ObservedStreamTime } from "./observed-stream-time.ts";
-import type { Operator, OperatorContext, OperatorFactory } from "./operator.ts";
+import type { OperatorContext, OperatorFactory } from "./operator.ts";
 import { windowedValueGetter } from "./tables/table-rows.ts";
-import { createWindowResultEmitter, type EmitStrategy, type WindowResultEmitter } from "./window-output.ts";
+import { lateAfter, withTimeRule } from "./time-rule.ts";
+import {
+  createWindowResultEmitter,
+  type EmitStrategy,
+  type WindowResultEmitter,
+  windowTimeRule,
+} from "./window-output.ts";
 
 /** Windows that are aligned with the records' timestamps. `sliding()` creates them. */
 export interface SlidingWindows {
@@ -26,20 +31,29 @@ export function slidingAggregateOperator<Key, Value, Total>(
   aggregation: AggregationDefinition<Key, Value, Total>,
   emit: EmitStrategy,
 ): OperatorFactory<Key | null, Value | null> {
-  return (context) => {
-    const rows = windowedValueGetter<Key, Total>(aggregation.store);
-    const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: true });
-    return new SlidingAggregate(windows, aggregation, context, output);
+  const { differenceMs, graceMs } = windows;
+  const closing = {
+    store: aggregation.store,
+    rows: windowedValueGetter<Key, Total>(aggregation.store),
+    graceMs,
+    includesEnd: true,
+    openFromMs: (closeMs: number) => closeMs - differenceMs,
   };
+  return withTimeRule(windowTimeRule(emit, closing, lateAfter(graceMs)), (context) => {
+    const output = createWindowResultEmitter(emit, context, closing);
+    const aggregate = new SlidingAggregate(windows, aggregation, context, output);
+    return { ...output.hooks, process: (record) => aggregate.process(record) };
+  });
 }
 
-class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value | null> {
+class SlidingAggregate<Key, Value, Total> {
   readonly #windows: SlidingWindows;
   readonly #aggregation: AggregationDefinition<Key, Value, Total>;
   readonly #context: OperatorContext;
   readonly #aggregates: WindowStore<Key, Total>;
   readonly #output: WindowResultEmitter<Key, Total>;
-  readonly #observed: ObservedStreamTime;
+  /** The time by which the current record is late. */
+  #timeMs = -1;
 
   constructor(
     windows: SlidingWindows,
@@ -52,11 +66,6 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     this.#context = context;
     this.#aggregates = context.store(aggregation.store);
     this.#output = output;
-    this.#observed = new ObservedStreamTime(context, aggregation.store);
-  }
-
-  start(): void {
-    this.#output.start();
   }
 
   process(record: StreamRecord<Key | null, Value | null>): void {
@@ -66,9 +75,9 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
       this.#context.skip("a record without a key or a value cannot be aggregated");
       return;
     }
-    this.#output.close(this.#observed.observe(time) - this.#windows.graceMs, record);
-    if (this.#hasClosed(time + differenceMs)) {
-      this.#context.skip("it is too late for all of its windows");
+    this.#timeMs = this.#output.observe(record);
+    if (this.#hasClosed(this.#context.hasWatermarks ? time : time + differenceMs)) {
+      this.#context.reportLate("it is older than the grace period, so it is not counted");
       return;
     }
     const near = this.#aggregates.endingBetween(time - differenceMs, time + 1 + differenceMs, key);
@@ -140,7 +149,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     const { key, value, timestamp: time } = record;
     const endMs = startMs + this.#windows.differenceMs;
     if (this.#hasClosed(endMs)) {
-      this.#context.skip(`it is too late for its window from ${startMs} to ${endMs}`);
+      this.#context.reportLate("its window has closed, so it is not counted there");
       return;
     }
     const old = from === null ? null : this.#aggregates.get(from);
@@ -165,6 +174,6 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
   }
 
   #hasClosed(endMs: number): boolean {
-    return endMs < this.#observed.latestMs - this.#windows.graceMs;
+    return endMs < this.#timeMs - this.#windows.graceMs;
   }
 }

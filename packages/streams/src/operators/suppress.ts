@@ -5,12 +5,15 @@ import type { SuppressBuffer, SuppressedChange } from "../stores/suppress-buffer
 import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory, Origin } from "./operator.ts";
 import type { RowLookup, TableValueGetter } from "./tables/table-rows.ts";
+import { withTimeRule } from "./time-rule.ts";
 
 export interface SuppressOperatorOptions<Key> {
   readonly store: string;
   /** A change is emitted when stream time is `delayMs` past this time. */
   readonly timeOf: (record: StreamRecord<Key>) => number;
   readonly delayMs: number;
+  /** See `TimeRule`. */
+  readonly resultsFromMs: (watermarkMs: number) => number;
   /** False if each row is emitted only once: a row that is deleted by then was never emitted. */
   readonly emitsDeletions: boolean;
   readonly maxRecords: number;
@@ -25,16 +28,20 @@ export function suppressOperator<Key, Value>(
   suppression: SuppressOperatorOptions<Key>,
 ): OperatorFactory<Key, RowChange<Value>> {
   const { timeOf, delayMs, emitsDeletions, maxRecords, maxBytes, whenFull } = suppression;
-  return (context) => {
+  return withTimeRule({ group: suppression.store, resultsFromMs: suppression.resultsFromMs }, (context) => {
     const held = context.store<SuppressBuffer<Key, Value>>(suppression.store);
     const observed = new ObservedStreamTime(context, suppression.store);
     const isOver = (): boolean => held.count > maxRecords || held.bytes > maxBytes;
     const emit = ({ key, change, context: { timestamp, headers, ...origin } }: SuppressedChange<Key, Value>): void => {
       if (change.value === null && !emitsDeletions) return;
-      context.forwardFrom(origin, { key, value: change, timestamp, headers });
+      context.emitResult(() => context.forwardFrom(origin, { key, value: change, timestamp, headers }));
+    };
+    const release = (timeMs: number): void => {
+      while (held.firstMs !== undefined && held.firstMs <= timeMs - delayMs) held.release(emit);
     };
     return {
       start: () => held.load(),
+      advanceWatermark: (watermarkMs) => release(observed.advance(watermarkMs)),
       process(record) {
         const { key, value: change, timestamp } = record;
         const { topic, partition, offset } = context.origin ?? nowhere;
@@ -42,9 +49,9 @@ export function suppressOperator<Key, Value>(
           key: name,
           value: value === null ? null : Buffer.from(value),
         }));
-        const streamTime = observed.observe(timestamp);
+        observed.observe(timestamp);
         held.hold({ key, change, context: { timestamp, topic, partition, offset, headers } }, timeOf(record));
-        while (held.firstMs !== undefined && held.firstMs <= streamTime - delayMs) held.release(emit);
+        release(observed.latestMs);
         if (whenFull === "stop" && isOver())
           throw new KafkaError(
             "BAD_OPTION",
@@ -54,7 +61,7 @@ export function suppressOperator<Key, Value>(
       },
       flush: () => held.writeChanges(context.nowMs),
     };
-  };
+  });
 }
 
 /** The rows as last emitted, without the buffered changes. */

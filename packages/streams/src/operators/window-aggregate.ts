@@ -3,10 +3,10 @@
 import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { AggregationDefinition } from "./aggregate.ts";
-import { ObservedStreamTime } from "./observed-stream-time.ts";
 import type { OperatorFactory } from "./operator.ts";
 import { windowedValueGetter } from "./tables/table-rows.ts";
-import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
+import { withTimeRule } from "./time-rule.ts";
+import { createWindowResultEmitter, type EmitStrategy, windowTimeRule } from "./window-output.ts";
 
 /** The end of a window that never closes. */
 export const unlimitedWindowEndMs: number = Number.MAX_SAFE_INTEGER;
@@ -28,27 +28,30 @@ export function windowAggregateOperator<Key, Value, Total>(
   aggregation: AggregationDefinition<Key, Value, Total>,
   emit: EmitStrategy,
 ): OperatorFactory<Key | null, Value> {
-  return (context) => {
+  const firstStartOf = (timeMs: number): number =>
+    beginMs + Math.floor(Math.max(0, timeMs - beginMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
+  const rows = windowedValueGetter<Key, Total>(aggregation.store);
+  const windows = { store: aggregation.store, rows, graceMs, includesEnd: false, openFromMs: firstStartOf };
+  const rule = windowTimeRule(
+    emit,
+    windows,
+    (timestamp, timeMs) => firstStartOf(timestamp) + sizeMs <= timeMs - graceMs,
+  );
+  return withTimeRule(beginMs + sizeMs === unlimitedWindowEndMs ? undefined : rule, (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
-    const rows = windowedValueGetter<Key, Total>(aggregation.store);
-    const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: false });
-    const observed = new ObservedStreamTime(context, aggregation.store);
+    const output = createWindowResultEmitter(emit, context, windows);
     return {
-      start: () => output.start(),
+      ...output.hooks,
       // A record with a null value counts here, unlike in totals without windows. Kafka Streams does the same.
       process(record) {
         const { key, value, timestamp: time } = record;
         if (key === null) return skip("a record without a key cannot be aggregated");
-        const streamTime = observed.observe(time);
-        output.close(streamTime - graceMs, record);
-        const sinceBegin = Math.max(0, time - beginMs - sizeMs + advanceMs);
-        const firstStart = beginMs + Math.floor(sinceBegin / advanceMs) * advanceMs;
-        for (let startMs = firstStart; startMs <= time; startMs += advanceMs) {
+        const streamTime = output.observe(record);
+        for (let startMs = firstStartOf(time); startMs <= time; startMs += advanceMs) {
           const window: Windowed<Key> = { key, startMs, endMs: startMs + sizeMs };
           if (window.endMs <= streamTime - graceMs) {
             context.reportLate("its window has closed, so it is not counted there");
-            skip(`it is too late for its window from ${startMs} to ${window.endMs}`);
             continue;
           }
           const old = totals.get(window);
@@ -63,5 +66,5 @@ export function windowAggregateOperator<Key, Value, Total>(
         }
       },
     };
-  };
+  });
 }

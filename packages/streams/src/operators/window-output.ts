@@ -3,25 +3,35 @@ import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import { isEarlierTimestampedKey, type TimestampedKey } from "../stores/timed-key.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
-import type { OperatorContext } from "./operator.ts";
+import { ObservedStreamTime } from "./observed-stream-time.ts";
+import type { Operator, OperatorContext } from "./operator.ts";
 import type { RowLookup, TableValueGetter } from "./tables/table-rows.ts";
+import type { TimeRule, WindowClosing } from "./time-rule.ts";
 
 /** `update` emits a total after each record, `close` only once, when the window closes. */
 export type EmitStrategy = "update" | "close";
 
 export interface WindowResultEmitter<Key, Total> {
-  start(): void;
-  /** Closes the windows that end before `closeMs`. `record` is the one that has advanced stream time. */
-  close(closeMs: number, record: StreamRecord): void;
+  /** The methods of the operator that close and expire windows. */
+  readonly hooks: Required<Pick<Operator, "start" | "advanceWatermark" | "expireState">>;
+  /** Returns the time by which the record is late. Without watermarks the record may close windows. */
+  observe(record: StreamRecord): number;
   /** Called when the total of a window has changed. `isNew` is true if it had none before. */
   update(record: StreamRecord<Windowed<Key>, RowChange<Total>>, isNew: boolean): void;
 }
 
-export interface WindowEmitterOptions<Key, Total> {
+export interface WindowEmitterOptions<Key, Total> extends WindowClosing {
   readonly store: string;
   readonly rows: TableValueGetter<Windowed<Key>, Total>;
-  /** Whether the end of a window belongs to it. */
-  readonly includesEnd: boolean;
+}
+
+export function windowTimeRule(
+  emit: EmitStrategy,
+  windows: WindowClosing & { readonly store: string },
+  isLate: NonNullable<TimeRule["isLate"]>,
+): TimeRule {
+  const resultsFromMs = (watermarkMs: number): number => windows.openFromMs(watermarkMs - windows.graceMs);
+  return { group: windows.store, windows, isLate, resultsFromMs: emit === "close" ? resultsFromMs : undefined };
 }
 
 export function createWindowResultEmitter<Key, Total>(
@@ -29,8 +39,26 @@ export function createWindowResultEmitter<Key, Total>(
   context: OperatorContext,
   windows: WindowEmitterOptions<Key, Total>,
 ): WindowResultEmitter<Key, Total> {
-  if (emit === "close") return new ClosingWindows(context, windows);
-  return { start() {}, close() {}, update: (record) => context.forward(record) };
+  const closing = emit === "close" ? new ClosingWindows(context, windows) : undefined;
+  const observed = new ObservedStreamTime(context, windows.store);
+  const store = context.store<WindowStore<Key, Total>>(windows.store);
+  if (context.hasWatermarks) store.expireBy(-1);
+  return {
+    hooks: {
+      start: () => closing?.start(),
+      advanceWatermark(watermarkMs) {
+        const timeMs = observed.advance(watermarkMs);
+        closing?.close(timeMs - windows.graceMs, []);
+      },
+      expireState: (watermarkMs) => store.expireBy(watermarkMs),
+    },
+    observe({ timestamp, headers }) {
+      const timeMs = observed.observe(timestamp);
+      if (!context.hasWatermarks) closing?.close(timeMs - windows.graceMs, headers);
+      return timeMs;
+    },
+    update: (record, isNew) => (closing === undefined ? context.forward(record) : closing.update(record, isNew)),
+  };
 }
 
 interface OpenWindow<Key> extends TimestampedKey {
@@ -42,7 +70,7 @@ interface OpenWindow<Key> extends TimestampedKey {
  * time jumps. Here they are checked for each record, so that none expires before it was emitted. The open windows are
  * kept in memory, ordered by their ends.
  */
-class ClosingWindows<Key, Total> implements WindowResultEmitter<Key, Total> {
+class ClosingWindows<Key, Total> {
   readonly #context: OperatorContext;
   readonly #windows: WindowEmitterOptions<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
@@ -65,7 +93,8 @@ class ClosingWindows<Key, Total> implements WindowResultEmitter<Key, Total> {
     if (isNew) this.#opened(key);
   }
 
-  close(closeMs: number, record: StreamRecord): void {
+  /** `headers` are those of the record that has advanced stream time. */
+  close(closeMs: number, headers: StreamRecord["headers"]): void {
     let lastKey: Buffer | undefined;
     for (let next = this.#open.first; next !== undefined; next = this.#open.first) {
       const { key, window } = next;
@@ -78,7 +107,8 @@ class ClosingWindows<Key, Total> implements WindowResultEmitter<Key, Total> {
       // The window was deleted or merged into a longer session.
       if (total === null) continue;
       const change: RowChange<Total> = { value: total.value, old: null };
-      this.#context.forward({ ...record, key: window, value: change, timestamp: total.timestamp });
+      const result = { key: window, value: change, timestamp: total.timestamp, headers };
+      this.#context.emitResult(() => this.#context.forward(result));
       this.#context.processorTimesMs.set(this.#windows.store, closeMs);
     }
   }

@@ -14,6 +14,16 @@ interface RecordBytes {
 export interface TopicRecord extends RecordBytes {
   readonly partition: number;
   readonly offset: number;
+  /**
+   * With watermarks: the time of the input partition when it had this record.
+   * @internal
+   */
+  readonly inputTimeMs?: number;
+  /**
+   * Where a late record of a repartition topic was first read.
+   * @internal
+   */
+  readonly input?: Pick<TopicRecord, "topic" | "partition" | "offset">;
 }
 
 /** A record to write. */

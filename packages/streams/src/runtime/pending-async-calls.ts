@@ -17,6 +17,7 @@ export interface CompletedAsyncCall {
 export class PendingAsyncCalls {
   /** The number of running and ended works that were not taken. */
   #count = 0;
+  readonly #detached = new Map<string, number>();
   readonly #ended: CompletedAsyncCall[] = [];
   #nextEnd: PromiseWithResolvers<void> | undefined;
 
@@ -33,7 +34,13 @@ export class PendingAsyncCalls {
     return this.#ended.length > 0;
   }
 
-  begin(): void {
+  /** Whether the step has work that belongs to no record. */
+  hasDetached(step: string): boolean {
+    return (this.#detached.get(step) ?? 0) > 0;
+  }
+
+  begin(step: string, record: TopicRecord | undefined): void {
+    if (record === undefined) this.#detached.set(step, (this.#detached.get(step) ?? 0) + 1);
     this.#count++;
   }
 
@@ -45,7 +52,9 @@ export class PendingAsyncCalls {
   /** Returns the work that has ended first; undefined if there is none. */
   take(): CompletedAsyncCall | undefined {
     const work = this.#ended.shift();
-    if (work !== undefined) this.#count--;
+    if (work === undefined) return undefined;
+    this.#count--;
+    if (work.record === undefined) this.#detached.set(work.step, (this.#detached.get(work.step) ?? 1) - 1);
     return work;
   }
 
@@ -58,6 +67,7 @@ export class PendingAsyncCalls {
 
   drop(): void {
     this.#count = 0;
+    this.#detached.clear();
     this.#ended.length = 0;
     this.#notify();
   }

@@ -49,11 +49,11 @@ export class TaskProgress {
     this.#partition(topic).timeMs = timeMs;
   }
 
-  take({ topic, offset, timestamp }: TopicRecord): void {
+  take({ topic, offset, timestamp, inputTimeMs = timestamp }: TopicRecord): void {
     const partition = this.#partition(topic);
     partition.nextOffset = offset + 1;
     partition.timeBeforeMs = partition.timeMs;
-    if (timestamp > partition.timeMs) partition.timeMs = timestamp;
+    if (inputTimeMs > partition.timeMs) partition.timeMs = inputTimeMs;
   }
 
   /** Skips offsets before this one that were never taken. */
@@ -90,6 +90,13 @@ export class TaskProgress {
     let count = 0;
     for (const { held } of this.#partitions.values()) count += held.size;
     return count;
+  }
+
+  /** The time in `done`, or the committed one. */
+  timeOf(topic: string): number {
+    const { held, timeMs } = this.#partition(topic);
+    const [first] = held.values();
+    return first?.timeMs ?? timeMs;
   }
 
   get done(): ReadonlyMap<string, TopicProgress> {

@@ -51,6 +51,10 @@ export class RecordTimestampExtractor {
     }
   }
 
+  hasFailed(record: TopicRecord): boolean {
+    return this.#failures.has(record);
+  }
+
   /** Throws the error of the extractor for this record. */
   check(record: TopicRecord): void {
     if (this.#failures.has(record)) throw this.#failures.get(record);

@@ -4,11 +4,13 @@ import { createRecordOrigin, createTypeHeaderAppender, Deadline } from "@samsa/c
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { resolveTopicName } from "../graph/internal-topics.ts";
+import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
+import { inputHeaderOf } from "./input-times.ts";
 import { StepError } from "./step-error.ts";
 import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
 
@@ -21,6 +23,10 @@ export interface TaskTopologyContext extends TaskStoresContext {
   readonly emitIntervalMs?: number;
   /** Called when a processor requests an early commit. */
   readonly requestCommit: OperatorContext["requestCommit"];
+  /** Required with watermarks. */
+  readonly timePlan?: TimePlan;
+  /** Called for a result that fails while the watermark advances. Throws if the application must end. */
+  readonly handleFailure?: (error: StepError) => void;
   /** Undefined if results need no limit. */
   readonly outputRoom?: OperatorContext["outputRoom"];
 }
@@ -30,6 +36,8 @@ export interface OperatorTaskContext {
   /** The current record; undefined while a timer runs. */
   readonly record: TopicRecord | undefined;
   readonly streamTimeMs: number;
+  readonly watermarkOf: (step: string) => number;
+  readonly reportLate: (step: string, reason: string) => void;
   readonly every: OperatorContext["every"];
   readonly hold: (step: string) => ReturnType<OperatorContext["hold"]>;
   readonly defer: (step: string, work: () => void) => void;
@@ -54,6 +62,10 @@ export class TaskTopology {
   readonly #operators: { readonly name: string; readonly operator: Operator }[] = [];
   /** The origin of the forwarded record, if it was buffered before. */
   #heldOrigin: Origin | undefined;
+  /** True while a result is forwarded that cannot be late. */
+  #isOnTime = false;
+  #isAdvancing = false;
+  /** After it nothing is committed, because that would lose what the step has taken from its buffer. */
   #commitFailure: Error | undefined;
   /** The operators that can be full. */
   readonly #bounded: readonly Operator[];
@@ -104,7 +116,27 @@ export class TaskTopology {
     for (const { name, operator } of this.#flushing) this.inStep(name, () => operator.flush?.());
   }
 
-  /** An error is thrown again by each later call, because a commit would lose what the step has buffered. */
+  operatorOf(step: string): Operator | undefined {
+    return this.#operators.find(({ name }) => name === step)?.operator;
+  }
+
+  get buffersUntilCommit(): boolean {
+    return this.#operators.some(({ operator }) => operator.beforeCommit !== undefined);
+  }
+
+  advance(watermarks: { advance(): void }): void {
+    if (this.#commitFailure !== undefined) throw this.#commitFailure;
+    this.#isAdvancing = true;
+    try {
+      watermarks.advance();
+    } catch (error) {
+      this.#commitFailure = failure("the watermark", "advance", error);
+      throw this.#commitFailure;
+    } finally {
+      this.#isAdvancing = false;
+    }
+  }
+
   beforeCommit(): void {
     if (this.#commitFailure !== undefined) throw this.#commitFailure;
     for (const { name, operator } of this.#operators) {
@@ -211,6 +243,7 @@ export class TaskTopology {
     const { logger, requestCommit, outputRoom = () => undefined } = this.#context;
     const task = this.#task;
     const steps = this;
+    const hasWatermarks = this.#topology.watermarks !== undefined;
     const forward = toAll(children);
     return {
       partition,
@@ -224,13 +257,20 @@ export class TaskTopology {
       get streamTimeMs() {
         return task.streamTimeMs;
       },
-      watermarkMs: -1,
-      inputTimeMs: -1,
+      hasWatermarks,
+      get watermarkMs() {
+        return task.watermarkOf(step);
+      },
+      get inputTimeMs() {
+        return steps.#inputTimeMs;
+      },
       get nowMs() {
         return clock.nowMs();
       },
       forward,
       forwardFrom: (origin, record) => this.#forwardFrom(origin, record, forward),
+      forwardOnTime: hasWatermarks ? (record) => this.#runOnTime(() => forward(record)) : forward,
+      emitResult: (emit) => this.#emitResult(step, emit),
       forwardTo(child, record) {
         const process = children.get(child);
         if (process === undefined) throw new KafkaError("BAD_OPTION", `${step} has no child step ${child}`);
@@ -241,17 +281,55 @@ export class TaskTopology {
       store: (name) => this.#stores.get(name),
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
       skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),
-      reportLate: (reason) => {
-        for (const report of this.#topology.lateListeners) report(reason);
-      },
+      reportLate: (reason) => task.reportLate(step, reason),
       every: (timer) => task.every({ ...timer, run: (timeMs) => this.inStep(step, () => timer.run(timeMs)) }),
-      hold: () => task.hold(step),
+      hold: () => this.#hold(step),
       defer: (work) => task.defer(step, work),
       bindRecord: task.bindRecord,
       outputRoom,
       requestCommit,
       processorTimesMs: task.processorTimesMs,
     };
+  }
+
+  get #inputTimeMs(): number {
+    return this.#isOnTime ? -1 : (this.#task.record?.inputTimeMs ?? -1);
+  }
+
+  #runOnTime(work: () => void): void {
+    const before = this.#isOnTime;
+    this.#isOnTime = true;
+    try {
+      work();
+    } finally {
+      this.#isOnTime = before;
+    }
+  }
+
+  #hold(step: string): ReturnType<OperatorContext["hold"]> {
+    const end = this.#task.hold(step);
+    return this.#isOnTime ? (resume) => end(() => this.#runOnTime(resume)) : end;
+  }
+
+  #emitResult(step: string, emit: () => void): void {
+    const isAdvancing = this.#isAdvancing;
+    // Only the outermost result handles an error.
+    this.#isAdvancing = false;
+    try {
+      emit();
+    } catch (error) {
+      const failed = this.#errorIn(step, error);
+      if (!isAdvancing || !(failed instanceof StepError) || this.#context.handleFailure === undefined) throw failed;
+      this.#context.handleFailure(failed);
+    } finally {
+      this.#isAdvancing = isAdvancing;
+    }
+  }
+
+  #withInputHeader({ timestamp, headers }: StreamRecord): StreamRecord["headers"] {
+    const { record } = this.#task;
+    const isLate = record !== undefined && this.#context.timePlan?.isLate(Math.max(0, timestamp), this.#inputTimeMs);
+    return isLate ? [...headers, inputHeaderOf(record)] : headers;
   }
 
   #forwardFrom(origin: Origin, record: StreamRecord, forward: Process): void {
@@ -268,6 +346,10 @@ export class TaskTopology {
     const types = this.typesOf(name);
     const fixedTopic =
       typeof to === "string" ? resolveTopicName(this.#topology, this.#context.applicationId, to) : undefined;
+    const isTimed =
+      this.#topology.watermarks !== undefined &&
+      this.#context.timePlan?.domains.flat().some((topic) => topic === fixedTopic) &&
+      this.#topology.repartitionTopics.has(to as string);
     const partitionOf = this.#topology.partitioners.get(name);
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
     return (record) => {
@@ -282,7 +364,7 @@ export class TaskTopology {
           key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
           value: value === null ? null : serializeValue(types.value, value, () => `a value for the topic ${topic}`),
           timestamp,
-          headers: completeHeaders(headers),
+          headers: completeHeaders(isTimed ? this.#withInputHeader(record) : headers),
         };
         this.#context.send(result, name, this.#task.record);
       } catch (error) {
@@ -313,7 +395,7 @@ function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
   throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);
 }
 
-function failure(step: string, what: "start" | "commit" | "close", error: unknown): Error {
+function failure(step: string, what: "start" | "advance" | "commit" | "close", error: unknown): Error {
   const reason = messageOf(error);
   return new Error(`${step} cannot ${what}: ${reason}`, { cause: error });
 }

@@ -6,6 +6,7 @@
  * returns, all results of its record were sent, except for those of asynchronous steps; every error of a step leaves
  * the task as a StepError.
  */
+import assert from "node:assert";
 import { KafkaError } from "@samsa/client";
 import { prepareDeserialization } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
@@ -14,6 +15,8 @@ import type { Topology, TopologyStep } from "../graph/topology.ts";
 import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
+import { InputTimes } from "./input-times.ts";
+import { LateRecords } from "./late-records.ts";
 import { TaskInputQueues } from "./partition-queues.ts";
 import { PendingAsyncCalls } from "./pending-async-calls.ts";
 import { TaskProgress, type TopicProgress } from "./progress.ts";
@@ -21,6 +24,7 @@ import { RecordTimestampExtractor } from "./record-timestamp-extractor.ts";
 import { RecordProcessingTracer } from "./record-traces.ts";
 import { StepError } from "./step-error.ts";
 import { TaskTopology, type TaskTopologyContext } from "./task-topology.ts";
+import { TaskWatermarks } from "./task-watermarks.ts";
 import { ProcessorTimers } from "./timers.ts";
 
 export interface StreamTaskContext extends TaskTopologyContext {
@@ -35,6 +39,10 @@ export interface StreamTaskContext extends TaskTopologyContext {
 export class StreamTask {
   /** Committed with the offsets, and restored before the first record. */
   readonly processorTimesMs: Map<string, number> = new Map();
+  readonly lateRecords: LateRecords;
+  /** Undefined without the option. */
+  readonly watermarks: TaskWatermarks | undefined;
+  readonly #inputTimes: InputTimes | undefined;
   readonly #context: StreamTaskContext;
   readonly #steps: TaskTopology;
   readonly #queues = new TaskInputQueues();
@@ -71,6 +79,8 @@ export class StreamTask {
       get streamTimeMs() {
         return task.#streamTimeMs;
       },
+      watermarkOf: (step) => this.watermarks?.ofStep(step) ?? -1,
+      reportLate: (step, reason) => this.lateRecords.report(step, reason, this.#record, this.topics[0] ?? ""),
       every: (timer) => this.#setTimer(timer),
       hold: (step) => this.#hold(step, this.#record),
       defer: (step, work) => this.#hold(step, undefined)(work),
@@ -91,6 +101,15 @@ export class StreamTask {
       }
     }
     this.#progress = new TaskProgress(this.#sources.keys());
+    this.lateRecords = new LateRecords(topology, context);
+    if (topology.watermarks === undefined) return;
+    assert(context.timePlan !== undefined, "watermarks need a plan");
+    this.#inputTimes = new InputTimes(context.timePlan, topology.watermarks.maxAheadMs, context.logger);
+    this.watermarks = new TaskWatermarks(context.timePlan, steps, {
+      operatorOf: (step) => this.#steps.operatorOf(step),
+      timeOf: (topic) => this.#progress.timeOf(topic),
+      isWaiting: (step) => this.#pendingWork.hasDetached(step),
+    });
   }
 
   /** Returns the store for access from outside; undefined if no step uses it. */
@@ -107,6 +126,7 @@ export class StreamTask {
   startAt(topic: string, timeMs: number): void {
     this.#progress.startAt(topic, timeMs);
     this.#times.get(topic)?.startAt(timeMs);
+    this.#inputTimes?.startAt(topic, timeMs);
     this.#streamTimeMs = Math.max(this.#streamTimeMs, timeMs);
   }
 
@@ -116,8 +136,16 @@ export class StreamTask {
     return types === undefined ? undefined : prepareDeserialization(types as never, { ...record, headers: record });
   }
 
-  add(record: TopicRecord): void {
-    this.#queues.add(this.#times.get(record.topic)?.timed(record) ?? record);
+  /** `ownMs` is the timestamp that the record's event time is checked against; -1 if it has none. */
+  add(record: TopicRecord, ownMs: number = record.timestamp): void {
+    const extractor = this.#times.get(record.topic);
+    const timed = extractor?.timed(record) ?? record;
+    const times = this.#inputTimes;
+    // A tombstone has no event time in its value. Its own timestamp may be years ahead of the others.
+    const isUnreadable =
+      extractor?.hasFailed(timed) || (extractor && record.value === null && timed.timestamp === ownMs);
+    if (times === undefined) this.#queues.add(timed);
+    else this.#queues.add(isUnreadable ? times.stampUnreadable(timed) : times.stamp(timed, ownMs));
   }
 
   /** Returns the number of unprocessed records of the topic. */
@@ -128,6 +156,10 @@ export class StreamTask {
   /** Whether an asynchronous step has ended and its result can be processed. */
   get hasEnded(): boolean {
     return this.#pendingWork.hasEnded;
+  }
+
+  get isDrained(): boolean {
+    return this.#pendingWork.isEmpty;
   }
 
   /** False while asynchronous steps have reached their limit. */
@@ -192,12 +224,13 @@ export class StreamTask {
   }
 
   /**
-   * Runs the timers that are due by stream time and by the clock. Returns when the next one is due by the clock. After
-   * a StepError all of them are still set.
+   * Advances the watermark and runs the timers that are due. Returns when the next one is due by the clock. After a
+   * StepError all of them are still set.
    */
   runTimers(): number | undefined {
     if (this.#state !== "running" && !this.#start()) return undefined;
     this.#record = undefined;
+    this.#advanceWatermark();
     // Stream time is undefined before the first record.
     if (this.#streamTimeMs >= 0) this.#streamTimers.run(this.#streamTimeMs);
     this.#clockTimers.run(this.#context.clock.nowMs());
@@ -209,9 +242,20 @@ export class StreamTask {
   prepareCommit(): boolean {
     if (this.#state !== "running") return true;
     this.#record = undefined;
+    this.#advanceWatermark();
+    if (this.watermarks?.isAdvancing) return false;
     const { count } = this.#pendingWork;
     this.#steps.beforeCommit();
     return this.#pendingWork.count === count;
+  }
+
+  /** Whether processed records may have results that only `prepareCommit` sends. */
+  get hasUnsentResults(): boolean {
+    return this.#steps.buffersUntilCommit || this.watermarks?.isAdvancing === true;
+  }
+
+  #advanceWatermark(): void {
+    if (this.watermarks !== undefined && this.#failure === undefined) this.#steps.advance(this.watermarks);
   }
 
   /** The progress in each topic: up to the first record whose asynchronous steps have not ended. */
@@ -265,16 +309,19 @@ export class StreamTask {
   /** Runs on the first call, because the stores are restored by then. Returns false if the task is closed. */
   #start(): boolean {
     if (this.#state === "closed") return false;
+    this.watermarks?.start();
     this.#steps.start();
     this.#state = "running";
+    this.#advanceWatermark();
     return true;
   }
 
   /** Warns about timestamps in the future, because a single one can close all windows. */
-  #moveTimeTo({ topic, partition, offset, timestamp }: TopicRecord): void {
+  #moveTimeTo({ topic, partition, offset, timestamp, inputTimeMs }: TopicRecord): void {
+    const closesWindows = this.watermarks === undefined || inputTimeMs === timestamp;
     const { clock, aheadMsMax, logger } = this.#context;
     const latestMs = aheadMsMax === undefined ? timestamp : clock.nowMs() + aheadMsMax;
-    if (timestamp > latestMs && this.#streamTimeMs <= latestMs)
+    if (closesWindows && timestamp > latestMs && this.#streamTimeMs <= latestMs)
       logger.warn(
         `The record at offset ${offset} of ${topic}-${partition} is ${timestamp - clock.nowMs()} ms ahead of the clock: it closes windows, so current records are too late for them`,
       );
@@ -328,7 +375,7 @@ export class StreamTask {
       this.#progress.hold(record);
       this.#traces.hold(record);
     }
-    this.#pendingWork.begin();
+    this.#pendingWork.begin(step, record);
     return (resume) => {
       if (this.#state === "closed") return;
       this.#pendingWork.end({ step, record, resume });

@@ -1,7 +1,8 @@
 /**
  * A store with one value for each key and window. Like a `KeyValueStore` it stores them in serialized form.
  *
- * Invariant: a window is stored as long as it ends less than the retention time before the latest end.
+ * Invariant: a window is stored as long as it ends less than the retention time before the latest end, or before
+ * the watermark.
  */
 import type { ValueType } from "@samsa/client";
 import type { RecordTypes } from "../records/stream-record.ts";
@@ -44,6 +45,7 @@ export class WindowStore<Key, Value> {
   readonly #context: StoreContext;
   #latestEndMs = 0;
   #sweptMs = 0;
+  #followsWatermark = false;
 
   constructor(types: WindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
@@ -114,10 +116,21 @@ export class WindowStore<Key, Value> {
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(window, this);
     writeChange(key, bytes, timestamp);
-    this.#latestEndMs = Math.max(this.#latestEndMs, endMs);
+    if (!this.#followsWatermark) this.#latestEndMs = Math.max(this.#latestEndMs, endMs);
     this.#sweep();
     if (!this.#isExpired(endMs)) rows.set(key, bytes === null ? null : { value: bytes, timestamp });
     notify?.();
+  }
+
+  /**
+   * From the first call on, only the watermark expires windows, because one input may be far ahead of another.
+   * @internal
+   */
+  expireBy(watermarkMs: number): void {
+    this.#followsWatermark = true;
+    // A window that includes its end is open a millisecond longer.
+    this.#latestEndMs = watermarkMs - 1;
+    this.#sweep();
   }
 
   #isExpired(endMs: number): boolean {

@@ -10,8 +10,10 @@ import { adaptLogger, checkCall } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Builder } from "../dsl/builder.ts";
+import type { SourceTopic } from "../dsl/declared-topics.ts";
 import { functions } from "../generated/calls.ts";
 import { changelogTopicName, resolveTopicName } from "../graph/internal-topics.ts";
+import { TimePlan } from "../graph/time-plan.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { Origin } from "../operators/operator.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
@@ -23,6 +25,7 @@ import { StreamTask, type StreamTaskContext } from "../runtime/task.ts";
 import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { TestClock } from "./test-clock.ts";
+import { TestWatermarks } from "./test-watermarks.ts";
 
 /** The options of `test`. */
 export interface TestOptions {
@@ -100,6 +103,11 @@ export class TestDriver {
     turn: () => Promise.resolve(),
   });
   readonly #clock: TestClock;
+  readonly #watermarks: TestWatermarks | undefined;
+  /** The errors of closed windows. The first is thrown when all other results were written. */
+  readonly #failures: Error[] = [];
+  /** The topic of the last late record, whose types the late topic has. */
+  #lateSource: string | undefined;
 
   /** @internal */
   constructor(
@@ -117,13 +125,20 @@ export class TestDriver {
       return rows;
     };
     this.#globalTables = new GlobalTables(topology, openRows);
+    const timePlan = new TimePlan(topology, applicationId);
+    this.#watermarks = topology.watermarks && new TestWatermarks(timePlan, topology.watermarks, this.#clock);
     const context: StreamTaskContext = {
+      timePlan,
+      handleFailure: (error) => void this.#failures.push(error),
       applicationId,
       logger: adaptLogger(logger),
       partition: 0,
       clock: this.#clock,
       emitIntervalMs: 0,
-      send: (record) => this.#write(record),
+      send: (record, _step, source) => {
+        if (record.topic === topology.lateRecordsTopic) this.#lateSource = source?.topic;
+        this.#write(record);
+      },
       wake: () => {},
       requestCommit: () => {},
       openRows,
@@ -138,21 +153,24 @@ export class TestDriver {
 
   /** Returns an input for the topic. `types` is needed only if the application does not read it with the same types. */
   topic<Key = unknown, Value = unknown>(
-    topic: string,
+    topic: string | SourceTopic<Key, Value>,
     types: RecordTypes<Key, Value> = this.#typesOf(topic),
   ): TestInput<Key, Value> {
+    if (typeof topic !== "string") return this.topic(topic.name, types);
     const receiver = this.#receiver(topic);
     if (receiver === undefined) throw new KafkaError("BAD_OPTION", `the application does not read the topic ${topic}`);
     return {
-      send: ({ key, value, timestamp = this.#clock.nowMs(), headers = [], origin }) => {
-        this.#add(receiver, origin, {
+      send: ({ key, value, timestamp, headers = [], origin }) => {
+        const record = {
           topic,
           partition: undefined,
           key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
           value: value === null ? null : serializeValue(types.value, value, () => `a value for the topic ${topic}`),
-          timestamp,
+          timestamp: timestamp ?? this.#clock.nowMs(),
           headers,
-        });
+        };
+        // The clock of a test starts in 1970, so it cannot show that an event time is too far ahead.
+        this.#add(receiver, origin, record, timestamp ?? -1);
         this.#processAll();
       },
     };
@@ -163,9 +181,10 @@ export class TestDriver {
    * which the application wrote them.
    */
   read<Key = unknown, Value = unknown>(
-    topic: string,
+    topic: string | SourceTopic<Key, Value>,
     types: RecordTypes<Key, Value> = this.#typesOf(topic),
   ): TestRecord<Key, Value>[] {
+    if (typeof topic !== "string") return this.read(topic.name, types);
     const records = this.#written.get(topic) ?? [];
     this.#written.delete(topic);
     return records.map(({ key, value, timestamp, headers }) => ({
@@ -196,7 +215,7 @@ export class TestDriver {
     return bytes;
   }
 
-  /** Advances the clock and runs the timers that are due. */
+  /** Advances the clock and runs the timers that are due. With watermarks, quiet topics become idle. */
   advance(ms: number): void {
     this.#clock.advance(ms);
     this.#task.runTimers();
@@ -205,7 +224,7 @@ export class TestDriver {
 
   /** Resolves when all asynchronous steps have ended and their results have been written. */
   async drained(): Promise<void> {
-    for (let isAll = false; !isAll; isAll = !this.#processAll()) {
+    for (let isAll = false; !isAll; isAll = !this.#processAll() && this.#task.isDrained) {
       await this.#task.drained().catch((error) => this.#skipFailed(error));
     }
   }
@@ -221,6 +240,8 @@ export class TestDriver {
     for (const [store, timeMs] of last.#task.processorTimesMs) this.#task.processorTimesMs.set(store, timeMs);
     for (const [topic, { timeMs }] of last.#task.done)
       if (this.#task.topics.includes(topic)) this.#task.startAt(topic, timeMs);
+    for (const topic of this.#task.topics)
+      this.#task.watermarks?.raise(topic, last.#task.watermarks?.ofInput(topic) ?? -1);
   }
 
   /** Returns false if there was nothing to do. */
@@ -231,6 +252,7 @@ export class TestDriver {
       // Timers by stream time run right after the record that makes them due.
       this.#task.runTimers();
     }
+    for (const error of this.#failures.splice(0)) throw error;
     return isAny;
   }
 
@@ -239,7 +261,7 @@ export class TestDriver {
     try {
       if (this.#task.processNext()) return true;
       this.#task.prepareCommit();
-      return this.#task.processNext();
+      return this.#task.processNext() || this.#watermarks?.raise(this.#task) === true;
     } catch (error) {
       return this.#skipFailed(error);
     }
@@ -263,10 +285,16 @@ export class TestDriver {
     if (receiver !== undefined) this.#add(receiver, undefined, record);
   }
 
-  #add(receiver: Receiver, origin: Pick<Origin, "partition" | "offset"> | undefined, record: OutgoingRecord): void {
+  #add(
+    receiver: Receiver,
+    origin: Pick<Origin, "partition" | "offset"> | undefined,
+    record: OutgoingRecord,
+    ownMs?: number,
+  ): void {
+    this.#watermarks?.recordAdded(record.topic);
     const offset = this.#offsets.get(record.topic) ?? 0;
     this.#offsets.set(record.topic, offset + 1);
-    receiver.add({ ...record, partition: 0, offset, ...origin });
+    receiver.add({ ...record, partition: 0, offset, ...origin }, ownMs);
   }
 
   #receiver(topic: string): Receiver | undefined {
@@ -275,9 +303,11 @@ export class TestDriver {
   }
 
   /** Returns the types with which the application reads or writes the topic. */
-  #typesOf<Key, Value>(topic: string): RecordTypes<Key, Value> {
+  #typesOf<Key, Value>(topic: string | SourceTopic<Key, Value>): RecordTypes<Key, Value> {
+    if (typeof topic !== "string") return { key: topic.key, value: topic.value };
+    const meant = topic === this.#topology.lateRecordsTopic ? (this.#lateSource ?? this.#task.topics[0]) : topic;
     const { steps, stores, types } = this.#topology;
-    const isMeant = (name: string): boolean => resolveTopicName(this.#topology, this.#applicationId, name) === topic;
+    const isMeant = (name: string): boolean => resolveTopicName(this.#topology, this.#applicationId, name) === meant;
     const step = steps.find((each) =>
       each.kind === "source"
         ? each.topics.some(isMeant)

@@ -24,7 +24,7 @@ export function eventTimeOfOffset(metadata: string): PartitionEventTime {
     reader.int64("partitionTimeMs");
     if (version === 2 && reader.remaining > 0)
       for (let left = reader.arrayLength(entryBytesMin, "entries"); left > 0; left--)
-        entries.set(reader.bytes("name").toString(), reader.int64("value"));
+        entries.set(reader.bytes("name").toString(), Number(reader.int64("value")));
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     entries.clear();

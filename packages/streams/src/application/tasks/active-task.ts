@@ -9,16 +9,17 @@ import type {
   PartitionReader,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { ProtocolError } from "@samsa/protocol";
-import { decodeOffsetMetadata, type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
+import { type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
 import type { StreamTask } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import { isKnownPartitionsName, knownPartitionsName } from "../added-partitions.ts";
-import { encodeOffsetMetadataWithinLimit } from "../offset-metadata-text.ts";
+import { encodeOffsetMetadataWithinLimit, tryDecodeOffsetMetadata } from "../offset-metadata-text.ts";
 import type { TaskRecordCollector } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
+import { eventTimeEntriesOf, isEventTimeName, restoreEventTime } from "../time/committed-times.ts";
+import { PendingWatermarks } from "../time/pending-watermarks.ts";
 import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 
 /** The maximum number of unprocessed records of one partition in the task, and their approximate size in bytes. */
@@ -48,6 +49,9 @@ export class ActiveTask {
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
   readonly #committed = new Map<string, number>();
+  /** A watermark can advance without its offset. */
+  readonly #committedMetadata = new Map<string, string | undefined>();
+  readonly #pendingWatermarks = new Map<string, PendingWatermarks>();
   /** The number of known partitions of each topic that is read from `latest`. */
   readonly #knownPartitions = new Map<string, number>();
   /** What the task's offsets refer to. The reader replaces `progress` when it seeks, also in a recreated topic. */
@@ -69,7 +73,9 @@ export class ActiveTask {
       // The metadata of each topic's offset has these times, and some may be from an earlier commit.
       const known = parts.task.processorTimesMs;
       for (const [store, timeMs] of processorTimesMs)
-        if (!isKnownPartitionsName(store)) known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
+        if (!isKnownPartitionsName(store) && !isEventTimeName(store))
+          known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
+      restoreEventTime(parts.task, committed.topic, processorTimesMs);
       if (committed.knownPartitions !== undefined)
         this.#knownPartitions.set(committed.topic, committed.knownPartitions);
       const input = parts.reader.add(committed);
@@ -127,6 +133,8 @@ export class ActiveTask {
    */
   get hasWork(): boolean {
     if (this.#parts.task.hasEnded || this.#mayTake() || this.isAhead) return true;
+    for (const [topic, { nextOffset }] of this.#pendingWatermarks)
+      if (nextOffset <= this.#processed(topic)) return true;
     return this.#inputs.some(
       (input) => !this.#preparing.has(input) && input.progress.doneOffset > (this.#committed.get(input.topic) ?? -1),
     );
@@ -140,6 +148,26 @@ export class ActiveTask {
     const { task, output } = this.#parts;
     output.bufferChanges();
     return task.hasEnded || this.#mayTake() ? task.processNext() : false;
+  }
+
+  /** The watermark applies when the topic is processed up to the offset. */
+  addWatermark(topic: string, offset: number, watermarkMs: number): void {
+    const { task, wake } = this.#parts;
+    if (watermarkMs <= (task.watermarks?.ofInput(topic) ?? watermarkMs)) return;
+    const pending = this.#pendingWatermarks.get(topic) ?? new PendingWatermarks();
+    this.#pendingWatermarks.set(topic, pending);
+    pending.add(offset, watermarkMs);
+    wake();
+  }
+
+  /** Also applies the watermarks that were reached. Returns when the next timer is due by the clock. */
+  runTimers(): number | undefined {
+    const { task } = this.#parts;
+    for (const [topic, pending] of this.#pendingWatermarks) {
+      task.watermarks?.raise(topic, pending.take(this.#processed(topic)));
+      if (!Number.isFinite(pending.nextOffset)) this.#pendingWatermarks.delete(topic);
+    }
+    return task.runTimers();
   }
 
   #mayTake(): boolean {
@@ -169,6 +197,7 @@ export class ActiveTask {
       this.#knownPartitions.set(topic, 0);
     this.#origins.set(input, { topicId, progress });
     this.#barrier?.reset(topic);
+    this.#pendingWatermarks.delete(topic);
     this.isAhead = true;
     return true;
   }
@@ -249,7 +278,8 @@ export class ActiveTask {
   /** Returns the offsets of processed records that are not committed yet. */
   offsetsToCommit(): OffsetWithTopicId[] {
     const offsets: OffsetWithTopicId[] = [];
-    const { processorTimesMs, done } = this.#passHidden();
+    const task = this.#passHidden();
+    const { done } = task;
     for (const input of this.#inputs) {
       const { topic, partition } = input;
       const processed = done.get(topic);
@@ -258,13 +288,13 @@ export class ActiveTask {
       const offset = this.#hasPendingSeek(input)
         ? Math.min(processed.offset, input.progress.doneOffset)
         : processed.offset;
-      if (offset === this.#committed.get(topic)) continue;
+      const isSame = offset === this.#committed.get(topic);
+      if (isSame && task.watermarks?.ofInput(topic) === undefined) continue;
+      const processorTimesMs = new Map([...task.processorTimesMs, ...eventTimeEntriesOf(task, topic)]);
       const count = this.#knownPartitions.get(topic);
-      const metadata = encodeOffsetMetadataWithinLimit({
-        partitionTimeMs: processed.timeMs,
-        processorTimesMs:
-          count === undefined ? processorTimesMs : new Map(processorTimesMs).set(knownPartitionsName(topic), count),
-      });
+      if (count !== undefined) processorTimesMs.set(knownPartitionsName(topic), count);
+      const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });
+      if (isSame && metadata === this.#committedMetadata.get(topic)) continue;
       const topicId = this.#origins.get(input)?.topicId;
       offsets.push({ topic, topicId, partition, offset, leaderEpoch: input.fetchEpoch, metadata });
     }
@@ -276,13 +306,16 @@ export class ActiveTask {
    */
   get doneWork(): UncommittedProgress[] {
     // Sending them now could overwrite the changes of the next owner.
-    if (this.#parts.output.hasBufferedChanges) return [];
+    if (this.#parts.output.hasBufferedChanges || this.task.hasUnsentResults) return [];
     return this.offsetsToCommit().map((done) => ({ done, from: this.#committed.get(done.topic) }));
   }
 
   /** Called when the group has these offsets, and everything written before them was acknowledged. */
   async committed(offsets: readonly OffsetWithTopicId[]): Promise<void> {
-    for (const { topic, offset } of offsets) this.#committed.set(topic, offset);
+    for (const { topic, offset, metadata } of offsets) {
+      this.#committed.set(topic, offset);
+      this.#committedMetadata.set(topic, metadata);
+    }
     this.isAhead = false;
     const { state, output } = this.#parts;
     state.commit(await output.takePositions());
@@ -318,11 +351,8 @@ function isAtEnd({ fetchOffset, lastStableOffset, hasReady }: ConsumedPartitionS
 }
 
 function metadataOf({ topic, partition, metadata }: CommittedOffset, logger: Logger): OffsetMetadata {
-  try {
-    return decodeOffsetMetadata(metadata);
-  } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    logger.warn(`The committed offset of ${topic}-${partition} has unknown metadata: stream time is reset there`);
-    return { partitionTimeMs: unknownTimeMs, processorTimesMs: new Map() };
-  }
+  const decoded = tryDecodeOffsetMetadata(metadata);
+  if (decoded !== undefined) return decoded;
+  logger.warn(`The committed offset of ${topic}-${partition} has unknown metadata: stream time is reset there`);
+  return { partitionTimeMs: unknownTimeMs, processorTimesMs: new Map() };
 }

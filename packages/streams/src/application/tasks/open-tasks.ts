@@ -12,6 +12,7 @@ import { deletedEventsError } from "../../event-sourcing/event-replay.ts";
 import { deciderStepNames, deciderTopicNames } from "../../event-sourcing/topics.ts";
 import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
 import { splitIntoSubTopologies } from "../../graph/sub-topologies.ts";
+import type { TimePlan } from "../../graph/time-plan.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
 import { type AssignedTask, formatTaskId } from "../../group/assigned-task.ts";
 import type { CommitUrgency } from "../../operators/operator.ts";
@@ -37,6 +38,7 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly topology: Topology;
+  readonly timePlan: TimePlan;
   readonly applicationId: string;
   readonly storage: StateStorage;
   readonly output: StreamsProducer;
@@ -255,6 +257,8 @@ export class TaskOpener {
       callMsMax,
       unfinishedMax: this.#options.unfinishedMax,
       aheadMsMax,
+      timePlan: this.#options.timePlan,
+      handleFailure: this.#options.handleFailure,
       openRows: (store, definition) => state.openRows(store, definition),
       globalTables,
       wake,

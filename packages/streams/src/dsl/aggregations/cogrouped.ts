@@ -112,10 +112,8 @@ export class Cogrouped<Key, Total> {
     if (first === undefined) throw new Error("a cogroup needs at least one stream");
     this.#topology.addStore(store, first.storeDefinition, options);
     this.#topology.meet(name, ...parents);
-    for (const [index, step] of steps.entries()) {
+    for (const [index, step] of steps.entries())
       this.#topology.addProcessor(step.name, [parents[index] as string], step.operator, store);
-      if (step.graceMs !== undefined) this.#topology.windowGraceMs.set(step.name, step.graceMs);
-    }
     this.#topology.addProcessor(
       name,
       steps.map((step) => step.name),

@@ -23,8 +23,6 @@ export interface AggregationStep<RowKey, Total> {
   readonly rowKey: RecordTypes<RowKey, Total>["key"];
   /** For steps that look up totals. */
   readonly rows: TableValueGetter<RowKey, Total>;
-  /** How long after its end a window accepts late records; undefined if no window closes. */
-  readonly graceMs?: number;
 }
 
 export class StreamGrouping<Key, Value> {
@@ -49,11 +47,10 @@ export class StreamGrouping<Key, Value> {
     const name = this.#topology.names.step(prefix, options.name);
     const known = { key: options.key ?? this.step.key, value: options.value ?? valueType };
     const types = withDefaultTypes(known, `the store ${store}`, this.#topology);
-    const { operator, storeDefinition, rowKey, rows, graceMs } = stepOf(store, types);
+    const { operator, storeDefinition, rowKey, rows } = stepOf(store, types);
     const parent = this.step.hasNewKey ? this.#repartitioned(store) : this.step.name;
     this.#topology.addStore(store, storeDefinition, options);
     this.#topology.addProcessor(name, [parent], operator, store);
-    if (graceMs !== undefined) this.#topology.windowGraceMs.set(name, graceMs);
     return new Table(this.#topology, {
       key: rowKey,
       value: types.value,

@@ -52,7 +52,6 @@ export function windowedAggregationStrategy<Key, Value>(
       storeDefinition: defineWindowStore({ key, value: types.value, sizeMs, retentionMs: keptMs }),
       rowKey: timeWindowed(types.key, sizeMs),
       rows: windowedValueGetter(store),
-      ...(isUnlimited ? {} : { graceMs }),
     };
   };
 }
@@ -80,7 +79,6 @@ export function sessionAggregationStrategy<Key, Value>(
       storeDefinition: { ...definition, changelog: { cleanup: "compact,delete", retentionMs: keptMs } },
       rowKey: key,
       rows: sessionValueGetter(store),
-      graceMs,
     };
   };
 }

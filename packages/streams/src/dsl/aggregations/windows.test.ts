@@ -25,7 +25,7 @@ test("a windowed aggregate is emitted with its key and window, and late records 
   assert.deepEqual(driver.read("out"), counts);
   assert.deepEqual(driver.read("app-counts-changelog"), counts);
   assert.deepEqual(warnings, [
-    "KSTREAM-AGGREGATE-0000000001 skips a record: it is too late for its window from 10 to 20",
+    "The record at offset 2 of in-0 is too late for KSTREAM-AGGREGATE-0000000001: its window has closed, so it is not counted there",
   ]);
 });
 

@@ -55,9 +55,11 @@ export function addStreamJoin<Key, Left, Right, Result>(
   const names = joinNames(topology.names, kind, options);
   const { leftKeeper, rightKeeper, leftJoin, rightJoin, merge, leftStore, rightStore } = names;
   const retentionMs = windows.beforeMs + windows.afterMs + windows.graceMs;
+  // With watermarks the grace period starts at the record, so a wide window must not shorten it.
+  const accepted = windows.hasGrace ? windows : { ...windows, graceMs: keptWithoutGraceMs };
   topology.meet(merge, left.name, right.name);
   topology.addStore(leftStore, defineJoinWindowStore({ ...left, retentionMs }), options);
-  topology.addProcessor(leftKeeper, [left.name], joinWindowWriteOperator(leftStore), leftStore);
+  topology.addProcessor(leftKeeper, [left.name], joinWindowWriteOperator(leftStore, merge, accepted), leftStore);
   if (topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name)) {
     // Both sides of a self-join have the same type.
     const own = joiner as unknown as (one: Left, other: Left, key: Key) => Result;
@@ -68,11 +70,12 @@ export function addStreamJoin<Key, Left, Right, Result>(
     return merge;
   }
   topology.addStore(rightStore, defineJoinWindowStore({ ...right, retentionMs }), options);
-  topology.addProcessor(rightKeeper, [right.name], joinWindowWriteOperator(rightStore), rightStore);
+  topology.addProcessor(rightKeeper, [right.name], joinWindowWriteOperator(rightStore, merge, accepted), rightStore);
   const unmatched = kind === "inner" || options.graceMs === undefined ? [] : [names.unmatched];
   for (const store of unmatched)
     topology.addStore(store, defineUnmatchedRecordStore(left.key, { left: left.value, right: right.value }), options);
-  const both = { windows, unmatched: unmatched[0] };
+  const waitMs = { inner: 0, left: windows.afterMs, outer: Math.max(windows.beforeMs, windows.afterMs) }[kind];
+  const both = { windows, waitMs, unmatched: unmatched[0] };
   const leftSide: StreamJoinSide<Key, Left, Right, Result> = {
     ...both,
     side: "left",
@@ -142,9 +145,9 @@ function windowsOf<Key, Result>({ withinMs, graceMs }: StreamJoinOptions<Key, Re
   if (beforeMs + afterMs < 0)
     throw new KafkaError("BAD_OPTION", `beforeMs is ${beforeMs} and afterMs ${afterMs}: no records can match`);
   if (graceMs === undefined)
-    return { beforeMs, afterMs, graceMs: Math.max(0, keptWithoutGraceMs - beforeMs - afterMs) };
+    return { beforeMs, afterMs, graceMs: Math.max(0, keptWithoutGraceMs - beforeMs - afterMs), hasGrace: false };
   // The retention is the sum of all three, as in Kafka Streams.
   if (beforeMs + afterMs + graceMs === 0)
     throw new KafkaError("BAD_OPTION", "a join window of 0 ms requires graceMs of at least 1, or no records can match");
-  return { beforeMs, afterMs, graceMs };
+  return { beforeMs, afterMs, graceMs, hasGrace: true };
 }

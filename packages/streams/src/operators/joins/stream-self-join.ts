@@ -2,7 +2,8 @@
 import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { OperatorFactory } from "../operator.ts";
-import type { JoinWindows } from "./stream-stream-join.ts";
+import { withTimeRule } from "../time-rule.ts";
+import { type JoinWindows, joinResultsRule } from "./stream-stream-join.ts";
 
 export interface StreamSelfJoinOptions<Key, Value, Result> {
   readonly windows: JoinWindows;
@@ -12,13 +13,15 @@ export interface StreamSelfJoinOptions<Key, Value, Result> {
 
 /** Results are ordered by timestamp, as with two stores. */
 export function streamSelfJoinOperator<Key, Value, Result>({
-  windows: { beforeMs, afterMs, graceMs },
+  windows,
   joiner,
   store: storeName,
 }: StreamSelfJoinOptions<Key, Value, Result>): OperatorFactory<Key | null, Value | null> {
+  const { beforeMs, afterMs, graceMs, hasGrace } = windows;
   const retentionMs = beforeMs + afterMs + graceMs;
-  return (context) => {
-    const { forward, skip, store } = context;
+  return withTimeRule(joinResultsRule(storeName, windows, 0), (context) => {
+    const { skip, store, hasWatermarks } = context;
+    const forward = hasGrace ? context.forwardOnTime : context.forward;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
     const observed = new ObservedStreamTime(context, storeName);
     return {
@@ -31,7 +34,9 @@ export function streamSelfJoinOperator<Key, Value, Result>({
         const emit = (left: Value, right: Value, timestamp: number): void =>
           forward({ ...record, value: joiner(left, right, key), timestamp });
         for (const other of near(beforeMs, afterMs)) emit(value, other.value, Math.max(time, other.timestamp));
-        let meetsItself = time > latestMs - retentionMs + 1;
+        let meetsItself = hasWatermarks || time > latestMs - retentionMs + 1;
+        if (time < latestMs - retentionMs && !hasWatermarks)
+          context.reportLate("the join no longer has all rows that it could match");
         for (const other of near(afterMs, beforeMs)) {
           if (meetsItself && other.timestamp > time) {
             emit(value, value, time);
@@ -42,5 +47,5 @@ export function streamSelfJoinOperator<Key, Value, Result>({
         if (meetsItself) emit(value, value, time);
       },
     };
-  };
+  });
 }

@@ -8,13 +8,16 @@ import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
 import type { UnmatchedRecordKey, UnmatchedRecordStore } from "../../stores/joins/unmatched-store.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { Operator, OperatorContext, OperatorFactory } from "../operator.ts";
+import { lateAfter, type TimeRule, withTimeRule } from "../time-rule.ts";
 
 /** How much earlier and later a record of the right stream may be than one of the left. */
 export interface JoinWindows {
   readonly beforeMs: number;
   readonly afterMs: number;
-  /** How long after its window a record is still accepted. */
+  /** How long after its window a record is still accepted; with watermarks, how long after its timestamp. */
   readonly graceMs: number;
+  /** False if `graceMs` is the default, which is too long for later windows to wait for. */
+  readonly hasGrace: boolean;
 }
 
 export interface StreamJoinSide<Key, Own, Other, Result> {
@@ -27,19 +30,33 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
   readonly unmatched: string | undefined;
   /** Whether unmatched records of this side have a result of their own. */
   readonly isOuter: boolean;
+  /** How long after its timestamp a record of an outer side can get a match, without the grace period. */
+  readonly waitMs: number;
 }
 
 /** Forwards each record before storing it, so that in a self-join a record is joined with itself only once. */
-export function joinWindowWriteOperator<Key, Value>(storeName: string): OperatorFactory<Key | null, Value | null> {
-  return (context) => {
-    const { forward, store } = context;
+export function joinWindowWriteOperator<Key, Value>(
+  storeName: string,
+  join: string,
+  { beforeMs, afterMs, graceMs }: JoinWindows,
+): OperatorFactory<Key | null, Value | null> {
+  const isLate = lateAfter(graceMs);
+  return withTimeRule({ group: join, isLate }, (context) => {
+    const { forward, store, hasWatermarks } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
     const observed = new ObservedStreamTime(context, storeName);
     return {
       start() {
         records.latestMs = observed.latestMs;
+        if (hasWatermarks) records.keepFrom(0);
+      },
+      advanceWatermark(watermarkMs) {
+        observed.advance(watermarkMs);
+        records.keepFrom(watermarkMs - graceMs - Math.max(beforeMs, afterMs));
       },
       process(record) {
+        if (hasWatermarks && isLate(record.timestamp, observed.observe(record.timestamp)))
+          return context.reportLate("it is older than the grace period, so it is not joined");
         forward(record);
         const { key } = record;
         if (key === null) return;
@@ -47,18 +64,27 @@ export function joinWindowWriteOperator<Key, Value>(storeName: string): Operator
         observed.observe(records.latestMs);
       },
     };
-  };
+  });
+}
+
+/** The rule of a step that emits the results of a join. */
+export function joinResultsRule(group: string, { graceMs, hasGrace }: JoinWindows, waitMs: number): TimeRule {
+  return { group, resultsFromMs: hasGrace ? (watermarkMs) => watermarkMs - graceMs - Math.max(0, waitMs) : undefined };
 }
 
 export function streamStreamJoinOperator<Key, Own, Other, Result>(
   side: StreamJoinSide<Key, Own, Other, Result>,
 ): OperatorFactory<Key, Own | null> {
-  return (context) => new StreamStreamJoin(side, context);
+  return withTimeRule(
+    joinResultsRule(side.others, side.windows, side.waitMs),
+    (context) => new StreamStreamJoin(side, context),
+  );
 }
 
 class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | null> {
   readonly #side: StreamJoinSide<Key, Own, Other, Result>;
   readonly #context: OperatorContext;
+  readonly #forward: OperatorContext["forward"];
   readonly #others: JoinWindowStore<Key, Other>;
   readonly #unmatched: UnmatchedRecordStore<Key, Own | Other> | undefined;
   /** Shared by both sides. */
@@ -71,6 +97,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     const { beforeMs, afterMs } = side.windows;
     this.#side = side;
     this.#context = context;
+    this.#forward = side.windows.hasGrace ? context.forwardOnTime : context.forward;
     this.#others = context.store(side.others);
     this.#unmatched = side.unmatched === undefined ? undefined : context.store(side.unmatched);
     this.#observed = side.unmatched === undefined ? undefined : new ObservedStreamTime(context, side.unmatched);
@@ -81,34 +108,52 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     const { key, value, timestamp: time } = record;
     const { joiner, isOuter, side } = this.#side;
     const unmatched = this.#unmatched;
+    const { hasWatermarks } = this.#context;
     const latestMs = this.#observed?.observe(time) ?? time;
     if (value === null) {
       this.#context.skip("a record without a value cannot be joined");
       return;
     }
     if (key === null) {
-      if (isOuter) this.#context.forward({ ...record, value: joiner(value, null, key) });
+      if (isOuter) this.#forward({ ...record, value: joiner(value, null, key) });
       else this.#context.skip("a record without a key cannot be joined");
       return;
     }
-    if (unmatched !== undefined && time === latestMs) this.#emitUnmatched(unmatched, record);
+    if (!hasWatermarks && unmatched !== undefined && time === latestMs) this.#emitUnmatched(unmatched, record);
     const lastMs = Math.max(0, time + this.#afterMs);
-    if (lastMs + this.#side.windows.graceMs < this.#others.latestMs)
+    if (!hasWatermarks && lastMs + this.#side.windows.graceMs < this.#others.latestMs)
       this.#context.reportLate("the join no longer has all rows that it could match");
     const others = this.#others.between(key, Math.max(0, time - this.#beforeMs), lastMs);
     for (const other of others) {
       unmatched?.remove({ timestamp: other.timestamp, side: side === "left" ? "right" : "left", key }, time);
       const timestamp = Math.max(time, other.timestamp);
-      this.#context.forward({ ...record, value: joiner(value, other.value, key), timestamp });
+      this.#forward({ ...record, value: joiner(value, other.value, key), timestamp });
     }
     if (!isOuter || others.length > 0) return;
-    if (unmatched === undefined || lastMs < latestMs) {
+    if (unmatched === undefined || (!hasWatermarks && lastMs < latestMs)) {
       // No other record can arrive in time.
-      this.#context.forward({ ...record, value: joiner(value, null, key) });
+      this.#forward({ ...record, value: joiner(value, null, key) });
       return;
     }
     unmatched.earliestMs = Math.min(unmatched.earliestMs, time);
     unmatched.add({ timestamp: time, side, key }, value);
+  }
+
+  /** The left side emits the unmatched records of both. */
+  advanceWatermark(watermarkMs: number): void {
+    const unmatched = this.#unmatched;
+    if (unmatched === undefined || this.#side.side === "right") return;
+    this.#observed?.advance(watermarkMs);
+    const openFromMs = watermarkMs - this.#side.windows.graceMs - this.#side.waitMs;
+    if (unmatched.earliestMs >= openFromMs) return;
+    for (const { timestamp, side, read } of unmatched.all()) {
+      unmatched.earliestMs = timestamp;
+      if (timestamp >= openFromMs) return;
+      const { key, values } = read();
+      for (const value of values) this.#context.emitResult(() => this.#emit({ key, side, timestamp }, value, []));
+      unmatched.remove({ key, side, timestamp }, watermarkMs);
+    }
+    unmatched.earliestMs = Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -132,7 +177,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
         continue;
       }
       const { key, values } = waiting.read();
-      for (const value of values) this.#emit({ key, side, timestamp }, value, record);
+      for (const value of values) this.#emit({ key, side, timestamp }, value, record.headers);
       unmatched.remove({ key, side, timestamp }, record.timestamp);
     }
   }
@@ -142,9 +187,9 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     return timestamp + (side === "left" ? afterMs : beforeMs) + graceMs >= latestMs;
   }
 
-  #emit({ key, side, timestamp }: UnmatchedRecordKey<Key>, value: Own | Other, record: StreamRecord): void {
+  #emit({ key, side, timestamp }: UnmatchedRecordKey<Key>, value: Own | Other, headers: StreamRecord["headers"]): void {
     const { joiner } = this.#side;
     const result = side === this.#side.side ? joiner(value as Own, null, key) : joiner(null, value as Other, key);
-    this.#context.forward({ ...record, key, value: result, timestamp });
+    this.#forward({ key, value: result, timestamp, headers });
   }
 }

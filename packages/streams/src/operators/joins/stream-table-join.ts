@@ -8,6 +8,7 @@ import type { GraceBuffer, GraceBufferRecord } from "../../stores/joins/grace-bu
 import { ObservedStreamTime } from "../observed-stream-time.ts";
 import type { OperatorFactory, Origin } from "../operator.ts";
 import type { TableValueGetter } from "../tables/table-rows.ts";
+import { lateAfter, withTimeRule } from "../time-rule.ts";
 
 /** How long records wait, in stream time, for late updates of the table. */
 export interface JoinGracePeriod {
@@ -34,7 +35,12 @@ export function streamTableJoinOperator<Key, Value, RowKey, Row, Result>({
   isLeft,
   waiting,
 }: StreamTableJoinOptions<Key, Value, RowKey, Row, Result>): OperatorFactory<Key, Value | null> {
-  return (context) => {
+  const rule = waiting && {
+    group: waiting.store,
+    isLate: lateAfter(waiting.graceMs),
+    resultsFromMs: (watermarkMs: number) => watermarkMs - waiting.graceMs,
+  };
+  return withTimeRule(rule, (context) => {
     const find = rows.open(context);
     const held = waiting && context.store<GraceBuffer<Key, Value>>(waiting.store);
     const observed = waiting && new ObservedStreamTime(context, waiting.store);
@@ -65,11 +71,16 @@ export function streamTableJoinOperator<Key, Value, RowKey, Row, Result>({
         value: bytes === null ? null : Buffer.from(bytes),
       }));
       held.hold({ key, value, context: { timestamp, topic, partition, offset, headers: kept } }, context.nowMs);
-      held.release(closeMs, context.nowMs, emit);
+      if (!context.hasWatermarks) held.release(closeMs, context.nowMs, emit);
       return true;
     }
 
     return {
+      advanceWatermark(watermarkMs) {
+        if (waiting === undefined || observed === undefined) return;
+        const closeMs = observed.advance(watermarkMs) - waiting.graceMs;
+        held?.release(closeMs, context.nowMs, (record) => context.emitResult(() => emit(record)));
+      },
       process(record) {
         const { key, value } = record;
         if (value === null) return context.skip("a record without a value cannot be joined");
@@ -80,5 +91,5 @@ export function streamTableJoinOperator<Key, Value, RowKey, Row, Result>({
         if (result !== null) context.forward(result);
       },
     };
-  };
+  });
 }

@@ -26,7 +26,7 @@ export function tableSourceOperator<Key, Value>(
 
 /** Late updates are inserted into the history and marked as late. */
 export function versionedTableSourceOperator<Key, Value>(storeName: string): OperatorFactory<Key | null, Value | null> {
-  return ({ forward, skip, store }) => {
+  return ({ forward, reportLate, skip, store }) => {
     const rows = store<VersionedStore<Key, Value>>(storeName);
     return {
       process(record) {
@@ -34,7 +34,7 @@ export function versionedTableSourceOperator<Key, Value>(storeName: string): Ope
         if (key === null) return skip("a record without a key cannot be a row of a table");
         const old = rows.get(key)?.value ?? null;
         const placement = rows.put(key, value, record.timestamp);
-        if (placement === "too late") return skip("it is too late for the history of the table");
+        if (placement === "too late") return reportLate("it is older than the history of the table");
         const change: RowChange<Value> = placement === "latest" ? { value, old } : { value, old, isLate: true };
         forward({ ...record, value: change });
       },

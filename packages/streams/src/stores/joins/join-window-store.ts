@@ -2,7 +2,8 @@
  * The records of one stream that can still be joined with records of another. Several records of one key may have the
  * same timestamp, so a sequence number follows the time in the key.
  *
- * Invariant: a record is stored until it is older than the latest one by the retention time.
+ * Invariant: a record is stored until it is older than the latest one by the retention time, or until `keepFrom`
+ * passes it.
  */
 import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
@@ -35,6 +36,7 @@ export class JoinWindowStore<Key, Value> {
   readonly #context: StoreContext;
   #sequence = 0;
   #sweptMs = 0;
+  #keptFromMs: number | undefined;
 
   constructor(types: JoinWindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
@@ -69,8 +71,14 @@ export class JoinWindowStore<Key, Value> {
     }));
   }
 
+  /** From the first call on, later records expire none, because one input may be far ahead of another. */
+  keepFrom(timeMs: number): void {
+    this.#keptFromMs = timeMs;
+    this.#sweep();
+  }
+
   get #firstKeptMs(): number {
-    return Math.max(0, this.latestMs - this.#types.retentionMs + 1);
+    return Math.max(0, this.#keptFromMs ?? this.latestMs - this.#types.retentionMs + 1);
   }
 
   /** Sequence numbers start again after a restart, so some may be in use. */
@@ -84,8 +92,9 @@ export class JoinWindowStore<Key, Value> {
 
   /** Scans all rows, so it runs only once per retention time. */
   #sweep(): void {
-    if (this.latestMs < this.#sweptMs + this.#types.retentionMs) return;
-    this.#sweptMs = this.latestMs;
+    const timeMs = this.#keptFromMs ?? this.latestMs;
+    if (timeMs < this.#sweptMs + this.#types.retentionMs) return;
+    this.#sweptMs = timeMs;
     this.#context.rows.removeWhere((key) => decodeWindowStoreKey(key).startMs < this.#firstKeptMs);
   }
 }
