@@ -1,4 +1,5 @@
 /** The properties that SET, requests and the server configuration accept, under ksqlDB's names. */
+import type { WatermarkOptions } from "@samsa/streams";
 import type { FormatName } from "../formats/row-format.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { DefaultFormats } from "./define-source.ts";
@@ -22,6 +23,8 @@ function oneOf(...words: readonly string[]): Pick<Setting, "allowed" | "isValid"
 
 const number = { allowed: "a whole number", isValid: (value: string) => wholeNumber.test(value) };
 
+const milliseconds = { allowed: "a number of milliseconds", isValid: (value: string) => /^\d{1,15}$/.test(value) };
+
 const formats = ["kafka", "json", "delimited", "none", "avro", "json_sr", "protobuf", "protobuf_nosr"];
 
 const typesHeader = "samsa.types.header";
@@ -39,6 +42,11 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [tableScans, { default: "true", ...oneOf("true", "false") }],
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
+  ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
+  ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
+  ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
+  ["samsa.watermarks.max.ahead.ms", { default: "600000", ...milliseconds }],
+  ["samsa.late.rows.keep", { default: "false", ...oneOf("true", "false") }],
 ]);
 
 /** Prefix of the settings of user-defined functions; any function name may follow. */
@@ -95,6 +103,22 @@ export function isTableScanEnabled(properties: ReadonlyMap<string, string>): boo
 /** Whether the results of new queries have the header `samsa.types`. */
 export function isTypesHeaderEnabled(properties: ReadonlyMap<string, string>): boolean {
   return settingValueOf(properties, typesHeader) === "true";
+}
+
+/** How a new query closes its windows: by watermarks, or else as in ksqlDB. */
+export function watermarksSetting(properties: ReadonlyMap<string, string>): WatermarkOptions | false {
+  if (settingValueOf(properties, "samsa.watermarks") !== "true") return false;
+  const clockLag = settingValueOf(properties, "samsa.watermarks.clock.lag.ms");
+  return {
+    idleMs: Number(settingValueOf(properties, "samsa.watermarks.idle.ms")),
+    maxAheadMs: Number(settingValueOf(properties, "samsa.watermarks.max.ahead.ms")),
+    ...(clockLag !== undefined && { clockLagMs: Number(clockLag) }),
+  };
+}
+
+/** The topic for the late rows of a query; undefined if they are only reported. */
+export function lateRowsTopicOf(properties: ReadonlyMap<string, string>, resultTopic: string): string | undefined {
+  return settingValueOf(properties, "samsa.late.rows.keep") === "true" ? `${resultTopic}-late` : undefined;
 }
 
 /** Whether `${name}` in statements is replaced by a variable. */

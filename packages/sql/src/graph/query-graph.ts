@@ -2,7 +2,7 @@
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { isTypesHeaderEnabled } from "../catalogue/settings.ts";
+import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../catalogue/settings.ts";
 import { formatHasSchema } from "../formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -47,7 +47,12 @@ export function buildQueryTopology(
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;
-  const builder = new Builder();
+  const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
+  const builder = new Builder(
+    isKeeper
+      ? {}
+      : { watermarks: watermarksSetting(properties), ...(lateRecordsTopic !== undefined && { lateRecordsTopic }) },
+  );
   // A stream and a table over the same topic share one source, and the table needs all records.
   const tableTopics = new Set(
     sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),

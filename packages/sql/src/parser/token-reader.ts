@@ -272,7 +272,7 @@ export class TokenReader {
   }
 
   /** Throws an SqlError at the next token, or at `offset`. */
-  refuse(reason: string, offset = this.next.start): never {
+  refuse(reason: string, offset: number = this.next.start): never {
     if (this.#reading !== undefined) throw Object.assign(new ReadingRefused(reason), { offset });
     throw new SqlError(this.#text, offset, reason);
   }

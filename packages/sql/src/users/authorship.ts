@@ -1,7 +1,9 @@
 /** The authors of streams, tables, types and queries. */
+
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { lateRowsTopicOf } from "../catalogue/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { StatementAuthor, TopicAccess } from "./user.ts";
 
@@ -54,7 +56,11 @@ export function topicsOfOtherAuthors(
   return [...topics];
 }
 
-export function topicsAccessedByQuery({ plan, isKeeper }: PersistentQuery, target: DataSource): TopicAccess {
+export function topicsAccessedByQuery(
+  { plan, isKeeper, properties }: PersistentQuery,
+  target: DataSource,
+): TopicAccess {
   const reads = [...new Set(sourcesReadByStep(plan.step).map(({ topic }) => topic))];
-  return { reads, writes: isKeeper === true ? [] : [target.topic] };
+  const late = lateRowsTopicOf(properties, target.topic) ?? [];
+  return { reads, writes: isKeeper === true ? [] : [target.topic, late].flat() };
 }
