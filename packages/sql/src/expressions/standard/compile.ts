@@ -29,6 +29,7 @@ import { combine, compareRows, holding, isComparison, isDistinct, isIn } from ".
 import { cast, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
+import { like } from "./functions/patterns.ts";
 import { partsOf } from "./intervals.ts";
 import { types, typesByName } from "./types.ts";
 
@@ -150,8 +151,8 @@ class StandardCompiler implements ExpressionCompiler {
         );
       case "struct":
         return compileStruct(node, this.#all(node.fields.map(({ value }) => value)));
-      // The standard's LIKE is a call.
       case "like":
+        return like("LIKE", this.compile(node.value), this.compile(node.pattern), node.escape);
       case "lambda":
       case "subquery":
         throw new StatementError(node, `A ${node.type} is not allowed here.`);

@@ -65,7 +65,7 @@ export function evaluateStandard(expression: string, context?: CompilerContext):
     const value = evaluate(row);
     return `${typeName(type)}: ${value === null ? "NULL" : JSON.stringify(textOf(value, type ?? types.text))}`;
   } catch (error) {
-    if (error instanceof TypeError) throw error;
+    if (Error.isError(error) && error.name === "TypeError") throw error;
     return `error: ${error instanceof SqlError ? error.reason : messageOf(error)}`;
   }
 }

@@ -1,5 +1,6 @@
 /** Parses expressions with PostgreSQL's operators and their precedence. */
 import type { Expression, InfixOperator } from "../expression-tree.ts";
+import { nestingDepthMax } from "../limits.ts";
 import { readTextLiteral } from "../names.ts";
 import { infixPrecedences } from "../operators.ts";
 import type { Dialect, TokenReader } from "../token-reader.ts";
@@ -73,13 +74,16 @@ export function readStandardExpression(reader: TokenReader, precedenceMin = 0): 
   const { start } = reader.next;
   return reader.nested(() => {
     let left = readPrefixed(reader);
-    for (let count = 0; ; count++) {
+    for (let count = 0, depth = 0; ; count++) {
       const operator = nextOperator(reader, left);
       const found = operators.get(operator);
       if (found === undefined || found.precedence < precedenceMin) return left;
       if (count > 0) reader.countChainedOperator();
       reader.advance();
       left = found.read(reader, { operator, precedence: found.precedence, left, start });
+      // Only the chains of plain operators are compiled without recursion.
+      if (left.type !== "infix" && ++depth > nestingDepthMax)
+        reader.refuse(`more than ${nestingDepthMax} nested expressions`);
     }
   });
 }
