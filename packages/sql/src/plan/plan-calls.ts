@@ -4,6 +4,7 @@ import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { createExpressionCompiler } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
+import { standardResults } from "../expressions/standard/differences.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -11,7 +12,7 @@ import { visitExpression } from "../parser/visit.ts";
 import { StatementError } from "../statement-error.ts";
 import { bigintType, type SqlType, varcharType } from "../values/sql-type.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
-import type { PlanContext } from "./plan-context.ts";
+import { compileForPlan, type PlanContext } from "./plan-context.ts";
 import type { Relation } from "./relation.ts";
 import type { AggregateCall, PlannedExpression, TableFunctionCall } from "./steps.ts";
 
@@ -70,7 +71,15 @@ export function planTableFunctionCall(call: FunctionCall, scope: ColumnScope, co
 }
 
 export function planAggregateCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): AggregateCall {
-  const { definition, types: own, arguments: values } = resolveCall(call, createExpressionCompiler(scope, context));
+  const {
+    definition,
+    types: own,
+    arguments: values,
+  } = resolveCall(call, {
+    context,
+    compile: (argument) => compileForPlan(argument, scope, context),
+    withVariables: (variables) => createExpressionCompiler(scope, context).withVariables(variables),
+  });
   if (definition.kind !== "aggregate")
     throw new StatementError(call, `${definition.name} is not an aggregate function.`);
   const types = sumFunctions.has(definition.name) ? { ...own, result: typeOfSum(own.result, context) } : own;
@@ -84,6 +93,7 @@ export function planAggregateCall(call: FunctionCall, scope: ColumnScope, contex
     text,
     type: types.result,
     arguments: values.slice(0, firstConstant).map((value) => withText(value, text)),
+    standardResult: standardResults.get(definition.name),
     aggregator: created(call, () => definition.create(types, constants)) as unknown as AggregateCall["aggregator"],
   };
 }

@@ -2,7 +2,9 @@
 
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
+import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { ColumnScope } from "../expressions/scope.ts";
+import { type ExpressionUse, withDifferenceWarning } from "../expressions/standard/differences.ts";
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -21,11 +23,28 @@ export interface PlanContext {
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
+  /** Reports the results that differ in standard SQL. */
+  readonly warnsOfDifferences?: true;
+}
+
+export function compileForPlan(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use: ExpressionUse = "value",
+): CompiledExpression {
+  const compiled = compileExpression(expression, scope, context);
+  return context.warnsOfDifferences ? withDifferenceWarning(compiled, expression, scope, context, use) : compiled;
 }
 
 /** Compiles an expression. Throws StatementError if it is invalid. */
-export function planExpression(expression: Expression, scope: ColumnScope, context: PlanContext): PlannedExpression {
-  const { type, evaluate } = compileExpression(expression, scope, context);
+export function planExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use?: ExpressionUse,
+): PlannedExpression {
+  const { type, evaluate } = compileForPlan(expression, scope, context, use);
   const text = printExpression(expression);
   if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
   return { text, type, evaluate };
@@ -37,7 +56,7 @@ export function planCondition(
   context: PlanContext,
   clause: string,
 ): PlannedExpression {
-  const result = planExpression(expression, scope, context);
+  const result = planExpression(expression, scope, context, "condition");
   if (result.type.kind !== "BOOLEAN")
     throw new StatementError(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
   return result;

@@ -13,7 +13,8 @@ export interface PlannedPullQuery extends PlannedQuery {
   readonly limit: number | undefined;
 }
 
-export function planPullQuery(select: SelectStatement, context: PlanContext): PlannedPullQuery {
+export function planPullQuery(select: SelectStatement, given: PlanContext): PlannedPullQuery {
+  const context: PlanContext = { ...given, warnsOfDifferences: true };
   const { window, partitionBy, orderBy, joins } = select;
   if (window !== undefined)
     throw new StatementError(window, "WINDOW is not allowed in pull queries: add EMIT CHANGES at the end.");

@@ -3,6 +3,7 @@
  * streams graph from it.
  */
 
+import type { StandardResult } from "../expressions/standard/differences.ts";
 import type { Aggregator, TableFunction } from "../functions/sql-function.ts";
 import type { DataSource, KeyWindow } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -104,6 +105,7 @@ export interface AggregateCall {
   readonly type: SqlType;
   readonly arguments: readonly PlannedExpression[];
   readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
+  readonly standardResult?: StandardResult | undefined;
 }
 
 export type AggregationWindow =

@@ -32,10 +32,12 @@ export class FunctionRegistry {
   readonly #signatures = new Map<string, FunctionSignature[]>();
   /** The user-defined overloads of built-in functions, each with its name and its parameters. */
   readonly #overloads = new Map<FunctionSignature, string>();
+  readonly #userDefinedNames: ReadonlySet<string>;
   /** Set while `recordOverloads` runs. */
   #chosenOverloads: Set<string> | undefined;
 
   constructor(builtIn: readonly SqlFunction[], userDefined: readonly SqlFunction[] = []) {
+    this.#userDefinedNames = new Set(userDefined.map(({ name }) => name.toUpperCase()));
     const builtInNames = new Set(builtIn.map(({ name }) => name));
     for (const definition of [...builtIn, ...userDefined]) {
       const signature = parseFunctionSignature(definition);
@@ -55,6 +57,11 @@ export class FunctionRegistry {
   /** All overloads of that name; empty if there is no such function. */
   find(name: string): readonly SqlFunction[] {
     return (this.#signatures.get(name) ?? []).map(({ definition }) => definition);
+  }
+
+  /** Whether one of the overloads is a user's. */
+  isUserDefined(name: string): boolean {
+    return this.#userDefinedNames.has(name.toUpperCase());
   }
 
   /** Whether that argument is a unit of time, and so not a column. */

@@ -2,6 +2,8 @@
  * Runs the steps of a pull query over the current rows. The steps are the same as for persistent queries, but without
  * streams: groups, joins and tables are kept in memory.
  */
+
+import { dialectHint, standardRows } from "../../expressions/standard/differences.ts";
 import { rowValueType } from "../../formats/row-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
 import { createGroupAggregator, nullGroupKeyReason } from "../../graph/group-aggregator.ts";
@@ -60,6 +62,8 @@ interface Group {
   readonly by: Row;
   states: Row;
   rowCount: number;
+  /** For each call, the number of rows whose first argument was NULL. */
+  nullCounts?: number[];
   /** The last estimate of its memory. */
   bytes: number;
 }
@@ -77,13 +81,15 @@ async function* aggregated(step: AggregateStep, context: PullQueryContext): RowB
       const by = groupBy.map((each) => evaluateOrLog(each, row, log));
       // As in persistent queries, a row with NULL in GROUP BY is skipped.
       if (by.includes(null)) {
-        log({ doing, reason: nullGroupKeyReason });
+        log({ doing, reason: `${nullGroupKeyReason}. Standard SQL has a group for it. ${dialectHint}` });
         continue;
       }
       const key = textOf(by);
       const group = groups.get(key) ?? { by, states: initial(), rowCount: 0, bytes: 0 };
-      const values = calls.flatMap((call) => call.arguments.map((each) => evaluateOrLog(each, row, log)));
-      group.states = add(group.states, values);
+      const values = calls.map((call) => call.arguments.map((each) => evaluateOrLog(each, row, log)));
+      group.states = add(group.states, values.flat());
+      if (values.some(([first]) => first === null))
+        group.nullCounts = values.map(([first], index) => (group.nullCounts?.[index] ?? 0) + Number(first === null));
       groups.set(key, group);
       checkSize(groups);
       // A state may be a long list, so it is measured only when the number of rows has doubled.
@@ -92,7 +98,17 @@ async function* aggregated(step: AggregateStep, context: PullQueryContext): RowB
       group.bytes = 2 * entryBytes + key.length + estimateBytes(by) + estimateBytes(group.states);
       memory.add(group.bytes - before);
     }
-  yield* flatMapInBatches(groups.values(), ({ by, states }) => [[...by, ...results(states)]]);
+  yield* flatMapInBatches(groups.values(), (group) => [rowOfGroup(group, results(group.states), step)]);
+}
+
+function rowOfGroup({ by, rowCount, nullCounts }: Group, results: Row, { calls }: AggregateStep): Row {
+  const row = [...by, ...results];
+  const standard = results.map((result, index) => {
+    const convert = calls[index]?.standardResult;
+    return convert === undefined ? result : convert(result, rowCount - (nullCounts?.[index] ?? 0));
+  });
+  if (standard.some((value, index) => value !== results[index])) standardRows.set(row, [...by, ...standard]);
+  return row;
 }
 
 /** One item may have very many results, so they are taken one by one. */
