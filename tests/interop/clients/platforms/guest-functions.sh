@@ -68,7 +68,7 @@ server_load() {
 # compact KEYS: the cleaner finds all keys at once. The first 1,000 are written twice, so it prints the offset 1000.
 compact() {
   samsa topics create keys --partitions 1 --config cleanup.policy=compact --config min.cleanable.dirty.ratio=0
-  { seq -f %.0f:old 1000; seq "$1" | sed 's/$/:new/'; } | produce keys -K :
+  { seq -f %.0f:old 1000; seq "$1" | sed 's/$/:new/'; } | produce keys -K : -X linger.ms=1000
   samsa configs alter topic keys segment.ms=1000
   echo last:new | produce keys -K :
   wait_for grep -qx "keys 0 $(($1 + 1000))" "$(docker inspect -f '{{range .Mounts}}{{if eq .Destination "/var/lib/kafka/data"}}{{.Source}}{{end}}{{end}}' "$id")/cleaner-offset-checkpoint"
