@@ -2,6 +2,8 @@
  * Codecs, headers and shared types of the protocol. Messages, configuration keys and records have their own exports
  * (package.json).
  */
+
+export { descriptionTagKey, type WithDescription, withDescriptionField } from "./application-description.ts";
 export { decodeMessage, encodeMessage, type MessageCodec } from "./codec.ts";
 export { configResourceType } from "./config-resource-type.ts";
 export { copyBytes } from "./copy-bytes.ts";

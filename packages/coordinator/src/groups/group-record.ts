@@ -1,4 +1,6 @@
 /** The supported records of `__consumer_offsets`. */
+
+import { withDescriptionField } from "@samsa/protocol";
 import { consumerGroupCurrentMemberAssignmentKey } from "@samsa/protocol/messages/consumer-group-current-member-assignment-key";
 import { consumerGroupCurrentMemberAssignmentValue } from "@samsa/protocol/messages/consumer-group-current-member-assignment-value";
 import { consumerGroupMemberMetadataKey } from "@samsa/protocol/messages/consumer-group-member-metadata-key";
@@ -106,7 +108,11 @@ const kinds = {
     value: streamsGroupCurrentMemberAssignmentValue,
     valueVersion: 0,
   },
-  StreamsGroupTopology: { key: streamsGroupTopologyKey, value: streamsGroupTopologyValue, valueVersion: 0 },
+  StreamsGroupTopology: {
+    key: streamsGroupTopologyKey,
+    value: withDescriptionField(streamsGroupTopologyValue),
+    valueVersion: 0,
+  },
   ShareGroupMetadata: { key: shareGroupMetadataKey, value: shareGroupMetadataValue, valueVersion: 0 },
   ShareGroupMemberMetadata: { key: shareGroupMemberMetadataKey, value: shareGroupMemberMetadataValue, valueVersion: 0 },
   ShareGroupTargetAssignmentMetadata: {

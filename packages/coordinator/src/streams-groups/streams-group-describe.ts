@@ -1,6 +1,8 @@
 /** StreamsGroupDescribe for one group: its topology, its epochs, and the current and target tasks of each member. */
+
+import type { WithDescription } from "@samsa/protocol";
 import type {
-  StreamsGroupDescribeResponseDescribedGroup as DescribedGroup,
+  StreamsGroupDescribeResponseDescribedGroup,
   StreamsGroupDescribeResponseMember,
   StreamsGroupDescribeResponseTopology,
 } from "@samsa/protocol/messages/streams-group-describe-response";
@@ -12,6 +14,8 @@ import type { StreamsMember } from "./members/streams-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
 import { noTasks, tasksToLists } from "./tasks.ts";
 import { type StreamsGroupTopology, type Subtopology, sortedSubtopologies } from "./topology/topology.ts";
+
+type DescribedGroup = WithDescription<StreamsGroupDescribeResponseDescribedGroup>;
 
 /** Topology descriptions need a plug-in (KIP-1331), which is not supported. */
 const noDescription = { topologyDescription: null, topologyDescriptionStatus: 0 };
@@ -30,6 +34,7 @@ export const streamsGroupDescribe: CoordinatorOperation<GroupCoordinatorState, G
         topology: topology === undefined ? null : describedTopology(topology),
         members: Array.from(group.members.values(), (member) => describedMember(group, member)),
         assignorName: "sticky",
+        ...(group.topology?.description !== undefined && { description: group.topology.description }),
       };
     },
   );

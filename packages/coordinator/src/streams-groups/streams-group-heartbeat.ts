@@ -83,7 +83,7 @@ function heartbeat(
   const member = applyHeartbeatToMember(before, request, context);
   const hasChanged = !group.members.has(member.id) || !isSameMemberMetadata(before, member);
   if (hasChanged) change.records.push(streamsMemberRecord(group.id, member));
-  const updated = updateTopology(state, group, request.topology, change);
+  const updated = updateTopology(state, group, request, change);
   if (isApiError(updated)) return updated;
   const error = unknownTask(updated.configured, owned);
   if (error !== undefined) return error;

@@ -3,7 +3,7 @@
  * the name of the assignor (KIP-1357), and a description of the topology, which is not stored here (KIP-1331).
  */
 import { streamsGroupDescribe } from "@samsa/coordinator";
-import { errorCode } from "@samsa/protocol";
+import { errorCode, type WithDescription, withDescriptionField } from "@samsa/protocol";
 import { streamsGroupDescribeRequest } from "@samsa/protocol/messages/streams-group-describe-request";
 import { streamsGroupDescribeResponse } from "@samsa/protocol/messages/streams-group-describe-response";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
@@ -17,7 +17,7 @@ const descriptionNotStored = 1;
 export const streamsGroupDescribeHandler = defineHandler({
   name: "STREAMS_GROUP_DESCRIBE",
   request: streamsGroupDescribeRequest,
-  response: streamsGroupDescribeResponse,
+  response: withDescriptionField(streamsGroupDescribeResponse),
   versions: { lowest: 0, highest: 1 },
   authorize: "each item",
   async handle(exchange, services) {
@@ -43,6 +43,7 @@ export const streamsGroupDescribeHandler = defineHandler({
         ]),
       hiddenTopicMessage: "The described group uses topics that the client is not authorized to describe.",
     });
-    exchange.respond({ groups });
+    const only: WithDescription<object> | undefined = groups.length === 1 ? groups[0] : undefined;
+    exchange.respond({ groups, description: only?.description });
   },
 });

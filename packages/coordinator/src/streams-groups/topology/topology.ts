@@ -1,14 +1,14 @@
 /**
  * The topology of an application as stored in its group: sub-topologies and their topics. The first member provides it.
  */
-import { encodeMessage } from "@samsa/protocol";
+import { encodeMessage, type WithDescription } from "@samsa/protocol";
 import {
   type StreamsGroupTopologyValue,
   type StreamsGroupTopologyValueSubtopology,
   streamsGroupTopologyValue,
 } from "@samsa/protocol/messages/streams-group-topology-value";
 
-export type StreamsGroupTopology = StreamsGroupTopologyValue;
+export type StreamsGroupTopology = WithDescription<StreamsGroupTopologyValue>;
 export type Subtopology = StreamsGroupTopologyValueSubtopology;
 
 /** Returns the source topics of a sub-topology: external topics and the application's own repartition topics. */

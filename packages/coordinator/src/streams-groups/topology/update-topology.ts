@@ -2,7 +2,7 @@
  * The group's topology: the first member provides it, and the others must have the same. Also checks whether its topics
  * exist as required.
  */
-import { errorCode, type Int64 } from "@samsa/protocol";
+import { descriptionTagKey, errorCode, type Int64 } from "@samsa/protocol";
 import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import { type ApiError, isApiError } from "../../groups/api-error.ts";
@@ -22,12 +22,16 @@ export interface UpdatedTopology {
 export function updateTopology(
   state: GroupCoordinatorState,
   group: StreamsGroup,
-  brought: StreamsGroupHeartbeatRequest["topology"],
+  { topology: brought, clientTags }: StreamsGroupHeartbeatRequest,
   change: PendingGroupChange,
 ): UpdatedTopology | ApiError {
   const topology = topologyOf(group, brought);
   if (isApiError(topology)) return topology;
-  if (group.topology === undefined) change.records.push(topologyRecord(group.id, topology));
+  const { description: kept, ...plain } = topology;
+  // A member without a description may run other steps, so the old one is dropped.
+  const description = brought === null ? kept : clientTags?.find(({ key }) => key === descriptionTagKey)?.value;
+  if (group.topology === undefined || description !== kept)
+    change.records.push(topologyRecord(group.id, description === undefined ? plain : { ...plain, description }));
   const image = state.services.image();
   const { configured: before, checkedTopics } = group;
   if (before !== undefined && checkedTopics === image.topics) {
