@@ -101,6 +101,7 @@ export {
 } from "./queue/queue-state.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
+export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";
 export { createTypeHeaderAppender } from "./values/type-headers.ts";

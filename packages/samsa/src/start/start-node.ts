@@ -8,7 +8,7 @@ import { createNode, FaultInjector } from "@samsa/broker";
 import type { FaultRule, InjectedFault } from "@samsa/broker/fault-rule";
 import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
-import { adaptLogger, checkCall } from "@samsa/client/internals";
+import { adaptLogger, checkCall, temporaryNodeFolders } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import {
@@ -268,8 +268,10 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
         orStop(new StartError(`The metrics cannot be served on port ${metricsSettings.port}`, { cause: error })),
     );
     const controller = node.listeners.find(({ name }) => nodeConfig.controllerListenerNames.includes(name));
+    if (temporary !== undefined) temporaryNodeFolders.set(bootstrapServers, temporary.siblingPath);
     const stop = async () => {
       faults.clear();
+      temporaryNodeFolders.delete(bootstrapServers);
       watch?.close();
       await servers.stop();
       await node.stop();

@@ -1,5 +1,6 @@
 /** The options of `run`. */
 import { type DeletedRecords, type Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
+import { temporaryNodeFolders } from "@samsa/client/internals";
 import type { OnBadRecord } from "./bad-records.ts";
 
 /** The options of `run`. Those of `new Kafka` are included. */
@@ -13,7 +14,8 @@ export interface RunOptions extends KafkaOptions {
   readonly guarantee?: "at-least-once" | "exactly-once";
   /**
    * The directory for the stores; `./samsa-streams` by default, with a subdirectory for each application. Instances on
-   * the same machine need different directories.
+   * the same machine need different directories. With a temporary node of `startNode` in the same process, the default
+   * is a directory that is removed with the node.
    */
   readonly stateDirectory?: string;
   /**
@@ -75,7 +77,6 @@ export interface InternalRunOptions extends RunOptions {
 
 const defaults = {
   guarantee: "at-least-once",
-  stateDirectory: "samsa-streams",
   onBadRecord: "stop",
   commitIntervalMs: 100,
   transactionTimeoutMs: 10_000,
@@ -85,7 +86,7 @@ const defaults = {
 } as const;
 
 export type RunSettings = InternalRunOptions &
-  Required<Pick<RunOptions, keyof typeof defaults>> & {
+  Required<Pick<RunOptions, keyof typeof defaults | "stateDirectory">> & {
     readonly movedStores: "refuse" | "reset";
     /** True unless the application has set `onBadRecord`. */
     readonly refusesBadCommands: boolean;
@@ -107,6 +108,7 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   const { movedStores, ...others } = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
   const settings: RunSettings = {
     ...others,
+    stateDirectory: options.stateDirectory ?? defaultStateDirectory(options),
     movedStores: movedStores === "begin-anew" ? "reset" : movedStores,
     refusesBadCommands: options.onBadRecord === undefined,
   };
@@ -125,6 +127,12 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   for (const [name, known] of Object.entries(words)) checkWord(name, settings[name as keyof typeof words], known);
   if (options.endpoint !== undefined) parseEndpoint(options.endpoint);
   return settings;
+}
+
+/** Tests that each have their own node must not share their state with each other, or with the developer's own run. */
+function defaultStateDirectory({ brokers }: KafkaOptions): string {
+  const folder = temporaryNodeFolders.get(String(brokers));
+  return folder === undefined ? "samsa-streams" : `${folder}/samsa-streams`;
 }
 
 /** Checks at run time, because a typing error in plain JavaScript would otherwise silently select another guarantee. */
