@@ -1,5 +1,6 @@
 /** Streams and tables over topics, as Kafka Streams has them. */
 import "./checked-classes.ts";
+import "./labelled-classes.ts";
 
 export {
   bigint64,

@@ -26,7 +26,7 @@ export interface BadRecordContext {
 export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
   if (isStorageError(error)) throw error;
   if (onBadRecord === "stop" && error.record !== undefined)
-    throw new StepError(error.step, error.record, error.cause, " (onBadRecord can skip the record)");
+    throw new StepError(error.step, error.record, error.cause, " (onBadRecord can skip the record)", error.label);
   const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
   if (choice === "stop") throw error;
   if (error.record === undefined) {

@@ -9,8 +9,8 @@ import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-g
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { tumbling } from "../dsl/aggregations/windows.ts";
-import { Builder } from "../dsl/builder.ts";
 import { topologyForHeartbeat } from "../group/heartbeat-topology.ts";
+import { Builder } from "../index.ts";
 import type { View } from "../runtime/queries.ts";
 import type { Application } from "./application.ts";
 import type { RunOptions } from "./options.ts";
@@ -251,7 +251,7 @@ test("a step that throws stops a streams application with the reason, and its re
   await createTopics("stopped", 1);
   const application = await start("stopped", failingOn("stopped", "b"));
   await send("stopped-in", "a", "b", "c");
-  await assert.rejects(application.ended, /KSTREAM-MAPVALUES-0000000001 failed at offset 1 of stopped-in-0: no b here/);
+  await assert.rejects(application.ended, /mapValues \(\S+\) failed at offset 1 of stopped-in-0: no b here/);
   assert.equal(application.state, "failed");
   await using _fixed = await start("stopped", failingOn("stopped", "nothing"));
   await expectCounts("stopped", { a: 1, b: 1, c: 1 });

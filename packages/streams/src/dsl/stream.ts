@@ -407,13 +407,14 @@ export class Stream<Key, Value> {
 
   #lookUp<RowKey, Row, Result>(
     kind: JoinKind,
-    { rows }: GlobalTable<RowKey, Row>,
+    { rows, view }: GlobalTable<RowKey, Row>,
     joiner: LeftJoiner<Key, Value, Row, Result>,
     { on, ...options }: LookupOptions<Key, Value, RowKey, Result>,
   ): Stream<Key, Result> {
     const isLeft = kind === "left";
     // Kafka Streams uses this name for inner joins too.
     const name = this.#add("KSTREAM-LEFTJOIN-", options, streamTableJoinOperator({ rows, on, joiner, isLeft }));
+    this.#topology.globalLookups.set(name, view.store);
     if (isLeft) this.#topology.leftJoins.add(name);
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }

@@ -95,12 +95,13 @@ test("a timestamp extractor sets record timestamps and can drop records", () => 
     [7, 5],
   );
   assert.deepEqual(partitionTimes, [-1, 7, 7]);
-  assert.deepEqual(warnings, [
-    "KSTREAM-SOURCE-0000000000 skips a record: the application returned the invalid timestamp -1",
-  ]);
+  assert.deepEqual(
+    warnings.map((each) => each.replace(/:\d+/, "")),
+    ["stream (topics.test.ts) skips a record: the application returned the invalid timestamp -1"],
+  );
   assert.throws(
     () => driver.topic("in").send({ key: "a", value: "bad" }),
-    /KSTREAM-SOURCE-0000000000 failed at offset 3 of in-0: no time at all/,
+    /stream \(\S+\) failed at offset 3 of in-0: no time at all/,
   );
 });
 

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { Builder } from "../dsl/builder.ts";
+import { Builder } from "../index.ts";
 import { checkCoPartitioning, coPartitionGroups } from "./co-partitioning.ts";
 import { splitIntoSubTopologies } from "./sub-topologies.ts";
 
@@ -33,7 +33,7 @@ test("joining topics that are not co-partitioned fails with the step's name, the
   assert.throws(() => check(4), {
     code: "BAD_OPTION",
     message:
-      "KSTREAM-JOIN-0000000005 joins records by key, so its topics need the same number of partitions, but orders has 3, customers has 4. Change the topics, or use repartition() on a stream",
+      /^join \(\S+\) joins records by key, so its topics need the same number of partitions, but orders has 3, customers has 4. Change the topics, or use repartition\(\) on a stream$/,
   });
   check(3);
 });

@@ -56,7 +56,7 @@ export function checkCoPartitioning(topology: Topology, partitionsOf: (topic: st
     const list = counts.map(({ topic, partitions }) => `${topic} has ${partitions}`).join(", ");
     throw new KafkaError(
       "BAD_OPTION",
-      `${step} joins records by key, so its topics need the same number of partitions, but ${list}. Change the topics, or use repartition() on a stream`,
+      `${topology.labels.of(step)} joins records by key, so its topics need the same number of partitions, but ${list}. Change the topics, or use repartition() on a stream`,
     );
   }
 }

@@ -6,6 +6,7 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { StepNameGenerator } from "./names.ts";
+import { StepLabels } from "./step-labels.ts";
 import type {
   CoPartitionedJoin,
   DeciderDescription,
@@ -48,6 +49,8 @@ export class TopologyBuilder implements Topology {
   readonly names: StepNameGenerator = new StepNameGenerator();
   readonly defaultTypes: DefaultRecordTypes;
   readonly steps: TopologyStep[] = [];
+  readonly labels: StepLabels = new StepLabels();
+  readonly globalLookups: Map<string, string> = new Map();
   readonly operators: Map<string, OperatorFactory> = new Map();
   readonly types: Map<string, RecordTypes> = new Map();
   readonly times: Map<string, TimestampExtractor> = new Map();
@@ -186,6 +189,7 @@ export class TopologyBuilder implements Topology {
     if (this.steps.some(({ name }) => name === step.name))
       throw new KafkaError("BAD_OPTION", `the step name ${step.name} is used twice; each step needs its own name`);
     this.steps.push(step);
+    this.labels.add(step.name);
     if (!this.#sources.has(step.name))
       this.#sources.set(step.name, step.kind === "source" ? [step.name] : this.#sourcesOf(parents));
   }

@@ -5,6 +5,7 @@ import type { OperatorFactory } from "../operators/operator.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
+import type { StepLabels } from "./step-labels.ts";
 import type { WatermarkSettings } from "./watermark-settings.ts";
 
 export interface SourceStep {
@@ -87,6 +88,9 @@ export interface DeciderDescription {
 export interface Topology {
   /** Each step comes after its parents. */
   readonly steps: readonly TopologyStep[];
+  readonly labels: StepLabels;
+  /** The store of the global table that each of these joins reads. */
+  readonly globalLookups: ReadonlyMap<string, string>;
   /** The function that creates each processor's operator, by the processor's name. */
   readonly operators: ReadonlyMap<string, OperatorFactory>;
   /** The types with which each source reads and each sink writes, by its name. */

@@ -137,7 +137,7 @@ test("a processor's failing timer is reported and runs again, and a failing init
     process() {},
   }));
   const driver = drive(builder);
-  assert.throws(() => driver.advance(5), /^StepError: KSTREAM-PROCESSOR-0000000001 failed in a timer: not yet/);
+  assert.throws(() => driver.advance(5), /^StepError: process \(\S+\) failed in a timer: not yet/);
   driver.advance(5);
   assert.equal(runs, 2);
   const failing = new Builder();
@@ -147,5 +147,5 @@ test("a processor's failing timer is reported and runs again, and a failing init
     },
     process() {},
   }));
-  assert.throws(() => drive(failing), /^Error: KSTREAM-PROCESSOR-0000000001 cannot start: no service/);
+  assert.throws(() => drive(failing), /^Error: process \(\S+\) cannot start: no service/);
 });

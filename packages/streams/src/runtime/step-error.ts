@@ -9,12 +9,27 @@ export class StepError extends Error {
   readonly step: string;
   /** The input record that led to the error; undefined if a timer did. */
   readonly record: TopicRecord | undefined;
+  /** @internal */
+  readonly label: string;
 
-  constructor(step: string, record: TopicRecord | undefined, cause: unknown, hint = "") {
+  constructor(step: string, record: TopicRecord | undefined, cause: unknown, hint = "", label: string = step) {
     const where =
       record === undefined ? " in a timer" : ` at offset ${record.offset} of ${record.topic}-${record.partition}`;
-    super(`${step} failed${where}: ${messageOf(cause)}${hint}`, { cause });
+    super(`${label} failed${where}: ${messageOf(cause)}${hint}`, { cause });
     this.step = step;
     this.record = record;
+    this.label = label;
+    // Node prints the enumerable properties of an uncaught error, and a Buffer as rows of numbers.
+    Object.defineProperties(this, {
+      label: { enumerable: false },
+      record: { enumerable: false },
+      ...(record && { input: { enumerable: true, value: { key: preview(record.key), value: preview(record.value) } } }),
+    });
   }
+}
+
+const previewBytesMax = 200;
+
+function preview(bytes: Buffer | null): string | null {
+  return bytes && `${bytes.toString("utf8", 0, previewBytesMax)}${bytes.length > previewBytesMax ? "…" : ""}`;
 }

@@ -1,5 +1,6 @@
 /** The stores of one task, each opened when a step first requests it. */
 import { KafkaError } from "@samsa/client";
+import type { Logger } from "@samsa/env";
 import { changelogTopicName } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
@@ -10,6 +11,7 @@ import type { GlobalTables } from "./global-tables.ts";
 export interface TaskStoresContext {
   readonly applicationId: string;
   readonly partition: number;
+  readonly logger: Logger;
   /** `step` is the sending step, and `source` the record that the result comes from; undefined for timers. */
   readonly send: (record: OutgoingRecord, step: string, source: TopicRecord | undefined) => void;
   readonly openRows: (store: string, definition: StoreDefinition) => StoreRows;
@@ -45,7 +47,7 @@ export class TaskStores {
     if (global !== undefined) return global;
     const definition = this.#topology.stores.get(name);
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
-    const { applicationId, partition, send, openRows } = this.#context;
+    const { applicationId, partition, send, openRows, logger } = this.#context;
     const topic = changelogTopicName(applicationId, name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
       if (this.#isClosed)
@@ -53,6 +55,6 @@ export class TaskStores {
       if (definition.changelog === false) return;
       send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
     };
-    return definition.open({ name, rows: openRows(name, definition), writeChange });
+    return definition.open({ name, rows: openRows(name, definition), writeChange, logger });
   }
 }

@@ -7,6 +7,7 @@ import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
+import { createLostDateCheck } from "../records/lost-dates.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
@@ -67,6 +68,8 @@ export class TaskTopology {
   #isAdvancing = false;
   /** After it nothing is committed, because that would lose what the step has taken from its buffer. */
   #commitFailure: Error | undefined;
+  /** The steps that have logged a record without a timestamp. Both sides of a join have the same label. */
+  readonly #warnedLabels = new Set<string>();
   /** The operators that can be full. */
   readonly #bounded: readonly Operator[];
   readonly #flushing: readonly { readonly name: string; readonly operator: Operator }[];
@@ -107,7 +110,7 @@ export class TaskTopology {
       try {
         operator.start?.();
       } catch (error) {
-        throw failure(name, "start", error);
+        throw failure(this.#topology.labels.of(name), "start", error);
       }
     }
   }
@@ -157,7 +160,7 @@ export class TaskTopology {
         const closing = Promise.resolve(operator.close?.());
         await new Deadline(this.#context.clock, closeMsMax).within(closing, "it did not end");
       } catch (error) {
-        throw failure(name, "close", error);
+        throw failure(this.#topology.labels.of(name), "close", error);
       }
     });
     const outcomes = await Promise.allSettled(closings);
@@ -216,11 +219,12 @@ export class TaskTopology {
 
   /** A record without a timestamp has -1. Its producer usually sets none at all, so only the first one is logged. */
   #withDefaultTimestamp(step: string, process: Process): Process {
-    let hasWarned = false;
+    const label = this.#topology.labels.of(step);
     return (record) => {
       if (record.timestamp >= 0) return process(record);
-      if (!hasWarned) this.#context.logger.warn(`${step} uses the time 0 for records without a timestamp`);
-      hasWarned = true;
+      if (!this.#warnedLabels.has(label))
+        this.#context.logger.warn(`${label} uses the time 0 for records without a timestamp`);
+      this.#warnedLabels.add(label);
       process({ ...record, timestamp: 0 });
     };
   }
@@ -280,8 +284,8 @@ export class TaskTopology {
       forwardToSink: (sink, record) => this.#processNamed(sink)(record),
       store: (name) => this.#stores.get(name),
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
-      skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),
-      reportLate: (reason) => task.reportLate(step, reason),
+      skip: (reason) => logger.warn(`${this.#topology.labels.of(step)} skips a record: ${reason}`),
+      reportLate: (reason) => task.reportLate(this.#topology.labels.of(step), reason),
       every: (timer) => task.every({ ...timer, run: (timeMs) => this.inStep(step, () => timer.run(timeMs)) }),
       hold: () => this.#hold(step),
       defer: (work) => task.defer(step, work),
@@ -352,6 +356,10 @@ export class TaskTopology {
       this.#topology.repartitionTopics.has(to as string);
     const partitionOf = this.#topology.partitioners.get(name);
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
+    const checkDates =
+      typeof to === "string" && this.#topology.repartitionTopics.has(to)
+        ? createLostDateCheck(types.value, `the topic ${fixedTopic}`, this.#context.logger)
+        : undefined;
     return (record) => {
       const { key, value, timestamp, headers } = record;
       try {
@@ -366,6 +374,7 @@ export class TaskTopology {
           timestamp,
           headers: completeHeaders(isTimed ? this.#withInputHeader(record) : headers),
         };
+        checkDates?.(value, result.value);
         this.#context.send(result, name, this.#task.record);
       } catch (error) {
         throw this.#errorIn(name, error);
@@ -375,8 +384,9 @@ export class TaskTopology {
 
   /** An error from a child step is already a `StepError` and is not changed. */
   #errorIn(step: string, error: unknown): Error {
-    if (error instanceof OperatorStartError) return failure(step, "start", error.cause);
-    return error instanceof StepError ? error : new StepError(step, this.#task.record, error);
+    const label = this.#topology.labels.of(step);
+    if (error instanceof OperatorStartError) return failure(label, "start", error.cause);
+    return error instanceof StepError ? error : new StepError(step, this.#task.record, error, "", label);
   }
 
   #processNamed(step: string): Process {

@@ -65,7 +65,7 @@ test("a streams task does not advance past a failed record until the record is s
       (error) => {
         assert(error instanceof StepError);
         assert.equal(error.step, "KSTREAM-PEEK-0000000001");
-        assert.equal(error.message, "KSTREAM-PEEK-0000000001 failed at offset 1 of in-3: it is bad");
+        assert.match(error.message, /^peek \(\S+\) failed at offset 1 of in-3: it is bad$/);
         assert.equal(error.record?.offset, 1);
         return true;
       },
@@ -90,13 +90,13 @@ test("a streams record that cannot be deserialized or serialized fails like any 
   add("in", 7, "much too long");
   assert.throws(
     () => task.processNext(),
-    /^StepError: KSTREAM-SOURCE-0000000000 failed at offset 7 of in-3: a value .* cannot be deserialized/,
+    /^StepError: stream \(\S+\) failed at offset 7 of in-3: a value .* cannot be deserialized/,
   );
   task.skip();
   add("other", 8, "x");
   assert.throws(
     () => task.processNext(),
-    /^StepError: KSTREAM-SINK-0000000004 failed at offset 8 of other-3: .* cannot be serialized/,
+    /^StepError: to \(\S+\) failed at offset 8 of other-3: .* cannot be serialized/,
   );
 });
 

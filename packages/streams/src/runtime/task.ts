@@ -93,7 +93,10 @@ export class StreamTask {
       const timeOf = topology.times.get(step.name);
       for (const name of step.topics) {
         const topic = resolveTopicName(topology, context.applicationId, name);
-        this.#sources.set(topic, timeOf === undefined ? process : this.#timedProcess(step.name, process));
+        this.#sources.set(
+          topic,
+          timeOf === undefined ? process : this.#timedProcess(topology.labels.of(step.name), process),
+        );
         const types = this.#steps.typesOf(step.name);
         if ((types.key.prepare ?? types.value.prepare) !== undefined) this.#preparing.set(topic, types);
         if (timeOf !== undefined)

@@ -33,7 +33,7 @@ export class KeyValueStore<Key, Value> {
   #lastKeyBytes: Buffer = Buffer.alloc(0);
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
   }
 

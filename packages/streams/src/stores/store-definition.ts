@@ -1,4 +1,6 @@
 /** Defines what a store contains and how it is opened. Each task opens its own stores. */
+
+import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { KeyPrefixLengthFunction, StoreRows } from "./rows.ts";
@@ -15,6 +17,8 @@ export interface StoreContext {
   readonly name: string;
   readonly rows: StoreRows;
   readonly writeChange: ChangelogWriter;
+  /** @internal */
+  readonly logger?: Logger;
 }
 
 /** A record of the changelog. */

@@ -1,16 +1,20 @@
 /** Serializes the keys and values of one store. Errors contain the store's name. */
 
+import { createLostDateCheck } from "../records/lost-dates.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "./key-value-store.ts";
+import type { StoreContext } from "./store-definition.ts";
 
 export class StoreSerde<Key, Value> {
   readonly #types: RecordTypes<Key, Value>;
   readonly #store: string;
+  readonly #checkDates: (value: Value, bytes: Buffer) => void;
 
-  constructor(types: RecordTypes<Key, Value>, store: string) {
+  constructor(types: RecordTypes<Key, Value>, { name, logger }: StoreContext) {
     this.#types = types;
-    this.#store = store;
+    this.#store = name;
+    this.#checkDates = createLostDateCheck(types.value, `the store ${name}`, logger);
   }
 
   ofKey(key: Key): Buffer {
@@ -22,7 +26,9 @@ export class StoreSerde<Key, Value> {
   }
 
   ofValue(value: Value): Buffer {
-    return serializeValue(this.#types.value, value, this.#valueName);
+    const bytes = serializeValue(this.#types.value, value, this.#valueName);
+    this.#checkDates(value, bytes);
+    return bytes;
   }
 
   toValue(bytes: Buffer): Value {

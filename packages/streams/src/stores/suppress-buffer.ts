@@ -34,7 +34,7 @@ export class SuppressBuffer<Key, Value> {
   #bytes = 0;
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#types = new StoreSerde(types, context.name);
+    this.#types = new StoreSerde(types, context);
     this.#context = context;
   }
 

@@ -28,7 +28,7 @@ export class VersionedStore<Key, Value> {
   #sweptMs = 0;
 
   constructor(types: RecordTypes<Key, Value>, historyMs: number, context: StoreContext) {
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
     this.#rows = new VersionedRows(context.rows, historyMs);
     this.#historyMs = historyMs;

@@ -49,7 +49,7 @@ export class WindowStore<Key, Value> {
 
   constructor(types: WindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
   }
 

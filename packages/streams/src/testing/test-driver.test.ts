@@ -128,7 +128,7 @@ test("an aggregation logs a warning when it skips a record without a key", () =>
   builder.stream("in", texts).groupByKey().count();
   drive(builder, { logger }).topic("in").send({ key: null, value: "x" });
   assert.equal(warnings.length, 1);
-  assert.match(warnings[0]!, /^KSTREAM-AGGREGATE-0000000002 skips a record: .*without a key/);
+  assert.match(warnings[0]!, /^count \(\S+\) skips a record: .*without a key/);
 });
 
 test("the test driver rejects a value of the wrong type with the topic's name", () => {
@@ -138,7 +138,7 @@ test("the test driver rejects a value of the wrong type with the topic's name", 
   const input = driver.topic("in", texts);
   assert.throws(
     () => input.send({ key: "a", value: "much too long" }),
-    /SOURCE-0000000000 failed at offset 0 of in-0: a value of the topic in cannot be deserialized/,
+    /stream \(\S+\) failed at offset 0 of in-0: a value of the topic in cannot be deserialized/,
   );
   input.send({ key: "a", value: "four" });
   assert.equal(driver.read("out").length, 1);

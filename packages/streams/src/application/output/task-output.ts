@@ -1,5 +1,6 @@
 /** The records that one task writes, and the resulting positions in its changelogs. */
 import type { SentRecord } from "@samsa/client";
+import type { Topology } from "../../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { StepError } from "../../runtime/step-error.ts";
 import type { StoreToRestore } from "../tasks/store-restorer.ts";
@@ -15,6 +16,7 @@ const unflushedBytesMax = 2 * writtenBytesMax;
 const recordOverheadBytes = 100;
 
 export interface TaskRecordCollectorOptions {
+  readonly topology?: Topology;
   readonly refused: RejectedOutputRecords;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
@@ -66,7 +68,7 @@ export class TaskRecordCollector {
     const { refused, handleFailure, requestCommit } = this.#options;
     const refusal = refused.errorOf(record, source);
     if (refusal !== undefined) {
-      handleFailure(new StepError(step, source, refusal));
+      handleFailure(new StepError(step, source, refusal, "", this.#options.topology?.labels.of(step)));
       return;
     }
     if (refused.isSeeking) {

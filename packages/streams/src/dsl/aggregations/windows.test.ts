@@ -24,9 +24,12 @@ test("a windowed aggregate is emitted with its key and window, and late records 
   ];
   assert.deepEqual(driver.read("out"), counts);
   assert.deepEqual(driver.read("app-counts-changelog"), counts);
-  assert.deepEqual(warnings, [
-    "The record at offset 2 of in-0 is too late for KSTREAM-AGGREGATE-0000000001: its window has closed, so it is not counted there",
-  ]);
+  assert.deepEqual(
+    warnings.map((each) => each.replace(/:\d+/, "")),
+    [
+      "The record at offset 2 of in-0 is too late for count (windows.test.ts): its window has closed, so it is not counted there",
+    ],
+  );
 });
 
 test("merging two session windows emits tombstones for both and the merged aggregate, all without headers", () => {

@@ -61,10 +61,13 @@ test("a stream join emits a record without a key as unmatched at once, and drops
   assert.deepEqual(send("left", null, "1", 0), ["null 1+null"]);
   assert.deepEqual(send("left", "a", null, 0), []);
   assert.deepEqual(send("right", null, "2", 0), []);
-  assert.deepEqual(warnings, [
-    "KSTREAM-JOINTHIS-0000000004 skips a record: a record without a value cannot be joined",
-    "KSTREAM-OUTEROTHER-0000000005 skips a record: a record without a key cannot be joined",
-  ]);
+  assert.deepEqual(
+    warnings.map((each) => each.replace(/:\d+/, "")),
+    [
+      "leftJoin (joins.test.ts) skips a record: a record without a value cannot be joined",
+      "leftJoin (joins.test.ts) skips a record: a record without a key cannot be joined",
+    ],
+  );
 });
 
 test("a self-join pairs a record with itself once, and with other records in both directions", () => {

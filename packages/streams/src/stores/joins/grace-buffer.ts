@@ -44,7 +44,7 @@ export class GraceBuffer<Key, Value> {
   #nextEnd: Buffer | undefined = encodeGraceBufferKey({ timestamp: 0, key: noKey, sequence: 0 });
 
   constructor(types: RecordTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
   }
 

@@ -40,7 +40,7 @@ export class JoinWindowStore<Key, Value> {
 
   constructor(types: JoinWindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
   }
 

@@ -33,7 +33,7 @@ export class SubscriptionStore<ForeignKey, Key> {
   readonly #context: StoreContext;
 
   constructor(types: StoredTypes<ForeignKey, Key>, foreignKey: ValueType<ForeignKey>, context: StoreContext) {
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#foreignKey = foreignKey;
     this.#context = context;
   }

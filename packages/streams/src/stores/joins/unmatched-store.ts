@@ -44,7 +44,7 @@ export class UnmatchedRecordStore<Key, Value> {
   readonly #context: StoreContext;
 
   constructor(types: StoredTypes<Key, Value>, context: StoreContext) {
-    this.#bytes = new StoreSerde(types, context.name);
+    this.#bytes = new StoreSerde(types, context);
     this.#context = context;
   }
 
