@@ -174,6 +174,7 @@ export class Application implements AsyncDisposable {
       openActive: (task, signal, kept) => opener.openActive(task, signal, kept),
       openStandby: (task, signal) => opener.openStandby(task, signal),
       inCurrentTopic: (offset) => startOffsets.inCurrentTopic(offset),
+      sharedTurnOf: ({ subtopologyId }) => timePlan.readerAfter(Number(subtopologyId)),
       keepDone: (work) => startOffsets.keep(work),
       refused: settings.onBadRecord === "stop" ? undefined : refused,
       handleFailure,

@@ -22,6 +22,7 @@ import type { CommitPacing } from "./commit-pacing.ts";
 import { isTransactionLost, type StreamsProducer } from "./output/output.ts";
 import type { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import type { UncommittedProgress } from "./start-offsets.ts";
+import { TaskTurn } from "./task-turn.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
 import { WakeupSignal } from "./wakeup.ts";
 
@@ -29,8 +30,6 @@ import { WakeupSignal } from "./wakeup.ts";
 const sliceMs = 10;
 /** The pauses before a task that could not start is opened again. */
 const reopenMs = { min: 50, max: 5000 };
-/** How many records of one task are processed before the next task has its turn. */
-const recordsInTurn = 50;
 /** The sleep while nothing is scheduled. `wake` ends it. */
 const restMs = 60_000;
 
@@ -53,6 +52,8 @@ export interface ApplicationInstanceOptions {
   /** Opens a task after its stores are restored. The signal aborts if the task is no longer needed. */
   readonly openActive: (task: AssignedTask, signal: AbortSignal, kept: TaskState | undefined) => Promise<ActiveTask>;
   readonly openStandby: (task: AssignedTask, signal: AbortSignal) => Promise<StandbyTask>;
+  /** Tasks with the same number are processed in the order of their records' times. */
+  readonly sharedTurnOf?: (task: AssignedTask) => number | undefined;
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Called for each try of a commit, because the broker refuses the id of a deleted topic. */
@@ -97,7 +98,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   /** Set once the tasks must take no more records. Resolves when none waits for an asynchronous step. */
   #finishing: PromiseWithResolvers<void> | undefined;
   /** The number of turns that tasks have had. A slice may end before each task had one. */
-  #turns = 0;
+  #turnCount = 0;
+  readonly #turns = new Map<string | number, TaskTurn>();
   /** The clock time of the next timer. 0 means that not all tasks have been checked yet. */
   #nextTimerMs = 0;
 
@@ -306,27 +308,28 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     const endMs = this.#clock.monotonicMs() + sliceMs;
     let nextTimerMs = Number.POSITIVE_INFINITY;
     this.#nextTimerMs = 0;
-    for (let idleTasks = 0; idleTasks < tasks.length; ) {
-      const task = tasks[this.#turns++ % tasks.length] as ActiveTask;
-      const isIdle = !this.#processTurn(task, endMs);
-      nextTimerMs = Math.min(nextTimerMs, task.runTimers() ?? nextTimerMs);
+    const turns = this.#currentTurns();
+    for (let idleTurns = 0; idleTurns < turns.length; ) {
+      const turn = turns[this.#turnCount++ % turns.length] as TaskTurn;
+      const isIdle = !turn.process(endMs);
+      for (const task of turn.tasks) nextTimerMs = Math.min(nextTimerMs, task.runTimers() ?? nextTimerMs);
       if (this.#clock.monotonicMs() >= endMs) return true;
-      idleTasks = isIdle ? idleTasks + 1 : 0;
+      idleTurns = isIdle ? idleTurns + 1 : 0;
     }
-    this.#nextTimerMs = nextTimerMs;
+    this.#nextTimerMs = Math.min(nextTimerMs, this.#clock.nowMs() + Math.min(...turns.map((turn) => turn.resumeInMs)));
     return false;
   }
 
-  /**
-   * Checks the clock after each record, because a single one may take longer than the slice. Returns false if there was
-   * no record.
-   */
-  #processTurn(task: ActiveTask, endMs: number): boolean {
-    for (let count = 0; count < recordsInTurn; count++) {
-      if (!task.processNext()) return count > 0;
-      if (this.#clock.monotonicMs() >= endMs) break;
-    }
-    return true;
+  #currentTurns(): TaskTurn[] {
+    const active = [...this.#slots].filter(([, { assigned }]) => assigned.role === "active");
+    const groups = Map.groupBy(active, ([name, { assigned }]) => this.#options.sharedTurnOf?.(assigned) ?? name);
+    return Array.from(groups, ([name, slots]) => {
+      const turn = this.#turns.get(name) ?? new TaskTurn(this.#clock);
+      this.#turns.set(name, turn);
+      turn.tasks = slots.flatMap(([, { task }]) => task ?? []);
+      turn.hasOpeningTask = turn.tasks.length < slots.length;
+      return turn;
+    });
   }
 
   async #commit(): Promise<void> {

@@ -44,6 +44,12 @@ export class TimePlan {
     return this.subTopologies.filter(({ outputs }) => outputs.includes(topic));
   }
 
+  /** The number of the sub-topology to which this one sends timed records. */
+  readerAfter(number: number): number | undefined {
+    const [topic] = this.subTopologies[number]?.outputs ?? [];
+    return topic === undefined ? undefined : this.subTopologies.findIndex(({ inputs }) => inputs.includes(topic));
+  }
+
   /** The inputs that do not come from the sub-topology itself, as the responses of a foreign-key join do. */
   independentInputsOf({ inputs, outputs }: TimedSubTopology): string[] {
     const own = downstreamOf(outputs, this.subTopologies);
@@ -61,7 +67,8 @@ export class TimePlan {
     // A table that is only looked up has nothing to say about the windows of a stream.
     const needed = reachable(this.rules.keys(), (step) => stepsBefore(topology, step));
     const isTimed = (source: string): boolean =>
-      !topology.untimedSources.has(source) && (needed.size === 0 || needed.has(source));
+      !topology.untimedSources.has(source) &&
+      ((needed.size === 0 && topology.watermarks !== undefined) || needed.has(source));
     const read = (step: TopologyStep): string[] =>
       step.kind === "source" && isTimed(step.name) ? step.topics.map(this.resolve) : [];
     const candidates = topology.steps.flatMap(read);

@@ -18,13 +18,24 @@ export interface WatermarkOptions {
    * minutes by default.
    */
   readonly maxAheadMs?: number;
+  /**
+   * A task waits once it is this many records ahead of the time of a partition with a backlog; 100,000 by default. That
+   * limits the open windows of a replay.
+   */
+  readonly maxLeadRecords?: number;
 }
 
 export type WatermarkSettings = Required<WatermarkOptions>;
 
 export function resolveWatermarkSettings(options: boolean | WatermarkOptions): WatermarkSettings | undefined {
   if (options === false) return undefined;
-  const { idleMs = 5000, clockLagMs = Number.MAX_SAFE_INTEGER, maxAheadMs = 600_000 } = options === true ? {} : options;
+  const {
+    idleMs = 5000,
+    clockLagMs = Number.MAX_SAFE_INTEGER,
+    maxAheadMs = 600_000,
+    maxLeadRecords = 100_000,
+  } = options === true ? {} : options;
   checkWholeNumbers({ idleMs, clockLagMs, maxAheadMs }, 0);
-  return { idleMs, clockLagMs, maxAheadMs };
+  checkWholeNumbers({ maxLeadRecords }, 1);
+  return { idleMs, clockLagMs, maxAheadMs, maxLeadRecords };
 }

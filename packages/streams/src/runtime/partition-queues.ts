@@ -37,6 +37,11 @@ export class TaskInputQueues {
     return size;
   }
 
+  get first(): TopicRecord | undefined {
+    const queue = this.#waiting.first;
+    return queue?.records[queue.next];
+  }
+
   take(): TopicRecord | undefined {
     const queue = this.#waiting.takeFirst();
     const record = queue?.records[queue.next];

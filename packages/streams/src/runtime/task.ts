@@ -156,6 +156,12 @@ export class StreamTask {
     return this.#queues.sizeOf(topic);
   }
 
+  /** The time that the next record will bring. */
+  get nextTimeMs(): number {
+    const record = this.#queues.first;
+    return record?.inputTimeMs ?? record?.timestamp ?? -1;
+  }
+
   /** Whether an asynchronous step has ended and its result can be processed. */
   get hasEnded(): boolean {
     return this.#pendingWork.hasEnded;

@@ -61,6 +61,7 @@ class KeptState implements TaskState {
   readonly #found: Copy;
   readonly #world: World;
   readonly #keep: (copy: Copy) => void;
+  #hasChanges = false;
 
   constructor(found: Copy, world: World, keep: (copy: Copy) => void) {
     this.#found = found;
@@ -85,11 +86,14 @@ class KeptState implements TaskState {
 
   commit(positions: ReadonlyMap<string, number>): void {
     this.#state.commit(positions);
+    this.#hasChanges = true;
     if (this.#world.random.integer(commitsPerMerge) === 0) this.#merge();
   }
 
   room(): Promise<void> | undefined {
     const { clock, random } = this.#world;
+    if (!this.#hasChanges) return undefined;
+    this.#hasChanges = false;
     if (random.integer(commitsPerMerge) > 0) return undefined;
     return new Promise((resolve) => void clock.setTimer(random.integer(waitMsMax), resolve));
   }

@@ -19,6 +19,7 @@ import type { TaskRecordCollector } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
 import { eventTimeEntriesOf, isEventTimeName, restoreEventTime } from "../time/committed-times.ts";
+import type { LeadLimit } from "../time/lead-limit.ts";
 import { PendingWatermarks } from "../time/pending-watermarks.ts";
 import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 
@@ -38,6 +39,8 @@ export interface ActiveTaskDependencies {
   readonly wake: () => void;
   /** Undefined if the task waits for no table. */
   readonly barrier: RepartitionedTableBarrierOptions | undefined;
+  /** Undefined if the task never waits for slower ones. */
+  readonly lead: LeadLimit | undefined;
 }
 
 export class ActiveTask {
@@ -147,7 +150,36 @@ export class ActiveTask {
   processNext(): boolean {
     const { task, output } = this.#parts;
     output.bufferChanges();
-    return task.hasEnded || this.#mayTake() ? task.processNext() : false;
+    if (task.hasEnded) return task.processNext();
+    if (!this.#mayTake()) return false;
+    this.#parts.lead?.countRecord();
+    return task.processNext();
+  }
+
+  /** Undefined if `processNext` has nothing to do. The result of an asynchronous step comes before any record. */
+  get nextTimeMs(): number | undefined {
+    const { task } = this.#parts;
+    if (task.hasEnded) return Number.NEGATIVE_INFINITY;
+    return this.#mayTake() ? task.nextTimeMs : undefined;
+  }
+
+  /** Whether the brokers have records for the task that have not arrived yet. */
+  get awaitsFetch(): boolean {
+    const { task, lead } = this.#parts;
+    if (!task.takesRecords || lead?.isReached) return false;
+    return this.#inputs.some((input) => !input.isPaused && task.queuedOf(input.topic) === 0 && !isAtEnd(input));
+  }
+
+  /** See `LeadLimit`. A waiting task pauses its inputs, so that they leave the reader's memory to the others. */
+  setBacklogTime(timeMs: number): void {
+    const { lead, reader, wake } = this.#parts;
+    if (lead === undefined) return;
+    const wasReached = lead.isReached;
+    lead.backlogTimeMs = timeMs;
+    if (!wasReached && !lead.isReached) return;
+    for (const input of this.#inputs) input.isPaused = lead.isReached;
+    reader.wake();
+    wake();
   }
 
   /** The watermark applies when the topic is processed up to the offset. */
@@ -172,7 +204,7 @@ export class ActiveTask {
 
   #mayTake(): boolean {
     if (this.#failure !== undefined) throw this.#failure.error;
-    if (!this.#parts.task.takesRecords) return false;
+    if (!this.#parts.task.takesRecords || this.#parts.lead?.isReached) return false;
     let hasQueued = false;
     for (const input of this.#inputs) {
       if (this.#parts.task.queuedOf(input.topic) > 0 || this.#fill(input)) hasQueued = true;

@@ -24,6 +24,7 @@ import type { StandbyTask } from "../instance.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
 import type { StartOffset, StartOffsets } from "../start-offsets.ts";
+import { LeadLimit } from "../time/lead-limit.ts";
 import { ActiveTask } from "./active-task.ts";
 import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
@@ -98,7 +99,8 @@ export class TaskOpener {
       if (stores.some((store) => (state.positionOf(store.name) ?? 0) > 0)) this.#warnOfMissingOffsets(name, from);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
-      return new ActiveTask({ name, partition, task, state, output, reader, logger, wake, barrier }, from);
+      const lead = this.#leadLimitOf(assigned, task);
+      return new ActiveTask({ lead, name, partition, task, state, output, reader, logger, wake, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
@@ -218,6 +220,17 @@ export class TaskOpener {
       if (topics.includes(topic) && !topics.includes(source)) tables.set(topic, source);
     }
     return tables.size === 0 ? undefined : { kafka, applicationId, partition, topics, tables };
+  }
+
+  /** Only a task that nobody waits for may wait: one that reads no repartition topic and no awaited table. */
+  #leadLimitOf({ subtopologyId }: AssignedTask, { topics, watermarks }: StreamTask): LeadLimit | undefined {
+    const { topology, timePlan } = this.#options;
+    const { inputs = [], outputs = [] } = timePlan.subTopologies[Number(subtopologyId)] ?? {};
+    const awaited = new Set([...timePlan.repartitionTopics, ...topology.awaitedTables.values()]);
+    if (topology.watermarks === undefined || outputs.length === 0 || topics.some((topic) => awaited.has(topic)))
+      return undefined;
+    const timeMs = (): number => Math.min(...inputs.map((topic) => watermarks?.ofInput(topic) ?? -1));
+    return new LeadLimit(topology.watermarks.maxLeadRecords, timeMs);
   }
 
   #stepsOf({ subtopologyId }: AssignedTask): readonly TopologyStep[] {

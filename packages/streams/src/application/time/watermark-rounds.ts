@@ -97,9 +97,13 @@ export class WatermarkRounds {
       for (const each of partitions) owners.get(nameOf(each))?.addWatermark(each.topic, each.end, watermarkMs);
     };
     for (const domain of plan.domains) {
-      const sources = all.filter(({ topic }) => domain.includes(topic) && !plan.repartitionTopics.has(topic));
+      const partitions = all.filter(({ topic }) => domain.includes(topic));
+      const sources = partitions.filter(({ topic }) => !plan.repartitionTopics.has(topic));
       const idle = sources.filter(({ isIdle }) => isIdle);
       raise(idle, timeOfIdleSources(sources, settings, nowMs));
+      const behind = partitions.filter(({ end, committed }) => end - committed > settings.maxLeadRecords);
+      const backlogTimeMs = Math.min(...behind.map(({ watermarkMs }) => watermarkMs));
+      for (const each of sources) owners.get(nameOf(each))?.setBacklogTime(backlogTimeMs);
     }
     for (const [topic, partitions] of Map.groupBy(all, (each) => each.topic))
       if (plan.repartitionTopics.has(topic)) raise(partitions, this.#watermarkOfWriters(topic, all));
