@@ -20,6 +20,7 @@ import { GroupStatusHandler } from "../group/group-statuses.ts";
 import type { InstanceLock } from "../group/instance-locks.ts";
 import { KeyLocator } from "../group/key-locator.ts";
 import { createStreamsMembership } from "../group/streams-membership.ts";
+import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import type { StepError } from "../runtime/step-error.ts";
@@ -34,6 +35,7 @@ import { ApplicationInstance } from "./instance.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
 import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
 import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
+import { TopicLimits } from "./output/topic-limits.ts";
 import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
 import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener } from "./tasks/open-tasks.ts";
@@ -109,9 +111,13 @@ export class Application implements AsyncDisposable {
     const wake = (): void => this.#instance.wake();
     const isExactlyOnce = settings.guarantee === "exactly-once";
     const transactionalId = transactionalIdOf(applicationId, processId);
+    const handleFailure = (error: StepError): void => this.#handleFailure(error);
+    const handlesBadRecords = settings.onBadRecord !== "stop";
+    const limits =
+      handlesBadRecords || topology.watermarks ? new TopicLimits(kafka, topology, applicationId) : undefined;
     this.#output = isExactlyOnce
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
-      : createAtLeastOnceProducer(kafka);
+      : createAtLeastOnceProducer(kafka, handlesBadRecords ? handleFailure : undefined);
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
       void startOffsets.skipGap(input, isRecreated).then(
@@ -140,7 +146,6 @@ export class Application implements AsyncDisposable {
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
     this.#addedPartitions = new AddedPartitionsCheck(kafka, logger);
     const refused = new RejectedOutputRecords();
-    const handleFailure = (error: StepError): void => this.#handleFailure(error);
     const callMsMax = isExactlyOnce ? transactionTimeoutMs : Number.POSITIVE_INFINITY;
     const { clock } = kafka.cluster.world;
     this.#pacing = new CommitPacing({ clock, commitIntervalMs, transactionTimeoutMs: callMsMax });
@@ -162,6 +167,7 @@ export class Application implements AsyncDisposable {
       unfinishedMax: () => this.#pacing.unfinishedMax,
       requestCommit: (urgency) => this.#instance.requestCommit(urgency),
       refused,
+      limits,
       handleFailure,
     });
     this.#opener = opener;
@@ -176,7 +182,8 @@ export class Application implements AsyncDisposable {
       inCurrentTopic: (offset) => startOffsets.inCurrentTopic(offset),
       sharedTurnOf: ({ subtopologyId }) => timePlan.readerAfter(Number(subtopologyId)),
       keepDone: (work) => startOffsets.keep(work),
-      refused: settings.onBadRecord === "stop" ? undefined : refused,
+      refused: handlesBadRecords && isExactlyOnce ? refused : undefined,
+      limits,
       handleFailure,
       changed: () => {
         this.#queries.tasksChanged();
@@ -428,10 +435,14 @@ export class Application implements AsyncDisposable {
   /** Throws if the application must end. */
   #handleFailure(error: StepError): void {
     const { topology, settings, logger } = this.#parts;
+    // The dead letter of a refused timestamp would be refused too.
+    const hasBadTime = KafkaError.is(error.cause) && error.cause.code === "INVALID_TIMESTAMP";
+    const timestamp = Math.floor(this.#parts.kafka.cluster.world.clock.nowMs());
+    const send = (record: OutgoingRecord): unknown => this.#output.send(hasBadTime ? { ...record, timestamp } : record);
     const command = isStorageError(error) ? undefined : findFailedCommand(topology, error);
     if (command !== undefined && settings.refusesBadCommands)
       logger.error(`A command is refused: ${error.message}`, { error: error.cause });
-    else handleBadRecord(error, settings.onBadRecord, { logger, send: (record) => this.#output.send(record) });
+    else handleBadRecord(error, settings.onBadRecord, { logger, send });
     if (command?.response === undefined) return;
     void this.#output.send(command.response);
     this.#instance.requestCommit("soon");

@@ -21,6 +21,7 @@ test("an error in a processor's timer stops the application with onBadRecord: st
   assert.throws(() => handleBadRecord(error, "stop", context), error);
   handleBadRecord(error, "skip", context);
   handleBadRecord(error, { deadLetterTopic: "dead" }, context);
-  const warning = "A timer failed and will run again: sweeping failed in a timer: no service";
+  const warning =
+    "A result without an input record is skipped, and a timer will run again: sweeping failed in a timer: no service";
   assert.deepEqual(warnings, [warning, warning]);
 });

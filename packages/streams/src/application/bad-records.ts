@@ -30,7 +30,7 @@ export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { lo
   const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
   if (choice === "stop") throw error;
   if (error.record === undefined) {
-    logger.warn(`A timer failed and will run again: ${error.message}`);
+    logger.warn(`A result without an input record is skipped, and a timer will run again: ${error.message}`);
     return;
   }
   if (choice === "skip" || send === undefined) {

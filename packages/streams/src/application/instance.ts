@@ -21,6 +21,7 @@ import type { TaskState } from "../stores/task-state.ts";
 import type { CommitPacing } from "./commit-pacing.ts";
 import { isTransactionLost, type StreamsProducer } from "./output/output.ts";
 import type { RejectedOutputRecords } from "./output/rejected-output-records.ts";
+import type { TopicLimits } from "./output/topic-limits.ts";
 import type { UncommittedProgress } from "./start-offsets.ts";
 import { TaskTurn } from "./task-turn.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
@@ -58,8 +59,9 @@ export interface ApplicationInstanceOptions {
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Called for each try of a commit, because the broker refuses the id of a deleted topic. */
   readonly inCurrentTopic: (offset: OffsetWithTopicId) => OffsetWithTopicId | undefined;
-  /** Undefined: a rejected result ends the application. */
+  /** Undefined: a rejected result that fails a commit ends the application. */
   readonly refused: RejectedOutputRecords | undefined;
+  readonly limits?: TopicLimits | undefined;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   /** Called when tasks were added, removed or opened. */
@@ -291,6 +293,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   /** Returns false if nothing can be written now. */
   async #begin(): Promise<boolean> {
     try {
+      // The internal topics exist once there are tasks.
+      if (this.tasks.length > 0) await this.#options.limits?.refresh();
       await this.#options.output.begin();
       return true;
     } catch (error) {
@@ -364,7 +368,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     const { refused } = this.#options;
     if (refused?.isSeeking !== true) return;
     refused.committed();
-    if (!refused.isSeeking) output.sendAlone(false);
+    if (!refused.isSeeking) output.sendAlone?.(false);
   }
 
   /**
@@ -431,7 +435,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   async #abort(): Promise<void> {
     const { output, refused } = this.#options;
     await output.abort();
-    if (refused?.isSeeking === true) output.sendAlone(true);
+    if (refused?.isSeeking === true) output.sendAlone?.(true);
     this.#hasBegun = false;
     for (const { assigned, task } of [...this.#slots.values()]) {
       if (task !== undefined) this.#open(assigned, await task.stop());

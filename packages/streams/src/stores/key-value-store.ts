@@ -94,6 +94,7 @@ export function keyValueStore<Key, Value>(
     key: types.key,
     value: types.value,
     changelog: { cleanup: "compact" },
+    isWriteRefusable: true,
     groupBytes: (key) => key.length,
     open: (context) => new KeyValueStore(types, context),
   };

@@ -50,6 +50,11 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
   readonly kind?: "disk" | "memory";
   /** Whether the rows are ordered by their times, which must not be negative. */
   readonly isOrderedByTime?: true;
+  /**
+   * Whether the store stays consistent if `writeChange` throws, so that a record that its changelog refuses is left out.
+   * @internal
+   */
+  readonly isWriteRefusable?: boolean;
   readonly groupBytes: KeyPrefixLengthFunction;
   readonly open: (context: StoreContext) => Store;
   /**

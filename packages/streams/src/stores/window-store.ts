@@ -158,6 +158,8 @@ export function defineWindowStore<Key, Value>(
     key: types.key as ValueType<Windowed<Key>>,
     value: types.value,
     changelog: { cleanup: "compact,delete", retentionMs: types.retentionMs },
+    // A session is deleted before its successor is written.
+    isWriteRefusable: types.sizeMs !== undefined,
     groupBytes: (key) => key.length - bytes,
     isOrderedByTime: true,
     open: (context) => new WindowStore(types, context),

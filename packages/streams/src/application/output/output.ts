@@ -8,14 +8,17 @@ import {
   type Transaction,
 } from "@samsa/client";
 import { commitOffsets, Deadline, type GroupOffsetCommit, topicSizeLimits } from "@samsa/client/internals";
-import type { OutgoingRecord } from "../../records/topic-record.ts";
+import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
+import { StepError } from "../../runtime/step-error.ts";
+import { isRecordRefusal } from "./rejected-output-records.ts";
 
 type Bytes = Uint8Array | null;
 
 export interface StreamsProducer {
   /** Must have resolved before anything is sent after a commit. */
   begin(): Promise<void>;
-  send(record: OutgoingRecord): Promise<SentRecord>;
+  /** `step` and `source` are where a result comes from, in case its topic rejects it. */
+  send(record: OutgoingRecord, step?: string, source?: TopicRecord): Promise<SentRecord>;
   /**
    * Resolves when all sent records are acknowledged and the offsets committed. `now` is called for each try. After a
    * rejection no transaction is open.
@@ -35,7 +38,7 @@ export interface StreamsProducer {
   /**
    * Whether each record gets its own batch, so that a rejection identifies it. Must not be called during a transaction.
    */
-  sendAlone(isAlone: boolean): void;
+  sendAlone?(isAlone: boolean): void;
   close(): Promise<void>;
 }
 
@@ -62,18 +65,30 @@ export function isTransactionLost({ code }: KafkaError): boolean {
 
 const commitMsMax = 60_000;
 
-export function createAtLeastOnceProducer(kafka: Kafka): StreamsProducer {
-  return new PlainOutput(kafka);
+/** Throws if the application must end. Undefined: any rejected result ends it. */
+type RefusalHandler = ((error: StepError) => void) | undefined;
+
+export function createAtLeastOnceProducer(kafka: Kafka, handleRefusal: RefusalHandler): StreamsProducer {
+  return new PlainOutput(kafka, handleRefusal);
+}
+
+interface UnflushedRecord {
+  readonly sent: Promise<SentRecord>;
+  readonly step: string | undefined;
+  readonly source: TopicRecord | undefined;
 }
 
 class PlainOutput implements StreamsProducer {
   readonly #kafka: Kafka;
-  #producer: Producer<Bytes, Bytes>;
-  #isAlone = false;
+  readonly #producer: Producer<Bytes, Bytes>;
+  readonly #handleRefusal: RefusalHandler;
+  readonly #unflushed: UnflushedRecord[] = [];
+  #flushing: Promise<void> = Promise.resolve();
   /** The first lost record. The producer reports it only once, but later commits must fail too. */
   #lost: { readonly error: unknown } | undefined;
 
-  constructor(kafka: Kafka) {
+  constructor(kafka: Kafka, handleRefusal: RefusalHandler) {
+    this.#handleRefusal = handleRefusal;
     this.#kafka = kafka;
     this.#producer = unlimitedProducer(kafka, { durable: true });
   }
@@ -86,13 +101,9 @@ class PlainOutput implements StreamsProducer {
     return Promise.resolve();
   }
 
-  send(record: OutgoingRecord): Promise<SentRecord> {
+  send(record: OutgoingRecord, step?: string, source?: TopicRecord): Promise<SentRecord> {
     const sent = sendTo(this.#producer, record);
-    // `flush` does not report the failure of a record whose promise has a handler, so the failure is kept here.
-    if (this.#isAlone)
-      sent.catch((error: unknown) => {
-        this.#lost ??= { error };
-      });
+    if (this.#handleRefusal !== undefined) this.#unflushed.push({ sent, step, source });
     return sent;
   }
 
@@ -113,21 +124,35 @@ class PlainOutput implements StreamsProducer {
     this.#lost = undefined;
   }
 
-  sendAlone(isAlone: boolean): void {
-    this.#isAlone = isAlone;
-    this.#producer.close().catch(() => {});
-    this.#producer = unlimitedProducer(this.#kafka, { durable: true, ...(isAlone && { batchBytes: aloneBatchBytes }) });
-  }
-
   close(): Promise<void> {
     return this.#producer.close();
   }
 
-  async flush(): Promise<void> {
+  flush(): Promise<void> {
+    this.#flushing = this.#flushing
+      .then(() => this.#flushAll())
+      .catch((error: unknown) => {
+        this.#lost ??= { error };
+      });
+    return this.#flushing;
+  }
+
+  /** The records around a rejected one are stored. Processing them again would count them twice. */
+  async #flushAll(): Promise<void> {
+    const { length } = this.#unflushed;
     try {
       await this.#producer.flush();
+      this.#unflushed.splice(0, length);
     } catch (error) {
-      this.#lost ??= { error };
+      const records = this.#unflushed.splice(0);
+      if (this.#handleRefusal === undefined || !isRecordRefusal(error)) throw error;
+      for (const { sent, step, source } of records)
+        await sent.catch((cause: unknown) => {
+          if (step === undefined || !isRecordRefusal(cause)) throw cause;
+          this.#handleRefusal?.(new StepError(step, source, cause));
+        });
+      // The handler may have sent dead letters.
+      await this.#flushAll();
     }
   }
 }

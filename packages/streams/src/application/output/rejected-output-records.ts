@@ -1,5 +1,5 @@
 /**
- * Finds results that their topics reject, for example because they are too large.
+ * Finds results of a transaction that their topics reject, for example because they are too large.
  *
  * A failed commit only indicates that there is one. So the records since the last commit are processed again, with each
  * result in a batch of its own, which identifies the rejected one. Then they are processed once more, and the rejected
@@ -17,6 +17,10 @@ const refusals: ReadonlySet<KafkaErrorCode> = new Set([
   "BAD_OPTION",
   "BAD_VALUE",
 ]);
+
+export function isRecordRefusal(error: unknown): boolean {
+  return KafkaError.is(error) && refusals.has(error.code);
+}
 
 /**
  * After this many commits without a rejection the result will not come again, because steps may be nondeterministic.
@@ -40,7 +44,7 @@ export class RejectedOutputRecords {
 
   /** Called when a commit has failed. Returns false if no result is the cause, or if it cannot be found. */
   seek(error: unknown): boolean {
-    if (!KafkaError.is(error) || !refusals.has(error.code)) return false;
+    if (!isRecordRefusal(error)) return false;
     if (this.#isSeeking && !this.#hasFound) return false;
     this.#isSeeking = true;
     this.#hasFound = false;

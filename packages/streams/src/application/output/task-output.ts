@@ -7,6 +7,7 @@ import type { StoreToRestore } from "../tasks/store-restorer.ts";
 import { ChangelogBuffer } from "./changelog-buffer.ts";
 import type { StreamsProducer } from "./output.ts";
 import type { RejectedOutputRecords } from "./rejected-output-records.ts";
+import type { TopicLimits } from "./topic-limits.ts";
 
 /** After this many bytes a commit is requested early, because records stay in memory until they are acknowledged. */
 const writtenBytesMax = 16 * 1024 * 1024;
@@ -18,6 +19,7 @@ const recordOverheadBytes = 100;
 export interface TaskRecordCollectorOptions {
   readonly topology?: Topology;
   readonly refused: RejectedOutputRecords;
+  readonly limits?: TopicLimits | undefined;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   readonly requestCommit: () => void;
@@ -52,6 +54,12 @@ export class TaskRecordCollector {
     return this.#buffer.bytes > 0;
   }
 
+  /** Called with the timestamp of a record that a broker has accepted. */
+  noteAccepted(timestamp: number): void {
+    const { limits } = this.#options;
+    if (limits !== undefined && timestamp > limits.acceptedMs) limits.acceptedMs = timestamp;
+  }
+
   /** Keeps only the latest change of each key in a store, until `sendChanges`. */
   bufferChanges(): void {
     this.#isBuffering = true;
@@ -60,27 +68,30 @@ export class TaskRecordCollector {
   /** Must be called before each commit. */
   sendChanges(): void {
     this.#isBuffering = false;
-    this.#buffer.drain((record) => void this.#write(record));
+    this.#buffer.drain((record) => void this.#write(record, `the changelog ${record.topic}`, undefined));
   }
 
   /** Throws StepError if the topic has rejected the record and the application must end. */
   readonly send = (record: OutgoingRecord, step: string, source: TopicRecord | undefined): void => {
-    const { refused, handleFailure, requestCommit } = this.#options;
-    const refusal = refused.errorOf(record, source);
+    const { refused, limits, handleFailure, requestCommit } = this.#options;
+    const refusal = refused.errorOf(record, source) ?? limits?.refusalOf(record, bytesOf(record));
     if (refusal !== undefined) {
-      handleFailure(new StepError(step, source, refusal, "", this.#options.topology?.labels.of(step)));
+      const error = new StepError(step, source, refusal, "", this.#options.topology?.labels.of(step));
+      const store = this.#stores.find(({ changelog }) => changelog === record.topic);
+      if (source !== undefined && store?.definition.isWriteRefusable) throw error;
+      handleFailure(error);
       return;
     }
     if (refused.isSeeking) {
-      refused.watch(this.#write(record), record, source);
+      refused.watch(this.#write(record, step, source), record, source);
       // The less is written between two commits, the less has to be repeated.
       requestCommit();
-    } else if (!this.#isBuffering || !this.#buffer.add(record)) void this.#write(record);
+    } else if (!this.#isBuffering || !this.#buffer.add(record)) void this.#write(record, step, source);
     if (this.#writtenBytes + this.#buffer.bytes > writtenBytesMax) requestCommit();
   };
 
-  #write(record: OutgoingRecord): Promise<SentRecord> {
-    const sent = this.#output.send(record);
+  #write(record: OutgoingRecord, step: string, source: TopicRecord | undefined): Promise<SentRecord> {
+    const sent = this.#output.send(record, step, source);
     if (this.#changelogs.has(record.topic)) this.#last.set(record.topic, sent);
     const bytes = bytesOf(record);
     this.#writtenBytes += bytes;
@@ -106,7 +117,8 @@ export class TaskRecordCollector {
   async takePositions(): Promise<Map<string, number>> {
     const positions = new Map<string, number>();
     for (const { name, changelog } of this.#stores) {
-      const last = await this.#last.get(changelog);
+      // A rejected record was handled as a bad one. The earlier position only makes a restore longer.
+      const last = await this.#last.get(changelog)?.catch(() => undefined);
       if (last !== undefined) positions.set(name, last.offset + 1);
     }
     this.#last.clear();

@@ -249,6 +249,7 @@ export class ActiveTask {
         continue;
       }
       const { offset, timestamp, key, value, headers } = raw;
+      this.#parts.output.noteAccepted(timestamp);
       const record = { topic, partition, offset, timestamp, key, value, headers: headers?.headers ?? [] };
       const preparing = this.#barrier?.holds(record) === true ? this.#holdBack(input, record) : task.prepare(record);
       if (preparing !== undefined) {

@@ -1,0 +1,79 @@
+/**
+ * Knows the sizes and timestamps that the application's topics refuse. A broker's refusal comes after the record has
+ * changed a store, and every later total of its key would be refused too.
+ */
+import { type Kafka, KafkaError } from "@samsa/client";
+import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
+import type { Topology } from "../../graph/topology.ts";
+import type { OutgoingRecord } from "../../records/topic-record.ts";
+
+/** How long the limits are used. Without the permission to read them, only the brokers refuse records. */
+const keptMs = { known: 5000, denied: 600_000 };
+const timeoutMs = 2000;
+const keys = ["max.message.bytes", "message.timestamp.type", "message.timestamp.after.max.ms"];
+
+interface Limits {
+  readonly bytesMax: number;
+  readonly aheadMsMax: number;
+}
+
+export class TopicLimits {
+  /** The largest timestamp that was read. It stands in for a clock that is behind those of the brokers. */
+  acceptedMs = -1;
+  readonly #kafka: Kafka;
+  readonly #topics: readonly string[];
+  readonly #limits = new Map<string, Limits>();
+  #expiresMs = Number.NEGATIVE_INFINITY;
+
+  constructor(kafka: Kafka, topology: Topology, applicationId: string) {
+    this.#kafka = kafka;
+    const sinks = topology.steps.flatMap((step) =>
+      step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : [],
+    );
+    const logged = [...topology.stores].filter(([, { changelog }]) => changelog !== false);
+    this.#topics = [
+      ...new Set(sinks.map((topic) => resolveTopicName(topology, applicationId, topic))),
+      ...logged.map(([store]) => changelogTopicName(applicationId, store)),
+    ];
+  }
+
+  /** Must be awaited before records are processed. */
+  async refresh(): Promise<void> {
+    const { clock } = this.#kafka.cluster.world;
+    if (this.#topics.length === 0 || clock.monotonicMs() < this.#expiresMs) return;
+    const resources = this.#topics.map((name) => ({ type: "topic", name }) as const);
+    const described = await this.#kafka
+      .admin()
+      .configs.describe(resources, { timeoutMs, keys })
+      .catch(() => []);
+    for (const { name, configs } of described) {
+      this.#limits.delete(name);
+      if (configs === undefined) continue;
+      const value = (key: string): string => configs.find((each) => each.name === key)?.value ?? "Infinity";
+      const isStamped = value("message.timestamp.type") === "LogAppendTime";
+      const aheadMsMax = isStamped ? Number.POSITIVE_INFINITY : Number(value("message.timestamp.after.max.ms"));
+      this.#limits.set(name, { bytesMax: Number(value("max.message.bytes")), aheadMsMax });
+    }
+    const isDenied =
+      this.#limits.size === 0 && described.some(({ error }) => error?.code === "TOPIC_AUTHORIZATION_FAILED");
+    this.#expiresMs = clock.monotonicMs() + (isDenied ? keptMs.denied : keptMs.known);
+  }
+
+  refusalOf({ topic, timestamp }: OutgoingRecord, bytes: number): KafkaError | undefined {
+    const limits = this.#limits.get(topic);
+    if (limits === undefined) return undefined;
+    const { bytesMax, aheadMsMax } = limits;
+    if (bytes > bytesMax)
+      return new KafkaError(
+        "MESSAGE_TOO_LARGE",
+        `a record for ${topic} has ${bytes} bytes, but max.message.bytes is ${bytesMax}`,
+      );
+    if (timestamp - this.acceptedMs <= aheadMsMax) return undefined;
+    const aheadMs = Math.floor(timestamp - this.#kafka.cluster.world.clock.nowMs());
+    if (aheadMs <= aheadMsMax) return undefined;
+    return new KafkaError(
+      "INVALID_TIMESTAMP",
+      `a record for ${topic} is ${aheadMs} ms ahead of the clock, but message.timestamp.after.max.ms is ${aheadMsMax}`,
+    );
+  }
+}
