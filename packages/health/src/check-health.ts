@@ -6,6 +6,7 @@ import { checkClientState } from "./checks/client-state.ts";
 import { checkDeadLetters } from "./checks/dead-letters.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
+import { checkLateRecords } from "./checks/late-records.ts";
 import { checkLinks } from "./checks/links.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
@@ -36,6 +37,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkHangingTransactions,
   checkStreamsApplications,
   checkDeadLetters,
+  checkLateRecords,
   checkLastBackup,
   checkStandby,
 ];

@@ -38,6 +38,7 @@ const clusterFindingReleases = {
   "transaction-hanging": "0.5",
   "application-stalled": "0.8",
   "dead-letters": "0.9",
+  "late-records": "0.9",
   "server-failed": "0.5",
   "remote-storage-lagging": "0.5",
   "journal-stalled": "0.5",

@@ -78,6 +78,8 @@ export interface ClusterState extends ReplicationState {
   readonly deadLetterTopics?: readonly DeadLetterTopic[];
   /** The streams applications whose commits keep failing, with the hosts of those instances. */
   readonly stalledApplications?: readonly { readonly id: string; readonly hosts: readonly string[] }[];
+  /** The committed offsets of streams applications, whose metadata counts late records. */
+  readonly applicationOffsets?: ReadonlyMap<string, readonly { readonly topic: string; readonly metadata: string }[]>;
   readonly failedRequests: readonly FailedRequest[];
   /** The subjects for which the cluster has no API. */
   readonly unsupportedSubjects?: readonly string[];

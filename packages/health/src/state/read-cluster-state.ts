@@ -40,6 +40,11 @@ const transactionAgeMsMax = 900_000;
 /** SQL servers report their queries themselves. */
 const queryGroupPrefix = "_samsa-sql-";
 
+type Applications = Required<Pick<ClusterState, "stalledApplications" | "applicationOffsets">>;
+const noApplications: Applications = { stalledApplications: [], applicationOffsets: new Map() };
+/** The offsets of each application take a request. */
+const applicationsWithOffsetsMax = 100;
+
 /** Rejects with the client's error if no broker responds. Only tests may leave out a field, so all are required here. */
 export async function readClusterState(
   kafka: Kafka,
@@ -49,29 +54,22 @@ export async function readClusterState(
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
   const described = options.onlyPermittedTopics ? [] : up;
-  const [
-    brokerConfigs,
-    logDirectories,
-    hangingTransactions,
-    clusterConfigs,
-    queues,
-    stalledApplications,
-    deadLetterTopics,
-  ] = await Promise.all([
-    reader.brokerConfigs(described),
-    reader.logDirectories(described),
-    // The source's coordinators end the transactions of standby topics.
-    reader.hangingTransactions(
-      replicas.partitions.filter(
-        ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
+  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues, applications, deadLetterTopics] =
+    await Promise.all([
+      reader.brokerConfigs(described),
+      reader.logDirectories(described),
+      // The source's coordinators end the transactions of standby topics.
+      reader.hangingTransactions(
+        replicas.partitions.filter(
+          ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
+        ),
       ),
-    ),
-    options.onlyPermittedTopics ? new Map<string, string>() : reader.clusterConfigs(),
-    reader.queues(replicas.partitions, up),
-    // A coordinator that is down would delay the findings that explain it.
-    described.length === replicas.brokers.length ? reader.stalledApplications() : [],
-    up.length === replicas.brokers.length ? reader.deadLetterTopics() : [],
-  ]);
+      options.onlyPermittedTopics ? new Map<string, string>() : reader.clusterConfigs(),
+      reader.queues(replicas.partitions, up),
+      // A coordinator that is down would delay the findings that explain it.
+      described.length === replicas.brokers.length ? reader.applications() : noApplications,
+      up.length === replicas.brokers.length ? reader.deadLetterTopics() : [],
+    ]);
   const quorum = options.onlyPermittedTopics
     ? KafkaError.ofCode(errorCode.CLUSTER_AUTHORIZATION_FAILED, "DescribeQuorum")
     : await reader.quorum();
@@ -89,7 +87,7 @@ export async function readClusterState(
     hangingTransactions,
     clusterConfigs,
     queues,
-    stalledApplications,
+    ...applications,
     deadLetterTopics,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
@@ -218,20 +216,26 @@ class StateReader {
   }
 
   /** Covers the groups that the user may describe. Others are no failed check, because no earlier release needed them. */
-  async stalledApplications(): Promise<NonNullable<ClusterState["stalledApplications"]>> {
+  async applications(): Promise<Applications> {
     const { groups } = this.#admin;
     const options = { timeoutMs: this.#nodeTimeoutMs };
     const listed = await resultOrKafkaError(groups.list({ ...options, types: ["streams"], onMissing: () => {} }));
-    if (KafkaError.is(listed)) return [];
-    const running = listed.filter(({ groupId, state }) => state !== "Empty" && !groupId.startsWith(queryGroupPrefix));
+    if (KafkaError.is(listed)) return noApplications;
+    const own = listed.filter(({ groupId }) => !groupId.startsWith(queryGroupPrefix));
+    const running = own.filter(({ state }) => state !== "Empty");
     const described = await groups.describe(
       running.map(({ groupId }) => groupId),
       options,
     );
-    return described.flatMap(({ groupId: id, members = [] }) => {
+    const stalledApplications = described.flatMap(({ groupId: id, members = [] }) => {
       const hosts = members.filter(({ isStalled }) => isStalled).map(({ host }) => host.replace(/^\//, ""));
       return hosts.length === 0 ? [] : [{ id, hosts: [...new Set(hosts)] }];
     });
+    const offsets = [...new Set([...running, ...own])].slice(0, applicationsWithOffsetsMax).map(async ({ groupId }) => {
+      const found = await resultOrKafkaError(groups.offsets(groupId, options));
+      return [groupId, KafkaError.is(found) ? [] : found] as const;
+    });
+    return { stalledApplications, applicationOffsets: new Map(await Promise.all(offsets)) };
   }
 
   /** A failure is no failed check, because dead letters are only a notice. */
