@@ -10,7 +10,10 @@ import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts"
 
 export function buildTopologyOfStep(step: PlanStep, context: TopologyContext): RowStreamOrTable {
   addLateRecordListener(context.builder, (reason) =>
-    context.log({ doing: "processing a row after the GRACE PERIOD", reason }),
+    context.log({
+      doing: "processing a row after the GRACE PERIOD",
+      reason: reason + (context.lateRowsHint?.() ?? ""),
+    }),
   );
   return flowOf(step, context);
 }

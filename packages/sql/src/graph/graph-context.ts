@@ -29,6 +29,8 @@ export interface TopologyContext {
   /** See `PersistentQuery`. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;
+  /** Returns what is appended to the reason of a late row. */
+  readonly lateRowsHint?: () => string;
   /**
    * Returns a name for a store or a topic. It is stable across restarts, and across changes of the query that keep its
    * steps.

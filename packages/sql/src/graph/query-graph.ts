@@ -72,6 +72,7 @@ export function buildQueryTopology(
     partitionSamples,
     ...listeners,
     earlierSources: query.earlierSources,
+    lateRowsHint: () => lateRowsHintOf(builder),
     log,
     nameOf: processorNameGenerator(),
   };
@@ -85,6 +86,11 @@ export function buildQueryTopology(
     partitionSamples,
     rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined,
   };
+}
+
+function lateRowsHintOf({ topology }: Builder): string {
+  if (topology.watermarks !== undefined || topology.repartitionTopics.size === 0) return "";
+  return ". A query that is created after SET 'samsa.watermarks' = 'true' waits for its slowest partition";
 }
 
 function keptRows(

@@ -401,7 +401,7 @@ test("window aggregates and stream joins report a row that arrives after their G
   await executeStatements(service, "INSERT INTO pays (ROWTIME, id, n) VALUES (1, 1, 1);");
   change(service, "c", 1, order(1, "9.00"));
   assert.deepEqual(
-    service.problems.map(({ reason }) => reason),
+    service.problems.map(({ reason }) => reason.split(". ")[0]),
     [
       "its window has closed, so it is not counted there",
       "its session has closed, so it is not counted",

@@ -23,7 +23,7 @@ import { createStreamsMembership } from "../group/streams-membership.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
-import type { StepError } from "../runtime/step-error.ts";
+import { StepError } from "../runtime/step-error.ts";
 import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
@@ -117,7 +117,12 @@ export class Application implements AsyncDisposable {
       handlesBadRecords || topology.watermarks ? new TopicLimits(kafka, topology, applicationId) : undefined;
     this.#output = isExactlyOnce
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
-      : createAtLeastOnceProducer(kafka, handlesBadRecords ? handleFailure : undefined);
+      : createAtLeastOnceProducer(
+          kafka,
+          handlesBadRecords
+            ? (step, source, cause) => handleFailure(new StepError(step, source, cause, "", topology.labels.of(step)))
+            : undefined,
+        );
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
       void startOffsets.skipGap(input, isRecreated).then(

@@ -25,9 +25,9 @@ test("declared topics give the same topology as their names, and their types rep
   assert.equal(declared.describe(), named.describe());
 
   const driver = drive(declared);
-  driver.topic("prices", prices).send({ key: "book", value: 1200 });
+  driver.topic(prices).send({ key: "book", value: 1200 });
   driver.topic("orders", orders).send({ key: "book", value: { product: "book", count: 2 } });
-  assert.partialDeepStrictEqual(driver.read("totals", totals), [{ key: "book", value: 2400 }]);
+  assert.partialDeepStrictEqual(driver.read(totals), [{ key: "book", value: 2400 }]);
 });
 
 test("a declared sink refuses a result that its topic cannot read back", () => {

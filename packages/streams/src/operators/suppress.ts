@@ -12,7 +12,10 @@ export interface SuppressOperatorOptions<Key> {
   /** A change is emitted when stream time is `delayMs` past this time. */
   readonly timeOf: (record: StreamRecord<Key>) => number;
   readonly delayMs: number;
-  /** See `TimeRule`. */
+  /**
+   * See `TimeRule`.
+   * @internal
+   */
   readonly resultsFromMs: (watermarkMs: number) => number;
   /** False if each row is emitted only once: a row that is deleted by then was never emitted. */
   readonly emitsDeletions: boolean;

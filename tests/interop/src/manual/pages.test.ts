@@ -42,6 +42,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     "client-in-pages",
     "consumers",
     "event-sourcing",
+    "event-time",
     "moving",
     "streams",
     "streams-examples",

@@ -54,6 +54,14 @@ test("the examples of the streams manual compile as one program", async () => {
   assert(manual !== undefined);
 });
 
+test("the program of the guide on event time prints what its comments say", async () => {
+  const place = { bootstrapServers: node.bootstrapServers, directory: join(directory, "time") };
+  const page = "docs/develop/event-time.md";
+  const files = await compileExamples({ ...place, page, entry: "streams", isOneProgram: true });
+  const { stdout } = await run(process.execPath, files, { cwd: directory, timeoutMs: 30_000 });
+  assert.equal(stdout.toString(), "Oslo, minute 0: 2\n1\nOslo, minute 1: 1\n");
+});
+
 test("the word count example of the streams manual works", async () => {
   const application = start(files[0]);
   await using producer = kafka.producer();

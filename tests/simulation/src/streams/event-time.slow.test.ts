@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep, type World } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { checkHealth, readClusterState } from "@samsa/health";
 import { Builder, json, text } from "@samsa/streams";
 import { chosenSeeds } from "../chosen-seeds.ts";
 import { addEventTimeSteps, computeInBatch, type TimedEvent } from "./event-time-batch.ts";
@@ -29,7 +30,7 @@ for (const seed of chosenSeeds([1, 2])) {
         return { id, topic, partition: random.integer(partitions[topic]), city: `c${random.integer(4)}`, timeMs };
       });
       const build = ({ clock }: World): Builder => {
-        const watermarks = { idleMs, clockLagMs: 0 };
+        const watermarks = { idleMs, clockLagMs: 0, maxLeadRecords: 8 + random.integer(100) };
         const builder = new Builder({ key: text, value: json<TimedEvent>(), watermarks, lateRecordsTopic: "late" });
         const pauseMsMax = 1 + random.integer(200);
         addEventTimeSteps(builder, spans, async () => void (await sleep(clock, random.integer(pauseMsMax))));
@@ -41,13 +42,16 @@ for (const seed of chosenSeeds([1, 2])) {
         return () => node.run(`instance-${index}`, build, options, (world) => disk.storage(world));
       });
       const producer = node.kafka.producer({ key: text, value: json<TimedEvent>() });
-      const writing = Array.from(Map.groupBy(events, ({ topic, partition }) => topic + partition).values(), async (own) => {
-        const pauseMs = random.integer(10_000) / own.length;
-        for (const value of own) {
-          await producer.send(value.topic, { key: `${value.id}`, value, partition: value.partition });
-          await node.sleep(pauseMs);
-        }
-      });
+      const writing = Array.from(
+        Map.groupBy(events, ({ topic, partition }) => topic + partition).values(),
+        async (own) => {
+          const pauseMs = random.integer(10_000) / own.length;
+          for (const value of own) {
+            await producer.send(value.topic, { key: `${value.id}`, value, partition: value.partition });
+            await node.sleep(pauseMs);
+          }
+        },
+      );
       await node.sleep(random.integer(4000));
       for (const start of starts) await start();
       for (let kills = random.integer(4); kills > 0; kills--) {
@@ -59,7 +63,12 @@ for (const seed of chosenSeeds([1, 2])) {
       const { lines, late } = computeInBatch(events, spans);
       assert.deepEqual((await node.values("results")).sort(), lines);
       assert.deepEqual((await node.values("late")).map((value) => JSON.parse(value).id).sort(), late.sort());
-      assert.equal((await node.eventTimes()).reduce((sum, { lateRecords }) => sum + lateRecords, 0), late.length);
+      assert.equal(
+        (await node.eventTimes()).reduce((sum, { lateRecords }) => sum + lateRecords, 0),
+        late.length,
+      );
+      const notice = checkHealth(await readClusterState(node.kafka)).find(({ code }) => code === "late-records");
+      assert.equal(Number(notice?.cause.match(/(\d+) late/)?.[1] ?? 0), late.length);
     });
   });
 }

@@ -9,7 +9,6 @@ import {
 } from "@samsa/client";
 import { commitOffsets, Deadline, type GroupOffsetCommit, topicSizeLimits } from "@samsa/client/internals";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
-import { StepError } from "../../runtime/step-error.ts";
 import { isRecordRefusal } from "./rejected-output-records.ts";
 
 type Bytes = Uint8Array | null;
@@ -66,7 +65,7 @@ export function isTransactionLost({ code }: KafkaError): boolean {
 const commitMsMax = 60_000;
 
 /** Throws if the application must end. Undefined: any rejected result ends it. */
-type RefusalHandler = ((error: StepError) => void) | undefined;
+type RefusalHandler = ((step: string, source: TopicRecord | undefined, cause: unknown) => void) | undefined;
 
 export function createAtLeastOnceProducer(kafka: Kafka, handleRefusal: RefusalHandler): StreamsProducer {
   return new PlainOutput(kafka, handleRefusal);
@@ -149,7 +148,7 @@ class PlainOutput implements StreamsProducer {
       for (const { sent, step, source } of records)
         await sent.catch((cause: unknown) => {
           if (step === undefined || !isRecordRefusal(cause)) throw cause;
-          this.#handleRefusal?.(new StepError(step, source, cause));
+          this.#handleRefusal?.(step, source, cause);
         });
       // The handler may have sent dead letters.
       await this.#flushAll();

@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { topicsAccessedByQuery } from "../users/authorship.ts";
+import { executeStatements, openTestService } from "./open-test-service.ts";
+
+test("samsa.watermarks and samsa.late.rows.keep apply to the queries that are created after them", async (context) => {
+  const service = openTestService();
+  context.after(() => service.close());
+  const query = "SELECT page, COUNT(*) FROM clicks WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY page EMIT FINAL";
+  await executeStatements(
+    service,
+    `CREATE STREAM clicks (page VARCHAR) WITH (KAFKA_TOPIC = 'clicks', FORMAT = 'JSON', PARTITIONS = 1);
+    CREATE TABLE earlier AS ${query};
+    SET 'samsa.watermarks' = 'true';
+    SET 'samsa.late.rows.keep' = 'true';
+    CREATE TABLE later AS ${query};
+    INSERT INTO clicks (ROWTIME, page) VALUES (9000, 'a');
+    INSERT INTO clicks (ROWTIME, page) VALUES (1, 'a');`,
+  );
+  assert.deepEqual(
+    service.problems.map(({ reason }) => reason.includes("SET 'samsa.watermarks'")),
+    [true, false],
+  );
+  const { queries, sources } = service.catalogue;
+  const written = Array.from(
+    queries.values(),
+    (each) => topicsAccessedByQuery(each, sources.get(each.into) ?? assert.fail()).writes,
+  );
+  assert.deepEqual(written.at(-1), ["LATER", "LATER-late"]);
+});
