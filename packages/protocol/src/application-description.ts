@@ -5,7 +5,6 @@
 import { encodeMessage, type MessageCodec } from "./codec.ts";
 import type { Encodable } from "./encodable.ts";
 import { Reader } from "./reader.ts";
-import { Writer } from "./writer.ts";
 
 export const descriptionTagKey = "samsa.description";
 
@@ -16,18 +15,19 @@ const tag = 9096;
 
 /** For a flexible message that has no tagged fields of its own at the top level. */
 export function withDescriptionField<Message>(codec: MessageCodec<Message>): MessageCodec<WithDescription<Message>> {
+  // The last byte is the number of tagged fields.
+  const bodyOf = (version: number, message: unknown): Buffer =>
+    encodeMessage(codec, version, message as Encodable<Message>).subarray(0, -1);
   return {
     ...codec,
     encode(writer, version, message) {
-      codec.encode(writer, version, message as Encodable<Message>);
       const { description } = message as WithDescription<unknown>;
-      if (description === undefined) return;
-      const fields = new Writer();
-      fields.uvarint(1);
-      const begin = fields.beginTaggedField(tag);
-      fields.compactString(description, "description");
-      fields.endTaggedField(begin);
-      writer.replaceEmptyTaggedFields(fields.toBuffer());
+      if (description === undefined) return codec.encode(writer, version, message as Encodable<Message>);
+      writer.raw(bodyOf(version, message));
+      writer.uvarint(1);
+      const begin = writer.beginTaggedField(tag);
+      writer.compactString(description, "description");
+      writer.endTaggedField(begin);
     },
     decode(reader, version) {
       const start = reader.position;
@@ -35,7 +35,7 @@ export function withDescriptionField<Message>(codec: MessageCodec<Message>): Mes
       const bytes = reader.buffer.subarray(start, reader.position);
       if (bytes.at(-1) === 0) return message;
       // The generated codec has skipped the field. It follows the bytes that the message has without it.
-      const body = encodeMessage(codec, version, message as Encodable<Message>).subarray(0, -1);
+      const body = bodyOf(version, message);
       if (!body.equals(bytes.subarray(0, body.length))) return message;
       const fields = new Reader(bytes, body.length);
       if (fields.uvarint() !== 1 || fields.uvarint() !== tag) return message;
