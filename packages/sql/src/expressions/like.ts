@@ -40,6 +40,11 @@ export function compileLike(
 /** Prepares a pattern for many texts. */
 export function likeMatcher(pattern: string, escapeSign: string): (text: string) => boolean {
   const pieces = piecesOf(pattern, escapeSign);
+  const [first, middle = [], last] = pieces;
+  if (pieces.length === 3 && first?.length === 0 && last?.length === 0 && !middle.includes(null)) {
+    const part = middle.join("");
+    return (text) => text.includes(part);
+  }
   return (text) => isLike(text, pieces);
 }
 

@@ -131,7 +131,8 @@ test("SQL expressions report the values that they change or replace by NULL", as
   reasonsAfter(service, '{"i":2147483647,"b":9223372036854775807,"nan":"NaN"}');
   for (const [expression, json, reasons] of expressions) {
     assert.deepEqual(await queryRowsAsJson(service, `SELECT ${expression} FROM t;`), [`[${json}]`], expression);
-    assert.match(takeReasons(service), reasons, expression);
+    // standard-differences.test.ts has the warnings about the other dialect.
+    assert.match(takeReasons(service).replace(/\n?It is .* in standard SQL\..*/, ""), reasons, expression);
   }
 });
 
@@ -169,7 +170,7 @@ test("GROUP BY skips and reports a row whose grouping column is NULL, also for k
   const service = await open(context, "STREAM t (k VARCHAR KEY, n INT)", "", query);
   assert.equal(reasonsAfter(service, {}), "a GROUP BY value is NULL");
   assert.deepEqual(await queryRowsAsJson(service, "SELECT n, COUNT(*) FROM t GROUP BY n;"), []);
-  assert.equal(takeReasons(service), "a GROUP BY value is NULL");
+  assert.match(takeReasons(service), /^a GROUP BY value is NULL\. Standard SQL has a group for it[^\n]*$/);
 });
 
 test("a SQL table reports a record without a key", async (context) => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { queryRowsAsJson } from "./schema-records.ts";
 
-test("each use of DISTINCT in CREATE STREAM is refused by name, the suggested queries work, and a column may have that name", async (context) => {
+test("each use of DISTINCT for a stream or table is refused by name, the suggested queries work, and a column may have that name", async (context) => {
   const service = openTestService();
   context.after(() => service.close());
   await executeStatements(
@@ -17,7 +17,13 @@ test("each use of DISTINCT in CREATE STREAM is refused by name, the suggested qu
   const lists = ["item", "item, n", "*", "(item)", "s.item", "UCASE(item)", "item AS a", "n + 1", "ON (item) n"];
   for (const items of [...lists.map((list) => `distinct ${list}`), "COUNT(DISTINCT item)", "COUNT(DISTINCT(item))"])
     await assert.rejects(
-      async () => executeStatements(service, `CREATE STREAM o AS SELECT ${items} FROM s;`),
+      async () =>
+        executeStatements(
+          service,
+          items.startsWith("COUNT")
+            ? `CREATE TABLE o AS SELECT n, ${items} FROM s GROUP BY n;`
+            : `CREATE STREAM o AS SELECT ${items} FROM s;`,
+        ),
       /DISTINCT is not supported/,
       items,
     );
