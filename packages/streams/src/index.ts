@@ -17,6 +17,8 @@ export {
   uuid,
   type ValueType,
 } from "@samsa/client";
+export { type RebuildOptions, rebuild } from "./admin/rebuild.ts";
+export type { RebuildInput, RebuildPlan, RebuildStart } from "./admin/rebuild-plan.ts";
 export type { Application, TaskStatus, WaitOptions } from "./application/application.ts";
 export type { ApplicationState } from "./application/application-state.ts";
 export type { BadRecordChoice, OnBadRecord } from "./application/bad-records.ts";

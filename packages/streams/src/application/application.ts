@@ -8,6 +8,8 @@ import {
 } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
+import { describeTopology } from "../description/describe-topology.ts";
+import { encodeDescription } from "../description/description.ts";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import { findFailedCommand } from "../event-sourcing/failed-commands.ts";
 import { TimePlan } from "../graph/time-plan.ts";
@@ -241,6 +243,7 @@ export class Application implements AsyncDisposable {
       processId,
       rebalanceTimeoutMs,
       graph,
+      description: encodeDescription(describeTopology(topology, settings)),
       heartbeatReceived: (statuses, heartbeatIntervalMs) => {
         this.#statuses.update(statuses, heartbeatIntervalMs);
         this.#addedPartitions.warn();

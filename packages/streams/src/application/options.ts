@@ -75,6 +75,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly isFromInPast?: boolean;
 }
 
+export const defaultStateDirectory = "samsa-streams";
+
 const defaults = {
   guarantee: "at-least-once",
   onBadRecord: "stop",
@@ -108,7 +110,7 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   const { movedStores, ...others } = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
   const settings: RunSettings = {
     ...others,
-    stateDirectory: options.stateDirectory ?? defaultStateDirectory(options),
+    stateDirectory: options.stateDirectory ?? stateDirectoryFor(options),
     movedStores: movedStores === "begin-anew" ? "reset" : movedStores,
     refusesBadCommands: options.onBadRecord === undefined,
   };
@@ -130,9 +132,9 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
 }
 
 /** Tests that each have their own node must not share their state with each other, or with the developer's own run. */
-function defaultStateDirectory({ brokers }: KafkaOptions): string {
+function stateDirectoryFor({ brokers }: KafkaOptions): string {
   const folder = temporaryNodeFolders.get(String(brokers));
-  return folder === undefined ? "samsa-streams" : `${folder}/samsa-streams`;
+  return folder === undefined ? defaultStateDirectory : `${folder}/${defaultStateDirectory}`;
 }
 
 /** Checks at run time, because a typing error in plain JavaScript would otherwise silently select another guarantee. */

@@ -12,6 +12,7 @@ import {
 } from "../formats/index.ts";
 import { functions } from "../generated/calls.ts";
 import type { RecordPartitioner } from "../graph/topology.ts";
+import { withKeyWindow } from "../records/key-windows.ts";
 import { delegatePrepareToInnerType, serializeWithoutWrappingError } from "../records/record-bytes.ts";
 import type { Windowed } from "../stores/window-store.ts";
 
@@ -23,7 +24,7 @@ interface WindowedType<Key> extends ValueType<Windowed<Key>> {
 /** The type of keys with time windows. The bytes have only the start of the window, so its size must be given. */
 export function timeWindowed<Key>(type: ValueType<Key>, sizeMs: number): WindowedType<Key> {
   checkCall(functions.timeWindowed, [type, sizeMs]);
-  return {
+  const windowed: WindowedType<Key> = {
     keyType: type,
     encode: ({ key, startMs }) => encodeWindowedKey({ key: serializeWithoutWrappingError(type, key), startMs }),
     decode(bytes) {
@@ -32,12 +33,13 @@ export function timeWindowed<Key>(type: ValueType<Key>, sizeMs: number): Windowe
     },
     ...delegatePrepareToInnerType(type as never, (bytes) => [decodeWindowedKey(bytes).key]),
   };
+  return withKeyWindow({ keyType: type, window: "time", sizeMs }, windowed);
 }
 
 /** The type of keys with sessions; the same in topics, stores and changelogs. */
 export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
   checkCall(functions.sessionWindowed, [type]);
-  return {
+  const windowed: WindowedType<Key> = {
     keyType: type,
     encode: ({ key, startMs, endMs }) =>
       encodeSessionKey({ key: serializeWithoutWrappingError(type, key), startMs, endMs }),
@@ -47,10 +49,11 @@ export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
     },
     ...delegatePrepareToInnerType(type as never, (bytes) => [decodeSessionKey(bytes).key]),
   };
+  return withKeyWindow({ keyType: type, window: "session" }, windowed);
 }
 
 export function windowStoreKeyType<Key>(type: ValueType<Key>, sizeMs: number): ValueType<Windowed<Key>> {
-  return {
+  const windowed: ValueType<Windowed<Key>> = {
     encode: ({ key, startMs }) =>
       encodeWindowStoreKey({ key: serializeWithoutWrappingError(type, key), startMs, sequence: 0 }),
     decode(bytes) {
@@ -58,6 +61,7 @@ export function windowStoreKeyType<Key>(type: ValueType<Key>, sizeMs: number): V
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
     },
   };
+  return withKeyWindow({ keyType: type, window: "numbered", sizeMs }, windowed);
 }
 
 /** Sends all windows of a key to the same partition. Returns undefined if the keys have no windows. */

@@ -48,7 +48,11 @@ export async function updateGroupTopology(
       "BAD_OPTION",
       `${change}, but ${group.members.length} of its instances are running with the old topology: stop them first. A killed instance counts until its session expires, by default for 45 seconds`,
     );
-  const taken = findRenumberedTopics(kept, graph);
+  const { topics } = await kafka.cluster.allTopics(deadline);
+  // After a rebuild there is no data that a step could lose or take.
+  const taken = findRenumberedTopics(kept, graph).filter(
+    ({ name, before = name }) => topics.has(name) || topics.has(before),
+  );
   if (taken.length > 0 && movedStores === "refuse") throw refusalOf(taken, groupId);
   await deleteOldData(kafka, taken, deadline);
   logger.info(`Since the last start, ${change}`);

@@ -1,7 +1,7 @@
 /** The broker's description of a streams group: its topology, its members, and the tasks assigned to each. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Deadline } from "@samsa/client/internals";
-import { errorCode } from "@samsa/protocol";
+import { errorCode, type WithDescription, withDescriptionField } from "@samsa/protocol";
 import { streamsGroupDescribeRequest } from "@samsa/protocol/messages/streams-group-describe-request";
 import {
   type StreamsGroupDescribeResponseDescribedGroup,
@@ -9,14 +9,14 @@ import {
 } from "@samsa/protocol/messages/streams-group-describe-response";
 import { type AssignedTask, type TaskIdLists, tasksFromIdLists } from "./assigned-task.ts";
 
-const api = { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
+const api = { request: streamsGroupDescribeRequest, response: withDescriptionField(streamsGroupDescribeResponse) };
 
 /** Returns undefined if there is no streams group of that name. */
 export async function describeStreamsGroup(
   kafka: Kafka,
   groupId: string,
   deadline: Deadline,
-): Promise<StreamsGroupDescribeResponseDescribedGroup | undefined> {
+): Promise<WithDescription<StreamsGroupDescribeResponseDescribedGroup> | undefined> {
   const target = { group: groupId };
   const message = { groupIds: [groupId], includeAuthorizedOperations: false };
   return kafka.cluster.persist(
@@ -32,7 +32,7 @@ export async function describeStreamsGroup(
           group: "DESCRIBE on the group",
           topic: "DESCRIBE on each of its topics",
         });
-      return group;
+      return { ...group, description: response.description };
     },
     target,
   );

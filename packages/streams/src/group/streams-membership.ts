@@ -13,7 +13,7 @@ import {
   stalledMemberTag,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { errorCode } from "@samsa/protocol";
+import { descriptionTagKey, errorCode } from "@samsa/protocol";
 import {
   type StreamsGroupHeartbeatRequestSubtopology,
   type StreamsGroupHeartbeatRequestTaskIds,
@@ -48,6 +48,8 @@ export interface StreamsMembershipOptions {
   readonly processId: string;
   readonly rebalanceTimeoutMs: number;
   readonly graph: readonly StreamsGroupHeartbeatRequestSubtopology[];
+  /** See `description/description.ts`. */
+  readonly description: string | undefined;
   /** Called for each response, with the current statuses of the group and the broker's heartbeat interval. */
   readonly heartbeatReceived: (statuses: readonly StreamsGroupStatus[], heartbeatIntervalMs: number) => void;
   /** The endpoint for queries of this instance's rows. */
@@ -92,7 +94,9 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     async send(member, deadline) {
       const isStalled = options.isStalled();
       wasStalled ||= isStalled;
-      const tags = wasStalled ? { clientTags: isStalled ? [stalledMemberTag] : [] } : {};
+      const tags = wasStalled
+        ? { clientTags: [...tagsOf(options.description), ...(isStalled ? [stalledMemberTag] : [])] }
+        : {};
       const messageOf = member.tracked(() => ({ ...message(options, member, endpointsEpoch), ...tags }));
       const response = await cluster.send({ group: groupId }, streamsHeartbeatApi, messageOf, { deadline });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
@@ -128,7 +132,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
 }
 
 function message(
-  { applicationId, processId, rebalanceTimeoutMs, graph, endpoint, mustStopAll }: StreamsMembershipOptions,
+  { applicationId, processId, rebalanceTimeoutMs, graph, description, endpoint, mustStopAll }: StreamsMembershipOptions,
   { memberId, epoch, isJoining, owned }: HeartbeatMemberState<AssignedTask>,
   endpointsEpoch: number,
 ) {
@@ -146,7 +150,7 @@ function message(
           topology: { epoch: 0, subtopologies: [...graph] },
           rebalanceTimeoutMs,
           processId,
-          clientTags: [],
+          clientTags: tagsOf(description),
           userEndpoint: endpoint ?? null,
         }
       : {}),
@@ -156,6 +160,10 @@ function message(
     warmupTasks: isJoining || owned !== null ? [] : null,
     shutdownApplication: mustStopAll(),
   };
+}
+
+function tagsOf(description: string | undefined): { key: string; value: string }[] {
+  return description === undefined ? [] : [{ key: descriptionTagKey, value: description }];
 }
 
 function bySubtopology(tasks: readonly AssignedTask[]): StreamsGroupHeartbeatRequestTaskIds[] {

@@ -93,6 +93,7 @@ export function keyValueStore<Key, Value>(
   return {
     key: types.key,
     value: types.value,
+    layout: "rows",
     changelog: { cleanup: "compact" },
     isWriteRefusable: true,
     groupBytes: (key) => key.length,

@@ -55,6 +55,11 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
    * @internal
    */
   readonly isWriteRefusable?: boolean;
+  /**
+   * Set if the records of the changelog are plain keys and values, which tools can read.
+   * @internal
+   */
+  readonly layout?: "rows" | "versions";
   readonly groupBytes: KeyPrefixLengthFunction;
   readonly open: (context: StoreContext) => Store;
   /**

@@ -99,6 +99,7 @@ export function versionedStore<Key, Value>(
   return {
     key: types.key,
     value: types.value,
+    layout: "versions",
     changelog: { cleanup: "compact", historyMs },
     groupBytes: versionedKeyPrefixLength,
     isOrderedByTime: true,

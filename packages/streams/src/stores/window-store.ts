@@ -157,6 +157,7 @@ export function defineWindowStore<Key, Value>(
   return {
     key: types.key as ValueType<Windowed<Key>>,
     value: types.value,
+    layout: "rows",
     changelog: { cleanup: "compact,delete", retentionMs: types.retentionMs },
     // A session is deleted before its successor is written.
     isWriteRefusable: types.sizeMs !== undefined,

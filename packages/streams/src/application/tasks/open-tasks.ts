@@ -27,6 +27,7 @@ import type { StartOffset, StartOffsets } from "../start-offsets.ts";
 import { LeadLimit } from "../time/lead-limit.ts";
 import { ActiveTask } from "./active-task.ts";
 import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
+import { clearRebuiltStores } from "./rebuilt-stores.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 import { StoreRestorer, type StoreToRestore } from "./store-restorer.ts";
 
@@ -94,6 +95,7 @@ export class TaskOpener {
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
       const from = await startOffsets.of(task.topics, partition, signal);
+      await clearRebuiltStores(this.#options, steps, state, signal);
       const copy = await this.#beginRestore(state, stores, partition, signal);
       await this.#finishRestore(copy, assigned, signal);
       if (stores.some((store) => (state.positionOf(store.name) ?? 0) > 0)) this.#warnOfMissingOffsets(name, from);

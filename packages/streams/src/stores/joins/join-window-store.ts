@@ -7,6 +7,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
+import { withKeyWindow } from "../../records/key-windows.ts";
 import { serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
@@ -103,7 +104,8 @@ export function defineJoinWindowStore<Key, Value>(
   types: JoinWindowStoreOptions<Key, Value>,
 ): StoreDefinition<JoinWindowKey<Key>, Value, JoinWindowStore<Key, Value>> {
   return {
-    key: numberedKey(types.key),
+    layout: "rows",
+    key: withKeyWindow({ keyType: types.key, window: "numbered" }, numberedKey(types.key)),
     value: types.value,
     // Each record has its own key, so none replaces another.
     changelog: { cleanup: "delete", retentionMs: types.retentionMs },

@@ -1,0 +1,109 @@
+/** What the brokers know of an application: the topics of its group, and its description if there is one. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import { type Deadline, permittedTopics } from "@samsa/client/internals";
+import { mapConcurrently } from "@samsa/env";
+import { descriptionTagKey } from "@samsa/protocol";
+import { type ApplicationDescription, decodeDescription } from "../description/description.ts";
+import { describeStreamsGroup } from "../group/describe-group.ts";
+
+export interface ApplicationGroup {
+  readonly applicationId: string;
+  readonly state: string;
+  readonly instances: number;
+  readonly inputs: readonly string[];
+  readonly changelogs: readonly string[];
+  /** Those of `changelogs` whose rows expire. */
+  readonly windowedChangelogs: readonly string[];
+  readonly repartitionTopics: readonly string[];
+  /** Undefined for Kafka Streams and releases before 0.9, and on Apache Kafka while no instance runs. */
+  readonly description: ApplicationDescription | undefined;
+}
+
+/** Each needs a request. */
+const applicationsMax = 1000;
+const concurrentRequestsMax = 50;
+
+export const isSqlQuery = (applicationId: string): boolean => applicationId.startsWith("_samsa-sql-");
+
+export async function fetchApplication(
+  kafka: Kafka,
+  applicationId: string,
+  deadline: Deadline,
+): Promise<ApplicationGroup> {
+  const group = await describeStreamsGroup(kafka, applicationId, deadline);
+  const parts = group?.topology?.subtopologies;
+  if (group === undefined || parts == null)
+    throw new KafkaError(
+      "GROUP_ID_NOT_FOUND",
+      `There is no streams group ${applicationId}. An application has one from its first start until its offsets expire; Kafka Streams needs group.protocol=streams.`,
+    );
+  const inputs = parts.flatMap(({ sourceTopics }) => sourceTopics);
+  // The members name these topics, and Kafka Streams can use an input as a changelog.
+  const internal = (topics: readonly { readonly name: string }[]): string[] =>
+    topics.map(({ name }) => name).filter((name) => name.startsWith(`${applicationId}-`) && !inputs.includes(name));
+  const changelogs = parts.flatMap((part) => part.stateChangelogTopics);
+  const tags = group.members.flatMap(({ clientTags }) => clientTags);
+  const text = group.description ?? tags.find(({ key }) => key === descriptionTagKey)?.value;
+  return {
+    applicationId,
+    state: group.groupState,
+    instances: new Set(group.members.map(({ processId }) => processId)).size,
+    inputs,
+    changelogs: internal(changelogs),
+    windowedChangelogs: internal(
+      changelogs.filter(({ topicConfigs }) =>
+        topicConfigs.some(({ key, value }) => key === "cleanup.policy" && value.includes("delete")),
+      ),
+    ),
+    repartitionTopics: internal(parts.flatMap((part) => part.repartitionSourceTopics)),
+    description: text === undefined ? undefined : decodeDescription(text),
+  };
+}
+
+/** Omits SQL's queries, and the applications that the user may not describe. */
+export async function fetchApplications(
+  kafka: Kafka,
+  deadline: Deadline,
+  groupIds?: readonly string[],
+): Promise<ApplicationGroup[]> {
+  const all =
+    groupIds ??
+    (await kafka.admin().groups.list({ types: ["streams"], ...deadline.remaining })).map(({ groupId }) => groupId);
+  const ids = all.filter((id) => !isSqlQuery(id));
+  const found = await mapConcurrently(ids.slice(0, applicationsMax), concurrentRequestsMax, (id) =>
+    fetchApplication(kafka, id, deadline).catch((error: unknown) => {
+      if (KafkaError.is(error) && /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/.test(error.code)) return [];
+      throw error;
+    }),
+  );
+  return found.flat();
+}
+
+/** Replaces the topics that the user may not describe. The brokers have checked only those of the group. */
+export async function withoutHiddenTopics(kafka: Kafka, application: ApplicationGroup): Promise<ApplicationGroup> {
+  const { description } = application;
+  if (description === undefined) return application;
+  const { steps, stores, outputs, globalTopics } = description;
+  const names = [...globalTopics, ...outputs.map(({ topic }) => topic)];
+  if (names.length === 0) return application;
+  const visible = await permittedTopics(kafka, names, "DESCRIBE", { includeMissing: true });
+  const hidden = names.filter((name) => !visible.has(name));
+  const shown = (topic: string): string =>
+    hidden.includes(topic) ? `hidden topic ${hidden.indexOf(topic) + 1}` : topic;
+  const hiddenStores = stores.filter(({ topic = "" }) => hidden.includes(topic)).map(({ name }) => name);
+  return {
+    ...application,
+    description: {
+      ...description,
+      steps: steps.map((step) => ({
+        ...step,
+        reads: step.reads.map(shown),
+        writes: step.writes.map(shown),
+        stores: step.stores.filter((name) => !hiddenStores.includes(name)),
+      })),
+      stores: stores.filter(({ name }) => !hiddenStores.includes(name)),
+      outputs: outputs.map((output) => ({ ...output, topic: shown(output.topic) })),
+      globalTopics: globalTopics.map(shown),
+    },
+  };
+}
