@@ -41,6 +41,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "show the jobs of queues; retry or discard dead jobs; empty a queue",
     load: () => import("./groups/queues.ts"),
   },
+  streams: {
+    description: "describe streams applications, look up keys in their stores, and rebuild them",
+    load: () => import("./streams/streams.ts"),
+  },
   "dead-letters": {
     description: "list dead letters with their errors; send them back to their topic, or discard them",
     load: () => import("./dead-letters/dead-letters.ts"),

@@ -9,6 +9,7 @@ import { type PartialResultError, printErrors, printResult, successfulOutcomes }
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type MovedGroups, type ResetOffsetsOptions, resetOffsets, resetOptions } from "./groups-reset.ts";
+import { warnOfKeptStores } from "./kept-stores.ts";
 
 type GroupNoun = "group" | "share group";
 
@@ -89,7 +90,11 @@ export function resetAction(terminal: Terminal, noun: GroupNoun): Action<GroupCo
     run: ({ topics, shareGroups }, groups, options, kafka) =>
       resetOffsets(
         terminal,
-        { topics, groups: noun === "group" ? kafka.admin().groups : shareGroups },
+        {
+          topics,
+          groups: noun === "group" ? kafka.admin().groups : shareGroups,
+          onStreamsGroup: (group) => warnOfKeptStores(terminal, kafka, group),
+        },
         groups,
         options,
       ),

@@ -21,12 +21,19 @@ import type { Terminal } from "../terminal/terminal.ts";
 export interface MovedGroups extends Pick<Admin["groups"] | Admin["shareGroups"], "planOffsets" | "alterOffsets"> {
   describe(
     groups: readonly string[],
-  ): Promise<Outcome<{ readonly groupId: string }, { readonly state: string; readonly members: readonly unknown[] }>[]>;
+  ): Promise<
+    Outcome<
+      { readonly groupId: string },
+      { readonly type?: string; readonly state: string; readonly members: readonly unknown[] }
+    >[]
+  >;
 }
 
 interface ResetAdmin {
   readonly topics: Admin["topics"];
   readonly groups: MovedGroups;
+  /** Called for each streams group that can be reset. */
+  readonly onStreamsGroup: (group: string) => Promise<void>;
 }
 
 export interface ResetOffsetsOptions extends OutputOptions {
@@ -93,7 +100,7 @@ export async function resetOffsets(
   await mapConcurrently(targets, concurrentGroupsMax, (target) => refuseOtherTopics(admin, target, options, named));
   const plans = new Map<GroupGoal, Plan>();
   const planning = mapConcurrently(targets, concurrentGroupsMax, async (target) => {
-    await refuseActive(admin, target.group);
+    await checkGroup(admin, target.group);
     plans.set(target, await planOffsets(admin, target, options, named));
   });
   // The groups before a refused one are still reset, and those after it are not.
@@ -157,7 +164,7 @@ async function refuseOtherTopics(
     );
 }
 
-async function refuseActive(admin: ResetAdmin, group: string): Promise<void> {
+async function checkGroup(admin: ResetAdmin, group: string): Promise<void> {
   const [described] = await admin.groups.describe([group]);
   if (described?.error !== undefined) {
     if (described.error.code === "GROUP_ID_NOT_FOUND") return;
@@ -167,6 +174,7 @@ async function refuseActive(admin: ResetAdmin, group: string): Promise<void> {
     throw new StartError(
       `Group ${group} has members (${described.state}): offsets can only be reset when they have left.`,
     );
+  if (described?.type === "streams") await admin.onStreamsGroup(group);
 }
 
 async function planOffsets(

@@ -5,12 +5,14 @@ import { toJsonSafeValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { escapeBytesForTerminal, escapeControlCharacters } from "../terminal/readable.ts";
+import { formatWindow } from "../terminal/time.ts";
 import {
   decodeNumber,
   findValueTypeOfClass,
   type ValueTypeName,
   valueTypeForDeserializerClass,
 } from "./consume-values.ts";
+import type { ConsumedWindows } from "./consume-windows.ts";
 import { type DecodedValue, SchemaDecodedValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<DecodedValue, DecodedValue>;
@@ -48,11 +50,12 @@ export interface RecordFormatOptions {
   /** If undefined, the type of values that are not text is guessed. */
   readonly keyType?: ValueTypeName | undefined;
   readonly valueType?: ValueTypeName | undefined;
+  readonly windows?: ConsumedWindows | undefined;
 }
 
 export function createRecordFormatter(
   properties: ReadonlyMap<string, string>,
-  { isOutputTty, keyType, valueType }: RecordFormatOptions,
+  { isOutputTty, keyType, valueType, windows }: RecordFormatOptions,
 ): RecordFormatter {
   for (const key of properties.keys())
     if (!formatterPropertyKeys.some((known) => known === key))
@@ -75,6 +78,11 @@ export function createRecordFormatter(
     if (number !== undefined) return Buffer.from(number);
     return isOutputTty ? Buffer.from(unmistakable(escapeBytesForTerminal(bytes), nothing)) : bytes;
   };
+  const keyOf = (record: Record): Buffer => {
+    const windowed = ofKeys === undefined ? windows?.read(record) : undefined;
+    if (windowed === undefined) return shown(record.key, ofKeys);
+    return Buffer.from(`${escapeControlCharacters(windowed.key)}@${formatWindow(windowed)}`);
+  };
   const named = (key: string) => Buffer.from(isOutputTty ? escapeControlCharacters(key) : key);
   const fields: readonly (readonly [FormatterKey, (record: Record) => Buffer])[] = [
     [
@@ -90,7 +98,7 @@ export function createRecordFormatter(
       ({ headerList }) =>
         headersOf(headerList, setting("headers.separator"), { named, shown: (value) => shown(value, ofHeaders) }),
     ],
-    ["print.key", ({ key }) => shown(key, ofKeys)],
+    ["print.key", keyOf],
     ["print.value", ({ value }) => shown(value, ofValues)],
   ];
   const printed = fields.filter(([key]) => isSet(key)).map(([, field]) => field);
@@ -124,7 +132,7 @@ function unmistakable(text: string, nothing: string): string {
 
 /** Formats each record as one line. Bytes that are neither text nor a number become `{"base64": …}`. */
 export function createJsonRecordFormatter(
-  { isOutputTty, keyType, valueType }: RecordFormatOptions,
+  { isOutputTty, keyType, valueType, windows }: RecordFormatOptions,
   properties?: ReadonlyMap<string, string>,
 ): RecordFormatter {
   const typeBy = (key: FormatterKey) => {
@@ -138,11 +146,22 @@ export function createJsonRecordFormatter(
   // The name of a number type ends with its bits. Headers of another length are text.
   const headerOf = (value: Buffer | null) =>
     jsonOf(value, ofHeaders && (Number(ofHeaders.slice(-2)) / 8 === value?.length ? ofHeaders : "text"));
-  return ({ topic, partition, offset, timestamp, key, value, headerList }) => {
+  return (record) => {
+    const { topic, partition, offset, timestamp, key, value, headerList } = record;
+    const windowedKey = windows?.read(record);
     const headers = headerList.map((header) => ({ key: header.key, value: headerOf(header.value) }));
     const shown = { key: jsonOf(key, ofKeys), value: jsonOf(value, ofValues) };
     const schemas = { ...schemaIn("keySchema", key), ...schemaIn("valueSchema", value) };
-    const line = printJson({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
+    const line = printJson({
+      topic,
+      partition,
+      offset,
+      timestamp,
+      ...shown,
+      ...schemas,
+      headers,
+      ...(windowedKey && { windowedKey }),
+    });
     return `${isOutputTty ? escapeControlCharacters(line) : line}\n`;
   };
 }

@@ -30,7 +30,7 @@ export async function readTail(
   kafka: Kafka,
   { topics, partitions, ...settings }: Options,
   count: number,
-  format: RecordFormatter,
+  format: (...record: Parameters<RecordFormatter>) => string | Promise<string | Buffer>,
 ): Promise<(string | Buffer)[]> {
   const tails = await findRanges(kafka, partitions ?? (await partitionsOf(kafka, String(topics))), settings);
   let pending = count === 0 ? [] : tails.filter(({ earliest, end }) => end > earliest);
@@ -44,7 +44,7 @@ export async function readTail(
     for await (const record of consumer) {
       const tail = byPartition.get(record.partition);
       if (tail === undefined || record.offset >= tail.end) continue;
-      const formatted = { timestamp: record.timestamp, text: format(record) };
+      const formatted = { timestamp: record.timestamp, text: await format(record) };
       tail.records.push(formatted);
       heldBytes += bytesOf(formatted);
       if (tail.records.length > count) heldBytes -= bytesOf(tail.records.shift() ?? formatted);

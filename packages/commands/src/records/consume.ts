@@ -42,6 +42,7 @@ import {
   valueTypeForDeserializerClass,
   valueTypeNames,
 } from "./consume-values.ts";
+import { ConsumedWindows } from "./consume-windows.ts";
 import {
   type DecodedValue,
   registryOptionsFromProperties,
@@ -162,6 +163,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       isOutputTty: terminal.isOutputTty,
       keyType: key ?? typeOf(keyDeserializer, "key.deserializer"),
       valueType: value ?? typeOf(valueDeserializer, "value.deserializer"),
+      // A program that reads the text gets the stored bytes.
+      windows:
+        options.json === true || (terminal.isOutputTty && !terminal.isForKafkaScripts)
+          ? new ConsumedWindows()
+          : undefined,
     };
     const logger = createTerminalWarningLogger(terminal);
     const format =
@@ -186,9 +192,17 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         };
         const settings = { ...(await consumerOptions(kafka, topic, options, given, logger)), ...read };
         if (options.tail === undefined)
-          return await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
+          return await printRecords(terminal, kafka, settings, {
+            ...options,
+            format,
+            isHinted,
+            windows: types.windows,
+          });
         if (settings.group !== undefined) throw new StartError("--tail and group.id cannot be combined.");
-        const texts = await readTail(kafka, settings, options.tail, format);
+        const texts = await readTail(kafka, settings, options.tail, async (record) => {
+          await types.windows?.prepare(kafka, record);
+          return format(record);
+        });
         for (const each of texts) terminal.write(each);
         terminal.writeMessage(`Processed a total of ${texts.length} messages`);
       },
@@ -259,9 +273,14 @@ async function printRecords(
   {
     format,
     isHinted,
+    windows,
     maxMessages,
     timeoutMs,
-  }: ConsumeOptions & { readonly format: RecordFormatter; readonly isHinted: boolean },
+  }: ConsumeOptions & {
+    readonly format: RecordFormatter;
+    readonly isHinted: boolean;
+    readonly windows: ConsumedWindows | undefined;
+  },
 ): Promise<void> {
   const consumer = kafka.consumer<DecodedValue, DecodedValue>({ onBadRecord: "stop", ...settings });
   const end = () => void consumer.close();
@@ -293,6 +312,8 @@ async function printRecords(
     for await (const record of consumer as AsyncIterable<ConsumedRecord<DecodedValue, DecodedValue>>) {
       const name = `${record.topic}-${record.partition}`;
       if (!firstOffsets.has(name)) firstOffsets.set(name, record.offset);
+      const preparing = windows?.prepare(kafka, record);
+      if (preparing !== undefined) await preparing;
       terminal.write(format(record));
       if (isHintUseful && namesSchema(record.value)) {
         isHintUseful = false;

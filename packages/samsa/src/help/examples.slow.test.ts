@@ -10,6 +10,7 @@ import { Kafka, PermanentError, silentLogger } from "@samsa/client";
 import { takesOption } from "@samsa/commands/calling";
 import { type CallCommandOptions, callCommand } from "@samsa/commands/testing";
 import { SimulatedCommands } from "@samsa/commands/testing-simulated";
+import { Builder, run, text } from "@samsa/streams";
 import { allClusterCommands } from "../cluster-commands.ts";
 import { type RunningNode, startNode } from "../start/start-node.ts";
 import { allExamples, type Example } from "./testing.ts";
@@ -72,6 +73,7 @@ async function stateOf([command = ""]: readonly string[]): Promise<string> {
     "share-groups": ["share-groups describe workers"],
     "delete-records": ["offsets orders"],
     transactions: ["transactions describe-producers --topic refunds --partition 0"],
+    streams: ["streams describe shop"],
     queues: ["queues dead mails"],
     "dead-letters": ["dead-letters", "offsets orders"],
     configs: ["configs describe topic orders"],
@@ -85,6 +87,11 @@ async function stateOf([command = ""]: readonly string[]): Promise<string> {
 async function populate(kafka: Kafka): Promise<void> {
   await samsa("topics create visits --table");
   await samsa("produce orders", { input: "a chair\n" });
+  const builder = new Builder({ key: text, value: text });
+  builder.table("visits", { store: "totals" });
+  const shop = await run(builder, { applicationId: "shop", kafka, stateDirectory: directory });
+  await shop.running();
+  await shop.close();
   await samsa("topics create orders-dead");
   for (const [offset, error] of ["timeout", "no JSON"].entries()) {
     const origin = { "dead-letter.topic": "orders", "dead-letter.offset": `${offset}`, "dead-letter.error": error };

@@ -4,7 +4,16 @@ import type { Command } from "commander";
 
 const commandsByTask: Readonly<Record<string, readonly string[]>> = {
   "Everyday:": ["start", "topics", "produce", "consume", "groups", "health", "status", "console"],
-  "Applications and data:": ["queues", "dead-letters", "share-groups", "schemas", "connect", "sql", "tables"],
+  "Applications and data:": [
+    "streams",
+    "queues",
+    "dead-letters",
+    "share-groups",
+    "schemas",
+    "connect",
+    "sql",
+    "tables",
+  ],
   "Settings and records:": ["configs", "apply", "offsets", "delete-records", "transactions"],
   "Security:": ["security", "users", "acls", "tokens"],
   "Backup and recovery:": ["backup", "restore", "standby", "remote-storage"],
