@@ -121,7 +121,7 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
   });
   if (!isOpen) return undefined;
   const inputOf = (feed: string) => ({
-    ...{ topic: "pay", group: "readers", from: [start], key: "", text: "value" },
+    ...{ topic: "pay", group: "readers", from: [start], key: "", text: "value", store: "totals" },
     ...{ statements: "SELECT * FROM pay;", fromBeginning: true },
     ...(feed === "copyRecords" && { to: "pay" }),
   });

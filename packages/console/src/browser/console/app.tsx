@@ -30,6 +30,9 @@ const AddConnectorPage = lazyPage(
 const EditConnectorPage = lazyPage(
   async () => (await import("./pages/connectors/edit-connector-page.tsx")).EditConnectorPage,
 );
+const ApplicationPage = lazyPage(
+  async () => (await import("./pages/applications/application-page.tsx")).ApplicationPage,
+);
 const FlowPage = lazyPage(async () => (await import("./pages/flow/flow-page.tsx")).DataFlowPage);
 const SchemasPage = lazyPage(async () => (await import("./pages/schemas/schemas-page.tsx")).SchemasPage);
 const SubjectPage = lazyPage(async () => (await import("./pages/schemas/subject-page.tsx")).SubjectPage);
@@ -57,7 +60,12 @@ const sections = [
 ] as const;
 
 const isAt = (location: string, path: string): boolean =>
-  path === "/" ? location === "/" : location.replace(/^\/queries/, "/sql").startsWith(path);
+  path === "/"
+    ? location === "/"
+    : location
+        .replace(/^\/queries/, "/sql")
+        .replace(/^\/applications/, "/groups")
+        .startsWith(path);
 
 interface AppProps {
   readonly userName: string | null;
@@ -113,6 +121,7 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/sql" component={SqlPage} />
             <Route path="/tables" component={TablesPage} />
             <Route path="/tables/:topic" component={TablePage} />
+            <Route path="/applications/:name" component={ApplicationPage} />
             <Route path="/groups" component={GroupsPage} />
             <Route path="/groups/:name" component={GroupPage} />
             <Route path="/groups/:name/reset" component={ResetOffsetsPage} />

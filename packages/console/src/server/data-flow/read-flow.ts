@@ -3,6 +3,9 @@
  *
  * Invariant: the graph only names topics that the brokers list for the user, whatever the servers return.
  */
+
+import { Deadline } from "@samsa/client/internals";
+import { fetchApplications } from "@samsa/streams/admin";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
 import { cacheRecentResult } from "../platform/shared-reading.ts";
@@ -20,6 +23,8 @@ export interface ClusterDataFlow extends DataFlowGraph {
   /** The id of the node that shows a topic, by topic. */
   readonly topicNodeIds: ReadonlyMap<string, string>;
 }
+
+const describeTimeoutMs = 5000;
 
 export const readClusterDataFlow = cacheRecentResult(async (context): Promise<ClusterDataFlow> => {
   const missing = new Set<string>();
@@ -80,11 +85,27 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
   });
   const applications = processors.filter(({ kind }) => kind === "application").map(({ name }) => name);
   const written = await readApplicationOutputs(admin, new Set(applications), ledPartitions(topics));
+  const streamsGroups = groups.flatMap(({ groupId, isStreamsGroup }) => (isStreamsGroup ? groupId : []));
+  const deadline = new Deadline(context.clock, describeTimeoutMs);
+  const described = await optional(
+    "outputs of applications",
+    fetchApplications(context.kafka, deadline, streamsGroups),
+  );
+  const descriptions = new Map(described.map(({ applicationId, description }) => [applicationId, description]));
   return {
     topics,
-    processors: processors.map((each) =>
-      each.kind === "application" ? { ...each, outputs: [...(written.get(each.name) ?? [])] } : each,
-    ),
+    processors: processors.map((each) => {
+      if (each.kind !== "application") return each;
+      const { outputs = [], globalTopics = [] } = descriptions.get(each.name) ?? {};
+      return {
+        ...each,
+        inputs: new Map([
+          ...globalTopics.map((topic) => [topic, { position: null, lag: null }] as const),
+          ...each.inputs,
+        ]),
+        outputs: [...new Set([...outputs.map(({ topic }) => topic), ...(written.get(each.name) ?? [])])],
+      };
+    }),
   };
 }
 

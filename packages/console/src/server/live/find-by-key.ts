@@ -8,6 +8,7 @@ import { fetchPartitionIds } from "../records/partitions-of.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
+import { loadKeyWindows } from "../records/windowed-keys.ts";
 
 export interface KeySearchState {
   /** The number of offsets that were searched, and of all offsets. */
@@ -38,7 +39,8 @@ export const findByKey = defineLiveFeed({
       },
     });
     if (found !== undefined) await prefetchRecordSchemas(context, [found.record]);
-    const shown = found === undefined ? null : toRecordDto(found.partition, found.record, context.schemas);
+    const windowOf = await loadKeyWindows(context, topic, found ? [found] : []);
+    const shown = found === undefined ? null : toRecordDto(found.partition, found.record, context.schemas, windowOf);
     push({ ...state, found: shown, isDone: true });
   },
 });

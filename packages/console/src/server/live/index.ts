@@ -5,6 +5,7 @@ import { findByKey } from "./find-by-key.ts";
 import { groupProgress } from "./group-progress.ts";
 import { runSql } from "./run-sql.ts";
 import { search } from "./search.ts";
+import { storeRows } from "./store-rows.ts";
 import { tail } from "./tail.ts";
 import { topicLog } from "./topic-log.ts";
 
@@ -14,6 +15,7 @@ export const liveFeeds = {
   groupProgress,
   runSql,
   search,
+  storeRows,
   tail,
   topicLog,
 } satisfies Record<string, UntypedLiveFeed>;

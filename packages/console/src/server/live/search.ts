@@ -15,6 +15,7 @@ import {
   toRecordDto,
 } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
+import { knownKeyWindows } from "../records/windowed-keys.ts";
 import { compileSearchQuery, searchQuerySchema } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
 
@@ -52,7 +53,8 @@ export const search = defineLiveFeed({
     const query = { ...compileSearchQuery(input, context), numberFallback };
     const turns = new TimeSlice(context.clock, foregroundSliceMs);
     const reader = new TopicReader(context, { ...input, signal });
-    const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
+    const windowOf = knownKeyWindows(context, input.topic);
+    const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas, windowOf);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });
     const total = matches.left;
     let count = 0;

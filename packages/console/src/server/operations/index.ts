@@ -7,6 +7,8 @@ import { listUsers } from "./access/list-users.ts";
 import { removeRule } from "./access/remove-rule.ts";
 import { removeUser } from "./access/remove-user.ts";
 import { setPassword } from "./access/set-password.ts";
+import { describeApplication } from "./applications/describe-application.ts";
+import { planRebuild, rebuildApplication } from "./applications/rebuild-application.ts";
 import { abortTransaction } from "./cluster/abort-transaction.ts";
 import { canMeasureDisk } from "./cluster/can-measure-disk.ts";
 import { describeCluster } from "./cluster/describe-cluster.ts";
@@ -96,6 +98,7 @@ export const apiOperations = {
   deleteGroup,
   deleteGroupOffsets,
   deleteTopic,
+  describeApplication,
   describeCluster,
   describeConsole,
   describeDirectories,
@@ -135,6 +138,7 @@ export const apiOperations = {
   measureGroups,
   measureTopics,
   offsetsAtTime,
+  planRebuild,
   planReset,
   produceRecord,
   readConnector,
@@ -149,6 +153,7 @@ export const apiOperations = {
   readSchema,
   readThroughput,
   readTopicSizes,
+  rebuildApplication,
   rebuildTable,
   registerSchema,
   removeGroupMember,

@@ -9,6 +9,7 @@ import type { ConsoleContext } from "../context.ts";
 import { prefetchRecordSchemas } from "./record-schemas.ts";
 import { type PartitionPosition, type RecordDto, toRecordDto } from "./to-record-dto.ts";
 import { TopicReader, type TopicReaderOptions } from "./topic-reader.ts";
+import { loadKeyWindows } from "./windowed-keys.ts";
 
 /** The page gets at most this many records at a time. */
 const liveRecordsMax = 500;
@@ -76,7 +77,10 @@ export async function followRecords(
         context,
         newest.records.map(({ record }) => record),
       );
-      const records = newest.records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas));
+      const windowOf = await loadKeyWindows(context, topic, newest.records);
+      const records = newest.records.map(({ partition, record }) =>
+        toRecordDto(partition, record, context.schemas, windowOf),
+      );
       const taken = { records, skipped: newest.skipped };
       if (taken.records.length > 0 || taken.skipped > 0) push(taken);
       reader.wake();

@@ -3,6 +3,7 @@
  * filters compare.
  */
 
+import type { ReadableKey } from "@samsa/streams/admin";
 import { parseJson } from "@samsa/values";
 import type { SchemaDecodedValue } from "../context.ts";
 
@@ -16,6 +17,8 @@ export interface BytesPreview {
   readonly size: number;
   /** If it names a schema: what the schema makes of it. Long text is cut. */
   readonly bySchema?: SchemaDecodedValue;
+  /** If it is a key that ends with a window. */
+  readonly windowed?: ReadableKey;
 }
 
 export function toBytesPreview(bytes: Buffer | null, bytesMax = previewBytesMax): BytesPreview | null {

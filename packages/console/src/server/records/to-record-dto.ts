@@ -12,6 +12,7 @@ import { findInvalidHeaderNames } from "./header-names.ts";
 import { decodeWithSchema } from "./record-schemas.ts";
 import { type BytesPreview, toBytesPreview } from "./record-value.ts";
 import { type RowChangeDto, toRowChangeDto } from "./row-change.ts";
+import type { WindowOfKey } from "./windowed-keys.ts";
 
 /** Headers are usually short, and a record may have thousands of them. */
 const headersMax = 50;
@@ -49,18 +50,27 @@ export const partitionPositionSchema = Type.Object({
 });
 export type PartitionPosition = Readonly<Static<typeof partitionPositionSchema>>;
 
-export function toRecordDto(partition: number, record: RawRecord, schemas?: SchemaReader): RecordDto {
+export function toRecordDto(
+  partition: number,
+  record: RawRecord,
+  schemas?: SchemaReader,
+  windowOf?: WindowOfKey,
+): RecordDto {
   const headers = record.headers?.headers ?? [];
   const invalidNames = findInvalidHeaderNames(record);
   const reading = decodeWithSchema("value", record, schemas);
   const keyReading = decodeWithSchema("key", record, schemas);
+  const [key, windowed] = [shownPart(record.key, keyReading), windowOf?.(record)];
   const change = toRowChangeDto({ key: keyReading?.text ?? record.key, value: reading?.text ?? record.value });
   return {
     partition,
     offset: record.offset,
     timestamp: record.timestamp,
     timestampType: record.timestampType,
-    key: shownPart(record.key, keyReading),
+    key:
+      key && windowed
+        ? { ...key, windowed: { ...windowed, key: (keyReading?.text ?? windowed.key).slice(0, schemaTextMax) } }
+        : key,
     value: shownPart(record.value, reading),
     ...(change && { change }),
     headers: headers.slice(0, headersMax).map(({ key, value }, index) => ({

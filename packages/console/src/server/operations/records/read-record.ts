@@ -4,6 +4,7 @@ import { defineApiOperation } from "../../operation.ts";
 import { findRecord } from "../../records/find-record.ts";
 import { prefetchRecordSchemas } from "../../records/record-schemas.ts";
 import { partitionPositionSchema, type RecordDto, toRecordDto } from "../../records/to-record-dto.ts";
+import { loadKeyWindows } from "../../records/windowed-keys.ts";
 
 export const readRecord = defineApiOperation({
   access: "read",
@@ -14,6 +15,7 @@ export const readRecord = defineApiOperation({
     const record = await findRecord(context, location);
     if (record === undefined) return null;
     await prefetchRecordSchemas(context, [record]);
-    return toRecordDto(location.partition, record, context.schemas);
+    const windowOf = await loadKeyWindows(context, location.topic, [{ record }]);
+    return toRecordDto(location.partition, record, context.schemas, windowOf);
   },
 });

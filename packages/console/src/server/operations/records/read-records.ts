@@ -11,6 +11,7 @@ import {
   toRecordDto,
 } from "../../records/to-record-dto.ts";
 import { TopicReader } from "../../records/topic-reader.ts";
+import { loadKeyWindows } from "../../records/windowed-keys.ts";
 
 export interface RecordPage {
   /** In log order, the oldest first, in both directions. */
@@ -42,8 +43,9 @@ export const readRecords = defineApiOperation({
       context,
       records.map(({ record }) => record),
     );
+    const windowOf = await loadKeyWindows(context, topic, records);
     return {
-      records: records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas)),
+      records: records.map(({ partition, record }) => toRecordDto(partition, record, context.schemas, windowOf)),
       next: sources.map(({ partition, position }) => ({ partition, offset: position })),
       isAtEnd,
     };

@@ -25,12 +25,13 @@ export function layOutDataFlow(
   ids: readonly string[],
   edges: readonly (readonly [from: string, to: string])[],
   isVertical: boolean,
+  arrows: "labelled" | "unlabelled" = "labelled",
 ): DataFlowLayout {
   const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>();
   graph.setGraph({
     rankdir: isVertical ? "TB" : "LR",
     nodesep: isVertical ? 8 : 20,
-    ranksep: 44,
+    ranksep: arrows === "labelled" ? 44 : 28,
     marginx: 8,
     marginy: 12,
   });
@@ -38,7 +39,8 @@ export function layOutDataFlow(
   const numbers = new Map(ids.map((id, index) => [id, `n${index}`]));
   const numberOf = (id: string): string => numbers.get(id) ?? "";
   for (const number of numbers.values()) graph.setNode(number, { ...flowNodeSize });
-  for (const [from, to] of edges) graph.setEdge(numberOf(from), numberOf(to), { ...labelSize, labelpos: "c" });
+  for (const [from, to] of edges)
+    graph.setEdge(numberOf(from), numberOf(to), arrows === "labelled" ? { ...labelSize, labelpos: "c" } : {});
   layout(graph);
   const centreOf = ({ x = 0, y = 0 }: { readonly x?: number; readonly y?: number }): Point => ({ x, y });
   const { width = 0, height = 0 } = graph.graph();
@@ -51,7 +53,8 @@ export function layOutDataFlow(
       edges.map(([from, to]) => {
         const edge = graph.edge(numberOf(from), numberOf(to));
         const [start, end] = [from, to].map((id) => centreOf(graph.node(numberOf(id)))) as [Point, Point];
-        const path = pathThrough(start, (edge.points ?? []).slice(1, -1), end, isVertical);
+        const points = (edge.points ?? []).slice(1, -1);
+        const path = pathThrough(start, arrows === "labelled" ? points : points.slice(1, -1), end, isVertical);
         return [flowEdgeKey(from, to), { ...centreOf(edge), path }];
       }),
     ),

@@ -1,5 +1,5 @@
 /** The data flow as a picture: a link for each node, above arrows with their rates and lags. */
-import { useEffect, useMemo, useRef, useState } from "react";
+import { type RefObject, useEffect, useMemo, useRef, useState } from "react";
 import { Link } from "wouter";
 import type { DataFlowEdge, DataFlowGraph, DataFlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount } from "../../../look/format.ts";
@@ -23,27 +23,15 @@ export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
     () => splitIntoParts(JSON.parse(shape)).map((part) => ({ key: part[0][0], layoutFor: createPartLayout(part) })),
     [shape],
   );
-  const frame = useRef<HTMLElement>(null);
-  const [frameWidth, setFrameWidth] = useState(window.innerWidth);
-  useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setFrameWidth(Math.floor(entry?.contentRect.width ?? 0)));
-    if (frame.current !== null) observer.observe(frame.current);
-    return () => observer.disconnect();
-  }, []);
+  const [frame, frameWidth] = useFrameWidth();
   const [firstMatch] = matches;
   useEffect(() => {
     const box = firstMatch === undefined ? undefined : frame.current?.querySelector(".match")?.getBoundingClientRect();
     if (box !== undefined) frame.current?.scrollBy({ left: box.left + box.width / 2 - frameWidth / 2 });
-  }, [firstMatch, frameWidth]);
+  }, [firstMatch, frame, frameWidth]);
   return (
     <section ref={frame} className="flow panel" aria-label="The data flow">
-      <svg className="flow-arrows" aria-hidden="true">
-        {["flow-arrow", "flow-arrow-failed"].map((id) => (
-          <marker key={id} id={id} markerWidth="6" markerHeight="6" refX="5.5" refY="3" orient="auto">
-            <path d="M0,0L6,3L0,6z" />
-          </marker>
-        ))}
-      </svg>
+      <FlowArrows />
       {parts.map(({ key, layoutFor }) => {
         const layout = layoutFor(frameWidth);
         const zoom = Math.max(frameWidth < phoneWidthMax ? legibleZoom : zoomMin, frameWidth / layout.width);
@@ -59,6 +47,30 @@ export function DataFlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
         );
       })}
     </section>
+  );
+}
+
+export function useFrameWidth(): [RefObject<HTMLElement | null>, number] {
+  const frame = useRef<HTMLElement>(null);
+  const [frameWidth, setFrameWidth] = useState(window.innerWidth);
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setFrameWidth(Math.floor(entry?.contentRect.width ?? 0)));
+    if (frame.current !== null) observer.observe(frame.current);
+    return () => observer.disconnect();
+  }, []);
+  return [frame, frameWidth];
+}
+
+/** The arrowheads, to which the style sheet refers. */
+export function FlowArrows() {
+  return (
+    <svg className="flow-arrows" aria-hidden="true">
+      {["flow-arrow", "flow-arrow-failed"].map((id) => (
+        <marker key={id} id={id} markerWidth="6" markerHeight="6" refX="5.5" refY="3" orient="auto">
+          <path d="M0,0L6,3L0,6z" />
+        </marker>
+      ))}
+    </svg>
   );
 }
 

@@ -46,3 +46,5 @@ export function formatLagTrend({ readPerSecond, writtenPerSecond }: NonNullable<
   if (perMinute === 0) return "stays the same";
   return `${perMinute < 0 ? "falls" : "rises"} by ${formatCount(Math.abs(perMinute))} a minute`;
 }
+
+export const applicationPagePath = (name: string): string => `/applications/${nameToPathSegment(name)}`;

@@ -13,6 +13,7 @@ import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx"
 import { OffsetsNote } from "../../parts/offsets-note.tsx";
 import { GroupAssignmentView } from "./assignment.tsx";
 import {
+  applicationPagePath,
   formatLagForecast,
   formatLagTrend,
   type GroupProgress,
@@ -38,6 +39,11 @@ export function GroupPage() {
   return (
     <>
       <PageHeading title={name} about={state?.group && <About group={state.group} subscription={state.subscription} />}>
+        {state?.group?.type === "streams" && (
+          <Link className="button main" href={applicationPagePath(name)}>
+            Steps and stores
+          </Link>
+        )}
         <Actions name={name} state={state} />
       </PageHeading>
       <DataFlowNeighbours kind="group" name={name} />

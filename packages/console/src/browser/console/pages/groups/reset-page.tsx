@@ -18,7 +18,7 @@ import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { OffsetsNote } from "../../parts/offsets-note.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
-import { type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
+import { applicationPagePath, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
 import {
   isOffsetResetMode,
@@ -59,6 +59,13 @@ export function ResetOffsetsPage() {
           Back to the group
         </Link>
       </PageHeading>
+      {state?.group?.type === "streams" && (
+        <p className="notice warning">
+          This is a streams application. A reset keeps its stores, so records that it reads again count twice.{" "}
+          <Link href={applicationPagePath(name)}>Rebuild it</Link> to reset both, or run{" "}
+          <code>samsa streams rebuild</code>.
+        </p>
+      )}
       <Choice way={isOffsetResetMode(way) ? way : "earliest"} value={value} selection={selection} />
       {typeof resetRequest === "string" ? (
         <p className="notice quiet">{resetRequest}</p>

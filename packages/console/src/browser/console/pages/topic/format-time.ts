@@ -19,6 +19,12 @@ export function formatTimeWithMillis(time: number): string {
   return format(time, exact, exactWithYear);
 }
 
+/** For example `Dec 20, 19:00:00 – Dec 20, 20:00:00`, or only the start if the end is unknown. */
+export function formatWindow({ startMs, endMs }: { readonly startMs?: number; readonly endMs?: number }): string {
+  const times = [startMs, endMs].filter((time) => time !== undefined);
+  return times.map(times.some((time) => time % 1000 !== 0) ? formatTimeWithMillis : formatTime).join(" – ");
+}
+
 function format(time: number, thisYear: Intl.DateTimeFormat, other: Intl.DateTimeFormat): string {
   if (time === -1) return "no timestamp";
   if (Math.abs(time) > timeMax) return String(time);

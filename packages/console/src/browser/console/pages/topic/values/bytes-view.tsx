@@ -3,6 +3,7 @@ import { useMemo, useState } from "react";
 import type { BytesPreview } from "../../../../../server/records/record-value.ts";
 import { formatBytes, formatCount } from "../../../../look/format.ts";
 import { CopyButton } from "../../../parts/copy-button.tsx";
+import { formatWindow } from "../format-time.ts";
 import { type JsonToken, tokenizeJson } from "./json-text.ts";
 import { TextWithControlCharacters } from "./marked-text.tsx";
 import { decodeTextParts, markControlCharacters } from "./record-text.ts";
@@ -41,7 +42,10 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
   const [error, setError] = useState<string>();
   const known = useMemo(() => loaded ?? decodeBase64(bytes?.base64 ?? ""), [loaded, bytes]);
   const isWhole = bytes === null || known.length === bytes.size;
-  const text = bytes?.bySchema === undefined ? undefined : encoder.encode(bytes.bySchema.text);
+  const decoded = bytes?.windowed
+    ? { schema: "Key and window", text: `${bytes.windowed.key} @ ${formatWindow(bytes.windowed)}` }
+    : bytes?.bySchema;
+  const text = decoded && encoder.encode(decoded.text);
   const reading: Reading = chosen ?? (text === undefined ? guessDisplayFormat(known, isWhole) : "schema");
   const kind = reading === "schema" ? "json" : reading;
   const read = reading === "schema" && text !== undefined ? text : known;
@@ -71,7 +75,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
           value={reading}
           onChange={({ currentTarget }) => setChosen(currentTarget.value as Reading)}
         >
-          {bytes.bySchema !== undefined && <option value="schema">{bytes.bySchema.schema}</option>}
+          {decoded !== undefined && <option value="schema">{decoded.schema}</option>}
           {possibleDisplayFormats(known).map((each) => (
             <option key={each} value={each}>
               {displayFormatLabels[each]}

@@ -1,5 +1,6 @@
 /** A one-line preview of a key or a value, for the list. */
 import type { BytesPreview } from "../../../../../server/records/record-value.ts";
+import { formatWindow } from "../format-time.ts";
 import { formatJsonOnOneLine } from "./json-text.ts";
 import { decodeTextParts, type MarkedTextSpan, markControlCharacters } from "./record-text.ts";
 import { decodeBase64, decodeNumberAsText, decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
@@ -17,7 +18,9 @@ export function buildBytesPreview(bytes: BytesPreview): readonly MarkedTextSpan[
   return parts;
 }
 
-function preview({ base64, size, bySchema }: BytesPreview): readonly MarkedTextSpan[] {
+function preview({ base64, size, bySchema, windowed }: BytesPreview): readonly MarkedTextSpan[] {
+  if (windowed !== undefined)
+    return markControlCharacters(`${windowed.key.slice(0, charactersMax)} @ ${formatWindow(windowed)}`);
   if (bySchema !== undefined)
     return markControlCharacters((formatJsonOnOneLine(bySchema.text) ?? bySchema.text).slice(0, charactersMax));
   const bytes = decodeBase64(base64);
