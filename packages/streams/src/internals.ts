@@ -2,7 +2,10 @@
 export { runWithStateStorage } from "./application/run.ts";
 export { delayJoinUntilTableCatchesUp } from "./dsl/await-table.ts";
 export { addLateRecordListener } from "./dsl/late-records.ts";
+export type { Operator, OperatorContext } from "./operators/operator.ts";
+export type { StreamRecord } from "./records/stream-record.ts";
+export { InMemoryStoreRows } from "./stores/memory/memory-rows.ts";
 export { createMemoryStorage, InMemoryTaskState } from "./stores/memory/memory-storage.ts";
 export type { StoreRows } from "./stores/rows.ts";
-export type { StoreDefinition } from "./stores/store-definition.ts";
+export type { StoreContext, StoreDefinition } from "./stores/store-definition.ts";
 export type { StateStorage, TaskState } from "./stores/task-state.ts";

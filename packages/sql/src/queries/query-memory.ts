@@ -2,15 +2,11 @@
 // biome-ignore lint/style/noRestrictedImports: the size of the heap is no part of the World.
 import { getHeapStatistics } from "node:v8";
 import { KafkaError } from "@samsa/client";
-import type { SqlValue } from "../values/sql-value.ts";
 
 /** The rest is for persistent queries, for garbage, and for the errors of the estimates. */
 const heapShare = 1 / 3;
 /** A query that needs no more than this runs even while others have used up the limit. */
 const smallQueryBytesMax = 1024 * 1024;
-/** The approximate memory of an entry in a map, and of an object without its fields. */
-export const entryBytes = 64;
-const slotBytes = 16;
 
 /** The memory of one query. */
 export interface MemoryAccount {
@@ -62,14 +58,4 @@ export async function* withAccount<Item>(memory: MemoryAccount, items: AsyncIter
   } finally {
     memory.close();
   }
-}
-
-export function estimateBytes(value: SqlValue): number {
-  if (typeof value === "string") return 2 * slotBytes + value.length;
-  if (typeof value !== "object" || value === null) return slotBytes;
-  if (ArrayBuffer.isView(value)) return 2 * entryBytes + value.byteLength;
-  let bytes = entryBytes;
-  // The items of a map are pairs.
-  for (const item of value) bytes += estimateBytes(item as SqlValue);
-  return bytes;
 }

@@ -91,13 +91,13 @@ export function correlationOf([count, nonFinite, , x, y, xx, yy, xy]: Moments): 
 const placesPerStep = 16;
 
 /** Enough places to make the value an integer. */
-function binaryPlaces(value: number): number {
+export function binaryPlaces(value: number): number {
   let places = 0;
   for (let shifted = value; !Number.isInteger(shifted); shifted *= 2 ** placesPerStep) places += placesPerStep;
   return places;
 }
 
-function toFixedPoint(value: number, scale: number): bigint {
+export function toFixedPoint(value: number, scale: number): bigint {
   const places = binaryPlaces(value);
   return BigInt(timesPowerOfTwo(value, places)) << BigInt(scale - places);
 }
@@ -110,7 +110,7 @@ function rescale(moments: Moments, scale: number): Moments {
 }
 
 /** Either number may be beyond the range of a DOUBLE. Only sums that were rounded give a negative dividend. */
-function powerOfQuotient(dividend: bigint, divisor: bigint, power: 1 | 0.5): number {
+export function powerOfQuotient(dividend: bigint, divisor: bigint, power: 1 | 0.5): number {
   if (dividend <= 0n) return 0;
   const places = 80 + 4 * (divisor.toString(16).length - dividend.toString(16).length);
   return timesPowerOfTwo(Number((dividend << BigInt(places)) / divisor) ** power, -places * power);

@@ -11,7 +11,8 @@ import { expandTableFunctionRows } from "../../graph/row-steps.ts";
 import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../plan/steps.ts";
 import { withSortedMaps } from "../../values/maps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { entryBytes, estimateBytes, type MemoryAccount } from "../query-memory.ts";
+import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import type { MemoryAccount } from "../query-memory.ts";
 
 /** Rows come in batches, since each await costs far more than a row. */
 export type RowBatches = AsyncGenerator<readonly Row[], void, undefined>;

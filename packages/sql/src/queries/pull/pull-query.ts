@@ -2,7 +2,8 @@
 import type { PlannedPullQuery } from "../../plan/plan-pull.ts";
 import { compareValues } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { estimateBytes, type MemoryAccount } from "../query-memory.ts";
+import { estimateBytes } from "../../values/value-bytes.ts";
+import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax, executePullStep, type PullQueryContext, type RowBatches } from "./execute-step.ts";
 
 export async function* runPullQuery(

@@ -17,7 +17,8 @@ import type { ReadStep } from "../../plan/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { isSameValue } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { entryBytes, estimateBytes, type MemoryAccount } from "../query-memory.ts";
+import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-step.ts";
 import type { LookupKey } from "./key-lookup.ts";
 import {

@@ -1,0 +1,25 @@
+/** How an aggregate function gets from the values of a group to its result. */
+import type { SqlValue } from "../../values/sql-value.ts";
+
+/** The state is immutable. States of parts of a group can be merged, so rows are combined before a repartition. */
+export interface Fold<State extends SqlValue = SqlValue> {
+  readonly kind: "fold";
+  readonly initial: State;
+  add(state: State, value: SqlValue, weight: number): State;
+  merge(one: State, other: State): State;
+  result(state: State): SqlValue;
+}
+
+/** The other kinds keep each different value with its count, sorted by `keyOf`. */
+export type Accumulator =
+  | Fold
+  /** Folds each different value once. */
+  | { readonly kind: "distinct"; readonly keyOf: SortKeyOf; readonly fold: Fold }
+  /** Returns the first value. */
+  | { readonly kind: "first"; readonly keyOf: SortKeyOf }
+  /** Computes its result from all values, whenever one changes. */
+  | { readonly kind: "list"; readonly keyOf: SortKeyOf; readonly result: (values: CountedValues) => SqlValue };
+
+export type SortKeyOf = (value: SqlValue) => string;
+export type CountedValue = readonly [value: SqlValue, count: number];
+export type CountedValues = Iterable<CountedValue>;

@@ -1,0 +1,101 @@
+/**
+ * Turns the records of a table into changes: each retracts the previous row of its key.
+ *
+ * Producers with different partitioners write one key to several partitions. So the last record of each partition is
+ * kept, and the one with the greatest timestamp counts, in whatever order the partitions are read.
+ */
+import type { Row } from "../../values/sql-value.ts";
+import { ChangeSet } from "../state/change-set.ts";
+import { groupPrefix } from "../state/operator-store.ts";
+import { rowText, sortKey } from "../state/sort-keys.ts";
+import { bufferedInput } from "./buffered-input.ts";
+import type { ChangeContext, ChangeOperator, Work } from "./operator.ts";
+
+/** Without a key it is a TRUNCATE, and without a row a deletion. `unchanged` columns keep their previous values. */
+export type TableRecord = readonly [
+  key: Row | null,
+  partition: number,
+  timestamp: number,
+  row: Row | null,
+  unchanged: readonly number[],
+];
+
+type Version = readonly [partition: number, timestamp: number, row: Row | null];
+
+export interface LatestRowsOptions {
+  readonly table: string;
+  /** False if each key has one partition, so that no older record can follow its deletion. */
+  readonly keepsDeletions: boolean;
+}
+
+/** All rows are one group, so that TRUNCATE finds them. */
+const rowsPrefix = groupPrefix("");
+const truncateKey = groupPrefix("truncate");
+
+export function latestRowsOperator(
+  { table, keepsDeletions }: LatestRowsOptions,
+  context: ChangeContext,
+): ChangeOperator {
+  const { emit, store, report } = context;
+  const records = new ChangeSet();
+
+  function replace(key: string, before: readonly Version[], after: readonly Version[]): void {
+    const [old, row] = [currentRow(before), currentRow(after)];
+    store.put(key, after.length > 0 && (row !== null || keepsDeletions) ? after : undefined, before.length > 0);
+    if (old !== null && row !== null && rowText(old) === rowText(row)) return;
+    if (old !== null) emit(old, -1);
+    if (row !== null) emit(row, 1);
+  }
+
+  function completed(row: Row, unchanged: readonly number[], previous: Row | null): Row {
+    if (previous === null)
+      report(
+        `reading ${table}`,
+        "A change event omits an unchanged large value that no earlier row has, so it is NULL.",
+      );
+    return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
+  }
+
+  function* truncate(partition: number, timestamp: number): Work {
+    for (const [key, value] of store.scan(rowsPrefix)) {
+      const versions = value as readonly Version[];
+      replace(
+        key,
+        versions,
+        versions.filter((version) => version[0] !== partition && version[1] >= timestamp),
+      );
+      yield;
+    }
+  }
+
+  return {
+    inputs: [bufferedInput(records, context)],
+    *flush() {
+      let truncated = store.get(truncateKey) as Version | undefined;
+      for (const change of records.take()) {
+        const [values, partition, timestamp, given, unchanged] = change.row as TableRecord;
+        if (values === null) {
+          if (truncated === undefined || timestamp > truncated[1]) truncated = [partition, timestamp, null];
+          store.write(truncateKey, truncated);
+          yield* truncate(partition, timestamp);
+          continue;
+        }
+        if (truncated !== undefined && partition !== truncated[0] && timestamp < truncated[1]) continue;
+        const key = rowsPrefix + sortKey(values);
+        const before = (store.get(key) ?? []) as readonly Version[];
+        const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));
+        const after = [...before.filter((version) => version[0] !== partition), [partition, timestamp, row] as const];
+        replace(
+          key,
+          before,
+          after.sort((one, other) => one[1] - other[1] || one[0] - other[0]),
+        );
+        yield;
+      }
+    },
+  };
+}
+
+function currentRow(versions: readonly Version[]): Row | null {
+  return versions.at(-1)?.[2] ?? null;
+}

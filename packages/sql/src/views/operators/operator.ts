@@ -1,0 +1,49 @@
+/**
+ * An operator turns changes of its inputs into changes of its result.
+ *
+ * Invariants: a row is never retracted before it was inserted, because both changes take the same path; two rows with
+ * the same unique key can exist for a while, because an update's two changes may take different paths.
+ */
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import type { OperatorStore } from "../state/operator-store.ts";
+
+export type Emit = (row: Row, weight: number) => void;
+
+/** Never throws: an error is reported, and its value is NULL. */
+export type Evaluate = (row: Row, weight: number) => SqlValue;
+
+/** Long work yields, so that its results can be passed on and the event loop can run. */
+export type Work = Generator<void, void, undefined>;
+
+export interface ChangeOperator {
+  /** One function for each input. */
+  readonly inputs: readonly Emit[];
+  /** Processes the changes that it has buffered. */
+  flush?(): Work;
+  /** Releases the state that no change after the watermark can need. It follows a flush. */
+  expire?(watermarkMs: number): Work;
+}
+
+export interface ChangeContext {
+  readonly emit: Emit;
+  /** Only for steps that keep something. */
+  readonly store: OperatorStore;
+  /** Counts memory that is kept until the next flush. */
+  readonly buffer: (bytes: number) => void;
+  readonly report: (doing: string, reason: string) => void;
+}
+
+/** A column whose values follow the watermark: no row changes once the watermark is above its value plus `lagMs`. */
+export interface TimeIndex {
+  readonly index: number;
+  readonly lagMs: number;
+}
+
+/** Returns the watermark above which the row is final. A row without a time never is. */
+export function finalAfterMs(row: Row, { index, lagMs }: TimeIndex): number {
+  return Number(row[index] ?? Number.POSITIVE_INFINITY) + lagMs;
+}
+
+export function pickColumns(row: Row, indexes: readonly number[]): SqlValue[] {
+  return indexes.map((index) => row[index] ?? null);
+}

@@ -1,0 +1,38 @@
+/** The keys of an operator's store by the watermark after which they are released. */
+import { groupPrefix, type OperatorStore } from "./operator-store.ts";
+import { sortKey } from "./sort-keys.ts";
+
+/** No group of values begins with this character. */
+const prefix = groupPrefix("!");
+
+export class ExpiryIndex {
+  readonly #store: OperatorStore;
+  /** No key expires earlier. A scan from here does not walk over deleted entries. */
+  #earliestMs = Number.NEGATIVE_INFINITY;
+
+  constructor(store: OperatorStore) {
+    this.#store = store;
+  }
+
+  add(timeMs: number, key: string): void {
+    this.#earliestMs = Math.min(this.#earliestMs, timeMs);
+    this.#store.write(prefix + sortKey(timeMs) + key, [timeMs]);
+  }
+
+  remove(timeMs: number, key: string): void {
+    this.#store.write(prefix + sortKey(timeMs) + key, undefined);
+  }
+
+  /** Yields and removes the keys whose time is before the watermark. */
+  *takeBefore(watermarkMs: number): Generator<string, void, undefined> {
+    if (watermarkMs <= this.#earliestMs) return;
+    const first = prefix + sortKey(this.#earliestMs);
+    for (const [key, [timeMs]] of this.#store.scan(first, prefix)) {
+      this.#earliestMs = timeMs as number;
+      if (this.#earliestMs >= watermarkMs) return;
+      this.#store.write(key, undefined);
+      yield key.slice(first.length);
+    }
+    this.#earliestMs = Number.POSITIVE_INFINITY;
+  }
+}
