@@ -21,6 +21,10 @@ export interface DataSource {
   readonly window?: KeyWindow;
   /** The column with the timestamp of a row; by default that of the record. */
   readonly timestamp?: TimestampColumn;
+  /** Views close the windows of this column once it has advanced `delayMs` beyond them. */
+  readonly watermark?: { readonly column: string; readonly delayMs: number };
+  /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. */
+  readonly view?: { readonly isAppendOnly: boolean; readonly isStored: boolean };
   /** Undefined if it was created without authentication. */
   readonly author?: StatementAuthor;
 }
@@ -49,4 +53,17 @@ export interface TimestampColumn {
 
 export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: "key" | "value"): SourceColumn[] {
   return columns.filter((column) => column.role === role);
+}
+
+/** The last column of a view whose own columns are no unique key. */
+export const generatedKeyName = "_KEY";
+
+/** The column with a row's time in standard SQL; undefined if that is the record's timestamp. */
+export function eventTimeColumnOf({ timestamp, watermark }: DataSource): TimestampColumn | undefined {
+  return timestamp ?? (watermark?.column === "ROWTIME" ? undefined : watermark);
+}
+
+/** Why a source with `isReadOnly` cannot be changed, as the end of a sentence. */
+export function readOnlyReason({ view }: Pick<DataSource, "view">): string {
+  return view === undefined ? "it was created with CREATE SOURCE" : "it is a materialized view";
 }

@@ -1,0 +1,140 @@
+/** Turns a plan into steps, from the result down, so that each step has only the columns that are needed above it. */
+import { StatementError } from "../../statement-error.ts";
+import { finalRowsOperator } from "../operators/final-rows.ts";
+import { type ResultKey, resultRowsOperator } from "../operators/result-rows.ts";
+import type { StandardPlan } from "../plan-query.ts";
+import type { Relation } from "../relations/relation.ts";
+import { type Column, distinctColumns } from "../relations/scalar.ts";
+import {
+  type Demand,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  namesOf,
+  project,
+  timeIndex,
+  together,
+  withOperator,
+  withoutLateRows,
+} from "./flow.ts";
+import { aggregateFlow, orderedFlow } from "./group-flows.ts";
+import { joinFlow } from "./join-flow.ts";
+import { expandFlow, extendFlow, filterFlow, scanFlow, unionFlow } from "./row-flows.ts";
+import type { RepartitionStep } from "./steps.ts";
+
+export interface ViewDataflow {
+  /** The view's topic. Its rows have the fields, and then the key's columns that are none. */
+  readonly root: RepartitionStep;
+  readonly key: readonly number[];
+  /** Undefined if the rows are only in the topic. */
+  readonly storedBy: ResultKey | undefined;
+}
+
+/** A step can be the input of two others, so a short query can have very many. */
+const relationsMax = 2000;
+
+/** The steps of a query that runs in one process. Its rows have these columns. */
+export function buildQueryDataflow(plan: StandardPlan, columns: readonly Column[]): RepartitionStep {
+  return resultStep(project(createContext(plan, 1).flowOf(plan.relation, { columns, times: [] }), columns));
+}
+
+/** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
+export function storesResult({ isAppendOnly, final, fields }: StandardPlan): boolean {
+  return !isAppendOnly || (final === undefined && fields.some(({ isKey }) => isKey));
+}
+
+export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
+  const { relation, fields, key, final } = plan;
+  const context = createContext(plan, partitions);
+  const times = final === undefined ? [] : [final];
+  const shown = fields.map(({ column }) => column);
+  const layout = [...shown, ...distinctColumns(key, times).filter((column) => !shown.includes(column))];
+  const indexOf = indexIn({ layout });
+  let flow = project(context.flowOf(relation, { columns: layout, times }), layout);
+  let storedBy: ResultKey | undefined;
+  if (final !== undefined && !relation.isAppendOnly) {
+    const closing = timeIndex(flow, relation, final);
+    flow = withOperator(flow.partitionedBy.length > 0 ? flow : together(flow, key, context), layout, {
+      text: "EMIT FINAL",
+      state: { kind: "final", keeps: "all rows until their window closes" },
+      create: (own) => finalRowsOperator(closing, own),
+    });
+  } else if (storesResult(plan)) {
+    flow = together(flow, key, context);
+    const [by = []] = flow.partitionedBy;
+    const resultKey = {
+      partitionBy: by.map(indexOf),
+      others: key.filter((column) => !by.includes(column)).map(indexOf),
+    };
+    storedBy = resultKey;
+    flow = withOperator(flow, layout, {
+      text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
+      state: { kind: "result", keeps: "the view's rows" },
+      create: (own) => resultRowsOperator(resultKey, own),
+    });
+  }
+  return { root: resultStep(flow), key: key.map(indexOf), storedBy };
+}
+
+function resultStep({ branches }: Flow): RepartitionStep {
+  return { type: "repartition", text: "", inputs: branches, partitions: 1, groupOf: () => "" };
+}
+
+function createContext(plan: StandardPlan, partitions: number): FlowContext {
+  let count = 0;
+  const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
+    if (++count > relationsMax)
+      throw new StatementError(plan, `The query has more than ${relationsMax} steps. Make a part of it a view.`);
+    return {
+      columns: distinctColumns(columns).filter((column) => relation.columns.includes(column)),
+      times: distinctColumns(times).filter((column) => relation.times.has(column)),
+    };
+  };
+  const belowLateRows: FlowContext = {
+    partitions,
+    flowOf: (relation, demand) => flowOf(relation, ownDemand(relation, demand), belowLateRows),
+  };
+  const context: FlowContext = {
+    partitions,
+    flowOf(relation, given) {
+      const { columns, times } = ownDemand(relation, given);
+      if (times.length === 0 || !runsWithSource(relation)) return flowOf(relation, { columns, times }, context);
+      // Only the source's task knows the time of a row's own partition, which is the same in every replay.
+      const flow = belowLateRows.flowOf(relation, { columns: [...columns, ...times], times });
+      return withoutLateRows(
+        flow,
+        times.map((column) => timeIndex(flow, relation, column)),
+        `DROP LATE ROWS BY ${namesOf(times)}`,
+      );
+    },
+  };
+  return context;
+}
+
+function runsWithSource(relation: Relation): boolean {
+  const { type } = relation;
+  return (
+    type === "scan" || ((type === "extend" || type === "filter" || type === "expand") && runsWithSource(relation.input))
+  );
+}
+
+function flowOf(relation: Relation, demand: Demand, context: FlowContext): Flow {
+  switch (relation.type) {
+    case "scan":
+      return scanFlow(relation, demand, context);
+    case "extend":
+      return extendFlow(relation, demand, context);
+    case "filter":
+      return filterFlow(relation, demand, context);
+    case "expand":
+      return expandFlow(relation, demand, context);
+    case "union":
+      return unionFlow(relation, demand, context);
+    case "aggregate":
+      return aggregateFlow(relation, demand, context);
+    case "join":
+      return joinFlow(relation, demand, context);
+    case "ordered":
+      return orderedFlow(relation, demand, context);
+  }
+}

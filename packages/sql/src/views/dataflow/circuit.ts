@@ -1,0 +1,63 @@
+/** The connected operators of one task, or of a whole query that runs in one process. */
+import type { ChangeOperator, Emit, Work } from "../operators/operator.ts";
+import type { OperatorStore } from "../state/operator-store.ts";
+import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
+
+export interface CircuitHost extends Pick<StepContext, "report" | "isLate"> {
+  readonly openStore: (step: OperatorStep) => OperatorStore;
+  /** Whether the inputs of a repartition are in this circuit too. */
+  readonly isWhole: boolean;
+  /** The buffered bytes above which a flush is due. */
+  readonly bufferBytesMax: () => number;
+}
+
+export class Circuit {
+  /** Where changes enter. */
+  readonly inlets: Map<ScanStep | RepartitionStep, Emit> = new Map();
+  readonly stores: OperatorStore[] = [];
+  /** Since the last flush began. */
+  bufferedBytes = 0;
+  readonly #host: CircuitHost;
+  /** Each operator comes after its inputs. */
+  readonly #operators: ChangeOperator[] = [];
+
+  constructor(host: CircuitHost) {
+    this.#host = host;
+  }
+
+  /** Adds a step and its inputs. */
+  add(step: DataflowStep, emit: Emit): void {
+    const { isWhole, openStore, report, isLate } = this.#host;
+    if (step.type === "operator") {
+      const store = step.state && openStore(step);
+      if (store !== undefined) this.stores.push(store);
+      const operator = step.create({ emit, store: store as OperatorStore, report, isLate, buffer: this.#buffer });
+      for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
+      if (operator.flush !== undefined) this.#operators.push(operator);
+    } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
+    else this.inlets.set(step, emit);
+  }
+
+  get isFull(): boolean {
+    return this.bufferedBytes > this.#host.bufferBytesMax();
+  }
+
+  /** Processes all buffered changes, and releases the state that the watermark has passed. */
+  *flush(watermarkMs?: number, first = 0): Work {
+    for (const [index, operator] of this.#operators.entries()) {
+      if (index < first) continue;
+      this.bufferedBytes = 0;
+      for (const work of [operator.flush?.(), watermarkMs === undefined ? undefined : operator.expire?.(watermarkMs)])
+        for (const _ of work ?? []) {
+          // One change can have very many results.
+          if (this.isFull) yield* this.flush(undefined, index + 1);
+          yield;
+        }
+    }
+    this.bufferedBytes = 0;
+  }
+
+  readonly #buffer = (bytes: number): void => {
+    this.bufferedBytes += bytes;
+  };
+}

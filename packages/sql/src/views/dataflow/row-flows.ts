@@ -1,0 +1,115 @@
+/** The steps of sources, and of the relations that take one row at a time. */
+import type { Row } from "../../values/sql-value.ts";
+import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
+import type { Expand, Extend, Filter, Scan, Union } from "../relations/relation.ts";
+import type { Column, Scalar } from "../relations/scalar.ts";
+import { sortKey } from "../state/sort-keys.ts";
+import {
+  type Demand,
+  evaluator,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  namesOf,
+  project,
+  repartition,
+  withOperator,
+  withRowStep,
+} from "./flow.ts";
+import type { ScanStep } from "./steps.ts";
+
+/** `conditions` are those directly above the scan. */
+export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, conditions: readonly Scalar[] = []): Flow {
+  const {
+    source,
+    isAppendOnly,
+    keys: [key],
+  } = scan;
+  const layout = scan.columns.filter((column) => demand.columns.includes(column));
+  const indexOf = indexIn({ layout: scan.columns });
+  const step: ScanStep = {
+    type: "scan",
+    text: `READ ${source.name} (${namesOf(layout)})`,
+    inputs: [],
+    source,
+    columns: layout.map(indexOf),
+    key: isAppendOnly ? undefined : key.map(indexOf),
+    restrictions: new Map(
+      conditions.flatMap(({ restriction }) => (restriction ? [[indexOf(restriction.column), restriction.values]] : [])),
+    ),
+    isTimed: demand.times.length > 0,
+  };
+  const read: Flow = { branches: [step], layout, partitionedBy: [] };
+  if (isAppendOnly) return read;
+  const groupOf = (record: Row): string | undefined => (record as TableRecord)[0]?.map(sortKey).join("");
+  return withOperator(repartition(read, key, context, { groupOf }), layout, {
+    text: `TABLE ${source.name}`,
+    state: { kind: "table", keeps: "all rows" },
+    create: (own) => latestRowsOperator({ table: source.name, keepsDeletions: source.view === undefined }, own),
+  });
+}
+
+export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }: FlowContext): Flow {
+  const { definition } = column;
+  const times = withBaseTime(demand.times, [column], definition);
+  if (!demand.columns.includes(column)) return flowOf(input, { ...demand, times });
+  const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
+  return withRowStep(flow, [...flow.layout, column], "", (context) => {
+    const evaluate = evaluator(definition, flow, context);
+    return (row, weight) => context.emit([...row, evaluate(row, weight)], weight);
+  });
+}
+
+export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {
+  const demand = { columns: [...columns, ...conditions.flatMap(({ inputs }) => inputs)], times };
+  const flow = input.type === "scan" ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
+  return withRowStep(
+    flow,
+    flow.layout,
+    `FILTER ${[...new Set(conditions.map(({ text }) => text))].join(" AND ")}`,
+    (own) => {
+      const evaluators = conditions.map((condition) => evaluator(condition, flow, own));
+      return (row, weight) => {
+        for (const holds of evaluators) if (holds(row, weight) !== true) return;
+        own.emit(row, weight);
+      };
+    },
+  );
+}
+
+export function expandFlow(
+  { input, tuples, added, window }: Expand,
+  { columns, times }: Demand,
+  { flowOf }: FlowContext,
+): Flow {
+  const flow = flowOf(input, {
+    columns: [...columns, ...tuples.inputs],
+    times: withBaseTime(times, added, window?.time),
+  });
+  return withRowStep(flow, [...flow.layout, ...added], tuples.text, (context) => {
+    const evaluate = evaluator(tuples, flow, context);
+    return (row, weight) => {
+      for (const tuple of (evaluate(row, weight) ?? []) as readonly Row[]) context.emit([...row, ...tuple], weight);
+    };
+  });
+}
+
+export function unionFlow(union: Union, demand: Demand, { flowOf }: FlowContext): Flow {
+  const branches = union.branches.flatMap(({ input, columns }) => {
+    const own = (column: Column): Column => columns[union.columns.indexOf(column)] as Column;
+    const layout = demand.columns.map(own);
+    return project(flowOf(input, { columns: layout, times: demand.times.map(own) }), layout).branches;
+  });
+  return { branches, layout: demand.columns, partitionedBy: [] };
+}
+
+/** A time that is computed relies on the one that it comes from. */
+function withBaseTime(
+  times: readonly Column[],
+  computed: readonly Column[],
+  from: Scalar | undefined,
+): readonly Column[] {
+  return from?.shift !== undefined && computed.some((column) => times.includes(column))
+    ? [...times, from.shift.column]
+    : times;
+}

@@ -1,0 +1,68 @@
+/** A plan as it runs: a tree of operators, with a repartition wherever rows must meet. Columns are positions here. */
+import type { DataSource } from "../../sources/source.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import type { ChangeContext, ChangeOperator } from "../operators/operator.ts";
+
+export type DataflowStep = ScanStep | RepartitionStep | OperatorStep;
+
+interface Described {
+  /** For EXPLAIN. */
+  readonly text: string;
+  readonly inputs: readonly DataflowStep[];
+}
+
+export interface ScanStep extends Described {
+  readonly type: "scan";
+  readonly source: DataSource;
+  /** The positions of the needed columns in the layout of `ReadStep`. */
+  readonly columns: readonly number[];
+  /** Set if the step emits a `TableRecord` for each record, instead of a row. */
+  readonly key: readonly number[] | undefined;
+  /** The values to which conditions restrict columns, by position. */
+  readonly restrictions: ReadonlyMap<number, readonly SqlValue[]>;
+  /** Whether an operator relies on the source's watermark. */
+  readonly isTimed: boolean;
+}
+
+/** Merges its inputs. */
+export interface RepartitionStep extends Described {
+  readonly type: "repartition";
+  readonly partitions: number;
+  /** Returns the group whose hash chooses the partition; undefined for all partitions. */
+  readonly groupOf: (row: Row) => string | undefined;
+}
+
+export interface OperatorStep extends Described {
+  readonly type: "operator";
+  /** Undefined without a store. */
+  readonly state?: { readonly kind: string; readonly keeps: string };
+  readonly create: (context: StepContext) => ChangeOperator;
+}
+
+export interface StepContext extends ChangeContext {
+  /** Drops and reports the current row if the watermark is above this time. */
+  readonly isLate: (finalAfterMs: number) => boolean;
+}
+
+/** Each step comes after its inputs. */
+export function allSteps(step: DataflowStep): DataflowStep[] {
+  return [...step.inputs.flatMap(allSteps), step];
+}
+
+/** Names the stores, such as `join-2`. The names are in those of changelogs, so a stored view must keep its steps. */
+export function storeNames(root: DataflowStep): Map<DataflowStep, string> {
+  const stateful = allSteps(root).flatMap((step) =>
+    step.type === "operator" && step.state ? [[step, step.state.kind] as const] : [],
+  );
+  return new Map(stateful.map(([step, kind], index) => [step, `${kind}-${index + 1}`]));
+}
+
+export function printDataflow(root: DataflowStep, depth = 0): string {
+  const names = storeNames(root);
+  const print = (step: DataflowStep, indent: string): string[] => {
+    const state = step.type === "operator" && step.state ? ` [${names.get(step)} keeps ${step.state.keeps}]` : "";
+    if (step.text === "") return step.inputs.flatMap((input) => print(input, indent));
+    return [indent + step.text + state, ...step.inputs.flatMap((input) => print(input, `${indent}  `))];
+  };
+  return print(root, "  ".repeat(depth)).join("\n");
+}
