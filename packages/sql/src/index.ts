@@ -6,7 +6,7 @@ export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";
 export { printStatement } from "./parser/print-statement.ts";
 export { parseStatements } from "./parser/read-statements.ts";
 export { SqlError } from "./parser/sql-error.ts";
-export type { Statement } from "./parser/statement.ts";
+export { isQueryStatement, type Statement } from "./parser/statement.ts";
 export type { QueryForwarder } from "./queries/pull/forward-query.ts";
 export type { ConnectRequestSender } from "./service/connect-api.ts";
 export type {

@@ -48,7 +48,7 @@ export class SqlSession {
     this.#screen.note(`sql> ${text}\n`);
     try {
       if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
-      else if (/^SELECT\b/i.test(text)) await this.#select(margin + text, signal);
+      else if (/^(?:(?:SELECT|WITH|VALUES)\b|\()/i.test(text)) await this.#select(margin + text, signal);
       else if (/^PRINT\b/i.test(text)) await this.#print(margin + text, signal);
       else await this.#execute(margin + text, signal);
     } catch (error) {

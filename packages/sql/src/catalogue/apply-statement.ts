@@ -10,6 +10,7 @@ import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { CreateType, DropType } from "../parser/statements/custom-types.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { QueryControlStatement } from "../parser/statements/running-queries.ts";
+import type { CreateView } from "../parser/statements/views.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
@@ -20,6 +21,7 @@ import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./cat
 import { alterSource, dropSource } from "./change-source.ts";
 import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
+import { createView } from "./create-view.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
@@ -28,6 +30,7 @@ import type { StartOffsets } from "./persistent-query.ts";
 /** Statements that change the catalogue. All others only read it, or change the session. */
 export type CatalogueStatement =
   | CreateSource
+  | CreateView
   | AlterSource
   | DropSource
   | CreateType
@@ -71,6 +74,7 @@ export interface SourceTopic {
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
+  "create view",
   "alter source",
   "drop source",
   "create type",
@@ -106,6 +110,8 @@ export function applyStatement(
   switch (statement.type) {
     case "create source":
       return createSource(statement, catalogue, context, options);
+    case "create view":
+      return createView(statement, catalogue, context, options);
     case "alter source":
       return alterSource(statement, catalogue, context);
     case "drop source":

@@ -3,6 +3,7 @@ import type { AlterSource, DropSource } from "../parser/statements/change-source
 import type { PlanContext } from "../plan/plan-context.ts";
 import { pseudoColumnNames } from "../plan/read-source.ts";
 import type { DataSource, SourceColumn } from "../sources/source.ts";
+import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
@@ -16,7 +17,7 @@ export function alterSource(
   const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (source.isReadOnly)
-    throw new StatementError(name, `${source.name} is read-only, because it was created with CREATE SOURCE.`);
+    throw new StatementError(name, `${source.name} is read-only, because ${readOnlyReason(source)}.`);
   if (queriesUsingSource(source, catalogue).writers.length > 0)
     throw new StatementError(
       name,
@@ -41,14 +42,22 @@ export function alterSource(
  * Also terminates the query that created the source. Throws StatementError that names the other queries which still use it.
  */
 export function dropSource(
-  { kind, name, isIfExists, isTopicDeleted }: DropSource,
+  { kind, name, isIfExists, isTopicDeleted, isView }: DropSource,
   catalogue: Catalogue,
 ): StatementOutcome {
   if (!catalogue.sources.has(name.name) && isIfExists)
-    return { catalogue, message: `${kind === "STREAM" ? "Stream" : "Table"} ${name.name} does not exist.` };
+    return {
+      catalogue,
+      message: `${kind === "STREAM" ? "Stream" : isView ? "View" : "Table"} ${name.name} does not exist.`,
+    };
   const source = findSource(name, catalogue);
+  if ((isView ?? false) !== (source.view !== undefined))
+    throw new StatementError(
+      name,
+      `${source.name} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
+    );
   checkKind(source, kind, { name });
-  if (isTopicDeleted && source.isReadOnly)
+  if (isTopicDeleted && source.isReadOnly && !isView)
     throw new StatementError(
       name,
       `${source.name} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
@@ -58,14 +67,16 @@ export function dropSource(
   const others = [...new Set([...readers, ...writers])].filter((query) => !makers.includes(query));
   if (others.length > 0) {
     const ids = others.map(({ id }) => id).join(", ");
-    throw new StatementError(name, `${source.name} is used by ${ids}. TERMINATE these queries first.`);
+    const advice = others.every(({ plan }) => "relation" in plan) ? "DROP these views" : "TERMINATE these queries";
+    throw new StatementError(name, `${source.name} is used by ${ids}. ${advice} first.`);
   }
   const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
     catalogue: { ...catalogue, queries, sources: withoutMapEntry(catalogue.sources, source.name) },
     message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
-    ...(isTopicDeleted ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
+    // A new view with that name must not find the old rows.
+    ...(isTopicDeleted || isView ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
 }
 

@@ -5,12 +5,13 @@ import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { planSelect } from "../plan/plan-select.ts";
 import type { DataSource } from "../sources/source.ts";
+import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
-import { createPersistentQuery, sourcesReadByStep } from "./new-query.ts";
+import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { outputTopicPrefixOf } from "./settings.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
@@ -31,7 +32,7 @@ export function createSource(
   if (isReplacing && (create.isReadOnly || old?.isReadOnly === true))
     throw new StatementError(
       name,
-      `${name.name} cannot be replaced, because it was created with CREATE SOURCE. DROP it first.`,
+      `${name.name} cannot be replaced, because ${readOnlyReason(old ?? {})}. DROP it first.`,
     );
   if (query !== undefined) return createAs(create, query, catalogue, context, options);
   const { source, properties } = defineSource(create, context, options.formats);
@@ -110,7 +111,7 @@ function createAs(
   );
   const { source, properties, plan: planned, time } = derived;
   if (old !== undefined) {
-    if (writer === undefined || others.length > 0)
+    if (writer === undefined || others.length > 0 || "relation" in writer.plan)
       throw new StatementError(
         name,
         `${name.name} is not the result of a single query, so it cannot be replaced by one.`,
@@ -129,10 +130,10 @@ function createAs(
     topicIds: writer === undefined ? topicIds : writer.topicIds,
     offsetReset: writer?.offsetReset,
     version,
-    ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByStep(writer.plan.step)] }),
+    ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByPlan(writer.plan)] }),
     ...(time === undefined ? {} : { time }),
   });
-  const [first] = sourcesReadByStep(planned.step);
+  const [first] = sourcesReadByPlan(planned);
   return {
     catalogue: {
       ...catalogue,
@@ -142,7 +143,7 @@ function createAs(
     message: `Created query with ID ${id}`,
     queryId: id,
     warnings:
-      writer && old
+      writer && old && "step" in writer.plan
         ? replacedQueryWarnings(writer.plan.step, planned.step, [old, source])
         : missingGraceWarnings(select),
     topic: {

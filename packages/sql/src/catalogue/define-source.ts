@@ -13,7 +13,8 @@ import { planTimestampColumn } from "../plan/row-time.ts";
 import { columnsWithRole, type DataSource, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
-import { formatSqlType, varcharType } from "../values/sql-type.ts";
+import { bigintType, formatSqlType, varcharType } from "../values/sql-type.ts";
+import { matchingName } from "../views/binding/scope.ts";
 
 export function defineSource(
   create: CreateSource,
@@ -57,6 +58,7 @@ export function defineSource(
     ...(envelope === undefined ? {} : { envelope, isOfDatabase: true }),
     ...(window === undefined ? {} : { window }),
     ...timestampColumnOf(properties),
+    ...watermarkOf(create, columns, properties),
   };
   if (!hasKey && window !== undefined)
     throw new StatementError(name, `${name.name} needs a key column, because it has a WINDOW_TYPE.`);
@@ -66,6 +68,28 @@ export function defineSource(
   if (source.timestamp !== undefined)
     planTimestampColumn(source.timestamp, relationOfSource(source, source.name), context, name);
   return { source, properties };
+}
+
+function watermarkOf(
+  { kind, watermark }: CreateSource,
+  columns: readonly SourceColumn[],
+  { timestampColumn, window }: SourceProperties,
+): Pick<DataSource, "watermark"> {
+  if (watermark === undefined) return {};
+  if (kind !== "STREAM" || window !== undefined)
+    throw new StatementError(watermark, "Only a stream without a WINDOW_TYPE can have a WATERMARK.");
+  const [column] = matchingName([...columns, { name: "ROWTIME", type: bigintType }], watermark.column);
+  if (column === undefined || !["TIMESTAMP", "BIGINT", "VARCHAR"].includes(column.type.kind))
+    throw new StatementError(
+      watermark.column,
+      "A WATERMARK needs a column of the stream with the type TIMESTAMP, BIGINT or VARCHAR, or ROWTIME.",
+    );
+  if (timestampColumn !== undefined && timestampColumn !== column.name)
+    throw new StatementError(
+      watermark.column,
+      `The WATERMARK must be for ${timestampColumn}, which is the stream's TIMESTAMP.`,
+    );
+  return { watermark: { column: column.name, delayMs: watermark.delayMs } };
 }
 
 /** Keys and values whose schemas are in the registry are read and written by them. */

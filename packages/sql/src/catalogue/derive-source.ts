@@ -7,7 +7,7 @@ import type { PlanContext } from "../plan/plan-context.ts";
 import { type PlannedQuery, planSelect, type ResultColumn, readsChangeEvents } from "../plan/plan-select.ts";
 import { planTimestampColumn } from "../plan/row-time.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import { findCast, identityConversion, type ValueConversion } from "../values/casts.ts";
@@ -138,7 +138,7 @@ function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pic
 export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
   if (target.isReadOnly)
-    throw new StatementError(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
+    throw new StatementError(into, `${target.name} is read-only, because ${readOnlyReason(target)}.`);
   if (target.envelope !== undefined)
     throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`);
   if (target.kind === "TABLE")

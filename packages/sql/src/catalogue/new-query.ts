@@ -17,7 +17,7 @@ export function createPersistentQuery({
     ...query,
     ...(starts === undefined ? {} : { starts }),
     offsetReset: offsetReset ?? autoOffsetResetSetting(query.properties),
-    reads: sourcesReadByStep(query.plan.step).map(({ name }) => name),
+    reads: sourcesReadByPlan(query.plan).map(({ name }) => name),
     isPaused: false,
   };
 }
@@ -27,4 +27,8 @@ export function sourcesReadByStep(step: PlanStep): DataSource[] {
   if (step.type === "read") return [step.source];
   if (step.type === "join") return [...sourcesReadByStep(step.left.step), ...sourcesReadByStep(step.right.step)];
   return sourcesReadByStep(step.from);
+}
+
+export function sourcesReadByPlan(plan: PersistentQuery["plan"]): readonly DataSource[] {
+  return "relation" in plan ? plan.sources : sourcesReadByStep(plan.step);
 }

@@ -16,7 +16,7 @@ export class UnavailableSources {
 
   /** Throws a StatementError if servers that can execute all statements might not be able to execute this one. */
   check(statement: Statement): void {
-    if (statement.type !== "create source" && statement.type !== "drop source") return;
+    if (!isSourceChange(statement) || statement.type === "alter source") return;
     const own = this.#reasons.get(statement.name.name);
     const isDrop = statement.type === "drop source";
     // Dropping an outdated source ends the difference.
@@ -38,8 +38,7 @@ export class UnavailableSources {
       const id = idOfInsertIntoQuery(number);
       this.#unknownInserts.set(id, `It may be used by ${id}, which this server cannot execute: ${error.message}`);
     }
-    if (statement?.type !== "create source" && statement?.type !== "drop source" && statement?.type !== "alter source")
-      return catalogue;
+    if (!isSourceChange(statement)) return catalogue;
     const { name } = statement.name;
     const reason = `It depends on a statement for ${name} that this server cannot execute: ${error.message}`;
     if (statement.type === "drop source" && !catalogue.sources.has(name)) this.#reasons.delete(name);
@@ -74,6 +73,14 @@ export class UnavailableSources {
     if (statement.query === "ALL") this.#unknownInserts.clear();
     else this.#unknownInserts.delete(statement.query.name);
   }
+}
+
+const sourceChanges = ["create source", "create view", "drop source", "alter source"] as const;
+
+function isSourceChange(
+  statement: Statement | undefined,
+): statement is Extract<Statement, { type: (typeof sourceChanges)[number] }> {
+  return sourceChanges.some((type) => type === statement?.type);
 }
 
 function statementOf(text: string): Statement | undefined {

@@ -5,15 +5,21 @@ import type { PlannedExpression } from "../plan/steps.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { StatementAuthor } from "../users/user.ts";
+import type { StandardPlan } from "../views/plan-query.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
+
+export interface PlannedView extends StandardPlan {
+  /** The time of a row of each source whose watermark is for a column. */
+  readonly eventTimes: ReadonlyMap<DataSource, PlannedExpression>;
+}
 
 export interface PersistentQuery {
   /** For example `CTAS_TURNOVER_5`. */
   readonly id: string;
   /** The statement as SQL, with all names fully qualified. */
   readonly statement: string;
-  readonly plan: PlannedQuery;
+  readonly plan: PlannedQuery | PlannedView;
   /** The stream or table that the query writes to. */
   readonly into: string;
   /** The streams and tables that the query reads. */

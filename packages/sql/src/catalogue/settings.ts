@@ -42,6 +42,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [tableScans, { default: "true", ...oneOf("true", "false") }],
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
+  ["samsa.sql.dialect", { default: "auto", ...oneOf("auto", "standard") }],
   ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
   ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
@@ -107,7 +108,10 @@ export function isTypesHeaderEnabled(properties: ReadonlyMap<string, string>): b
 
 /** How a new query closes its windows: by watermarks, or else as in ksqlDB. */
 export function watermarksSetting(properties: ReadonlyMap<string, string>): WatermarkOptions | false {
-  if (settingValueOf(properties, "samsa.watermarks") !== "true") return false;
+  return settingValueOf(properties, "samsa.watermarks") === "true" && watermarkOptionsOf(properties);
+}
+
+export function watermarkOptionsOf(properties: ReadonlyMap<string, string>): WatermarkOptions {
   const clockLag = settingValueOf(properties, "samsa.watermarks.clock.lag.ms");
   return {
     idleMs: Number(settingValueOf(properties, "samsa.watermarks.idle.ms")),
@@ -143,4 +147,17 @@ export function defaultFormats(properties: ReadonlyMap<string, string>): Default
 export function outputTopicPrefixOf(properties: ReadonlyMap<string, string>): string {
   const name = "ksql.output.topic.name.prefix";
   return [...properties].find(([key]) => normalizeSettingName(key) === name)?.[1] ?? "";
+}
+
+/** Whether every one-off SELECT follows the standard, also one that is valid in ksqlDB's dialect. */
+export function isStandardDialect(properties: ReadonlyMap<string, string>): boolean {
+  return settingValueOf(properties, "samsa.sql.dialect") === "standard";
+}
+
+/** No setting of a session: the log has it with a view's statement, because its state is partitioned by that number. */
+export const viewTasksProperty = "samsa.view.tasks";
+
+/** A view that is only planned gets two, so that EXPLAIN shows its repartitions. */
+export function viewTasksOf(properties: ReadonlyMap<string, string>): number {
+  return Number(properties.get(viewTasksProperty) ?? 2);
 }

@@ -13,6 +13,7 @@ import { createKeyReader, createKeyWriter } from "./key-writer.ts";
 import { PartitionSample } from "./partition-samples.ts";
 import { buildResultTypesHeader } from "./result-types.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
+import { buildViewTopology } from "./views/view-graph.ts";
 import { writeRows } from "./write-rows.ts";
 
 export interface QueryTopology {
@@ -46,6 +47,7 @@ export function buildQueryTopology(
   listeners: Pick<TopologyContext, "onUnchangedValue"> = {},
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
+  if ("relation" in plan) return buildViewTopology(query, plan, target, log);
   const isOfFirstRelease = version === 1;
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(

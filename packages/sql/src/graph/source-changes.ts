@@ -69,6 +69,8 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
 }
 
 export class SourceChangeDecoder {
+  /** The row of the last change. That of a deletion has the key columns. */
+  lastRow: Row = [];
   readonly #source: DataSource;
   readonly #time: ReadStep["time"];
   readonly #log: ProcessingLog;
@@ -133,6 +135,7 @@ export class SourceChangeDecoder {
     const { key, value, timestamp, headers } = record;
     try {
       const row = this.#reader.read(key, value ?? undefined, headers);
+      this.lastRow = row;
       this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));

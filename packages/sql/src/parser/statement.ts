@@ -56,3 +56,8 @@ export interface QueryId extends SyntaxNode {
   readonly type: "query id";
   readonly id: Identifier;
 }
+
+/** Whether the statement returns rows or lines. */
+export function isQueryStatement({ type }: Statement): boolean {
+  return type === "select" || type === "standard select" || type === "print topic";
+}

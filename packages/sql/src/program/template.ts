@@ -19,6 +19,7 @@ export interface DateParameter {
 export interface ParsedStatements {
   /** The text for error messages, with the values as $1, $2 and so on. */
   readonly text: string;
+  readonly tokens: readonly Token[];
   readonly statements: readonly Statement[];
 }
 
@@ -42,7 +43,7 @@ export function parseSqlTemplate(pieces: readonly string[], values: readonly Par
     at += piece.length;
   }
   tokens.push({ kind: "end", value: "", start: text.length, end: text.length });
-  return { text, statements: parseStatements(text, tokens) };
+  return { text, tokens, statements: parseStatements(text, tokens) };
 }
 
 /** The tokens without the end token. */

@@ -14,7 +14,7 @@ import type { PlanContext } from "../plan/plan-context.ts";
 import { formatDidYouMeanHint } from "../plan/relation.ts";
 import { scopeOfRelation } from "../plan/stage.ts";
 import { columnsAsWritten } from "../sources/field-names.ts";
-import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { bigintType } from "../values/sql-type.ts";
@@ -105,11 +105,9 @@ export function evaluateForColumn(
   }
 }
 
-export function checkSourceWritable(
-  { name, isReadOnly, columns, window, envelope }: DataSource,
-  node: SyntaxNode,
-): void {
-  if (isReadOnly) throw new StatementError(node, `${name} is read-only, because it was created with CREATE SOURCE.`);
+export function checkSourceWritable(source: DataSource, node: SyntaxNode): void {
+  const { name, isReadOnly, columns, window, envelope } = source;
+  if (isReadOnly) throw new StatementError(node, `${name} is read-only, because ${readOnlyReason(source)}.`);
   if (envelope !== undefined) throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`);
   if (window !== undefined)
     throw new StatementError(node, `${name} has windowed keys, so only queries can write to it.`);

@@ -26,6 +26,8 @@ export type StartPositions = ReadonlyMap<
 export interface TopicReadOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
   readonly endsWithLast: boolean;
+  /** Yields one empty batch after the last record that exists now. */
+  readonly marksEnd?: boolean;
   readonly signal: AbortSignal;
   /** Gets the report if records are deleted before they are read. */
   readonly log?: ProcessingLog;
@@ -45,12 +47,14 @@ interface Partition {
   head: TopicRecord | undefined;
   /** Further records are newer than `endOffset`, and ignored. */
   isOver: boolean;
+  /** A record after `endOffset` has been taken. */
+  hasNew?: boolean;
 }
 
 export async function* readTopicRecords(
   kafka: Kafka,
   topics: StartPositions,
-  { endsWithLast, signal, log, memory }: TopicReadOptions,
+  { endsWithLast, marksEnd = false, signal, log, memory }: TopicReadOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
   let failure: { readonly error: unknown } | undefined;
@@ -93,6 +97,7 @@ export async function* readTopicRecords(
     };
     if (!endsWithLast) followAdded();
     const timeSlice = new TimeSlice(clock, foregroundSliceMs);
+    let owesMark = marksEnd;
     while (!signal.aborted) {
       if (timeSlice.isOver) await timeSlice.pause();
       const arrival = Promise.withResolvers<void>();
@@ -103,11 +108,14 @@ export async function* readTopicRecords(
       memory?.add(bufferedBytes - before);
       const batch = takeInOrder(partitions, endsWithLast);
       if (batch.length > 0) yield batch;
-      else if (endsWithLast && partitions.every((partition) => isAtEnd(partition))) return;
-      else {
-        reader.wake();
-        await arrival.promise;
+      if (owesMark && partitions.every((partition) => isAtEnd(partition) || partition.hasNew)) {
+        owesMark = false;
+        yield [];
       }
+      if (batch.length > 0) continue;
+      if (endsWithLast && partitions.every((partition) => isAtEnd(partition))) return;
+      reader.wake();
+      await arrival.promise;
     }
   } finally {
     signal.removeEventListener("abort", stop);
@@ -156,7 +164,8 @@ function nextOf(partition: Partition, endsWithLast: boolean): TopicRecord | unde
   while (state.hasReady && !partition.isOver) {
     const record = state.take();
     if (record === undefined) continue;
-    partition.isOver = endsWithLast && record.offset >= endOffset;
+    partition.hasNew = record.offset >= endOffset;
+    partition.isOver = endsWithLast && partition.hasNew;
     if (partition.isOver) return undefined;
     return { ...record, topic: state.topic, partition: state.partition, isOld: record.offset < endOffset };
   }
@@ -168,14 +177,14 @@ function isAtEnd({ state, endOffset, head, isOver }: Partition): boolean {
   return head === undefined && (isOver || ((state.fetchOffset ?? 0) >= endOffset && !state.hasReady));
 }
 
-interface PartitionRange {
+export interface PartitionRange {
   readonly topic: string;
   readonly partition: number;
   readonly startOffset: number;
   readonly endOffset: number;
 }
 
-async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<PartitionRange[]> {
+export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<PartitionRange[]> {
   const admin = kafka.admin();
   const found = await admin.topics.describe([...topics.keys()]);
   const all = found.flatMap((topic) => {

@@ -12,7 +12,7 @@ import { isSettingEffective, settingValueError } from "../catalogue/settings.ts"
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { printStatement } from "../parser/print-statement.ts";
-import type { Statement } from "../parser/statement.ts";
+import { isQueryStatement, type Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
@@ -35,8 +35,6 @@ export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
   readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
-  /** The text that the statements were parsed from. */
-  readonly written: string;
   readonly onChange?: StatementChangeListener | undefined;
   /** The results so far. */
   readonly entities: readonly Entity[];
@@ -58,7 +56,7 @@ export function validateStatements(
       const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
       session.set(statement.name.value, statement.value.value);
-    } else if (statement.type === "select" || statement.type === "print topic")
+    } else if (isQueryStatement(statement))
       throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
   }
 }
@@ -184,6 +182,8 @@ function commandIdOf(statement: CatalogueStatement): string {
   switch (statement.type) {
     case "create source":
       return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
+    case "create view":
+      return `table/${statement.name.name}/create`;
     case "alter source":
       return `${statement.kind.toLowerCase()}/${statement.name.name}/alter`;
     case "drop source":

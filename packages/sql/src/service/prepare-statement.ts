@@ -11,6 +11,7 @@ import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from 
 import type { StatementToLog } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "./source-topics.ts";
+import { planViewTopic } from "./view-topic.ts";
 
 export interface PrepareStatementContext {
   readonly kafka: Kafka;
@@ -24,9 +25,9 @@ export interface PrepareStatementContext {
 
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
-  { catalogue, queryId, topic, deletedTopic }: StatementOutcome,
+  { catalogue, queryId, topic: givenTopic, deletedTopic }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
-): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author">> {
+): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author"> & { readonly viewTasks?: number }> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
@@ -39,6 +40,8 @@ export async function prepareStatement(
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
+  const isView = target?.view !== undefined;
+  const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
@@ -48,7 +51,13 @@ export async function prepareStatement(
   const author = user && (await authorOf(user, use, own, readRules));
   const topicIds = query && (await fetchTopicIds(kafka, use.reads));
   const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
-  return { ...(starts && { starts }), ...(topicIds && { topicIds }), ...(author && { author }) };
+  const viewTasks = isView ? topic?.properties.partitions : undefined;
+  return {
+    ...(viewTasks && { viewTasks }),
+    ...(starts && { starts }),
+    ...(topicIds && { topicIds }),
+    ...(author && { author }),
+  };
 }
 
 async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSource): Promise<boolean> {

@@ -16,7 +16,7 @@ import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { defaultFormats } from "../catalogue/settings.ts";
+import { defaultFormats, viewTasksProperty } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { printStatement } from "../parser/print-statement.ts";
@@ -148,7 +148,7 @@ export class SqlServiceState {
       checked = result;
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
-      const prepared = await prepareStatement(checked, {
+      const { viewTasks, ...prepared } = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
         user,
@@ -158,7 +158,10 @@ export class SqlServiceState {
       return {
         version: this.version,
         statement: printStatement(statement),
-        properties: Object.fromEntries(withDefaultGuarantee(properties, checked)),
+        properties: {
+          ...Object.fromEntries(withDefaultGuarantee(properties, checked)),
+          ...(viewTasks && { [viewTasksProperty]: String(viewTasks) }),
+        },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
       };

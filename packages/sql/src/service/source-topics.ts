@@ -2,7 +2,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { checkTopics } from "@samsa/streams";
 import type { SourceTopic } from "../catalogue/apply-statement.ts";
-import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { autoOffsetResetSetting } from "../catalogue/settings.ts";
 import { buildQueryTopology } from "../graph/query-graph.ts";
@@ -40,7 +40,7 @@ export async function ensureTopic(kafka: Kafka, { name, properties, likeTopic, i
   if (made?.error !== undefined && made.error.code !== "TOPIC_ALREADY_EXISTS") throw made.error;
 }
 
-async function partitionsOf(kafka: Kafka, topic: string): Promise<number> {
+export async function partitionsOf(kafka: Kafka, topic: string): Promise<number> {
   const [found] = await kafka.admin().topics.describe([topic]);
   if (found === undefined) throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `Topic ${topic} does not exist.`);
   if (found.error !== undefined) throw found.error;
@@ -52,7 +52,7 @@ export async function checkQueryTopics(kafka: Kafka, query: PersistentQuery, tar
   const { builder } = buildQueryTopology(query, target, () => {});
   const all = await kafka.admin().topics.list();
   const partitions = new Map(all.map(({ name, partitions: { length } }) => [name, length] as const));
-  const sources = sourcesReadByStep(query.plan.step);
+  const sources = sourcesReadByPlan(query.plan);
   let missing: readonly string[];
   try {
     missing = checkTopics(builder, partitions);
@@ -77,9 +77,9 @@ export async function fetchQueryStartOffsets(
   kafka: Kafka,
   { plan, properties }: PersistentQuery,
 ): Promise<Record<string, number[]> | undefined> {
-  if (autoOffsetResetSetting(properties) === "earliest") return undefined;
+  if (autoOffsetResetSetting(properties) === "earliest" || "relation" in plan) return undefined;
   const admin = kafka.admin();
-  const topics = sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
+  const topics = sourcesReadByPlan(plan).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
   const found = await admin.topics.describe([...new Set(topics)]);
   const partitions = found.flatMap((topic) => {
     if (topic.error !== undefined) throw topic.error;

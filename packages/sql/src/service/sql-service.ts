@@ -5,50 +5,35 @@ import type { Logger, World } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { autoOffsetResetSetting, isTableScanEnabled, isVariableSubstitutionEnabled } from "../catalogue/settings.ts";
+import { isVariableSubstitutionEnabled } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import type { Token } from "../parser/lexer.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PrintStatement } from "../parser/statements/print-topic.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { planPullQuery, rowLimitOf } from "../plan/plan-pull.ts";
-import { type PlannedQuery, planSelect } from "../plan/plan-select.ts";
-import type { ReadStep } from "../plan/steps.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
-import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
-import { runPullQuery } from "../queries/pull/pull-query.ts";
-import { createSourceReader } from "../queries/pull/source-rows.ts";
-import { withEventLoopYields } from "../queries/pull/time-slices.ts";
-import { runPushQuery } from "../queries/push-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import { chooseDialect, type PlannedStandardSelect } from "../queries/standard/plan-select.ts";
 import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
-import type { Row } from "../values/sql-value.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
-import type {
-  PrintResult,
-  QueryResult,
-  ResultRow,
-  RowInserter,
-  Session,
-  SqlEngine,
-  StatementChangeListener,
-} from "./engine.ts";
+import type { PrintResult, QueryResult, RowInserter, Session, SqlEngine, StatementChangeListener } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import { createRowInserter } from "./inserter.ts";
 import { createQueryProblemSource } from "./query-problems.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
+import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { substituteVariables } from "./variables.ts";
 
@@ -87,7 +72,7 @@ export class SqlService implements SqlEngine {
   }
 
   async executeWritten(
-    { text, statements: given }: Written,
+    { text, tokens, statements: given }: Written,
     session: Session,
     onChange?: StatementChangeListener,
   ): Promise<readonly Entity[]> {
@@ -103,6 +88,7 @@ export class SqlService implements SqlEngine {
       state,
       session,
       written: text,
+      tokens,
       entities,
       shown: this.#shown,
       onChange,
@@ -122,21 +108,34 @@ export class SqlService implements SqlEngine {
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
   async runQuery(
-    { text, statements }: Written,
+    { text, tokens, statements }: Written,
     session: Session,
     signal: AbortSignal,
   ): Promise<QueryResult | PrintResult> {
     const [statement, second] = statements;
     const state = await this.#state();
-    const { user } = this.#parts;
-    if (statement?.type === "select" && user !== undefined)
-      await requirePermissions(user, { reads: topicsOf(statement, state.catalogue) });
+    if (second === undefined && (statement?.type === "select" || statement?.type === "standard select")) {
+      const { user, functions } = this.#parts;
+      const { catalogue } = state;
+      const context = {
+        text,
+        tokens,
+        catalogue,
+        properties: session.properties,
+        plan: createPlanContext(catalogue, functions),
+      };
+      if (user !== undefined && statement.type === "select")
+        await requirePermissions(user, { reads: topicsOf(statement, catalogue) });
+      const select = withSqlErrors(text, () => chooseDialect(statement, context));
+      if (user !== undefined && "root" in select)
+        await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+      return withSqlErrors(text, () => this.#select(select, { state, session, signal }));
+    }
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
     return withSqlErrors(text, () => {
       if (statement === undefined)
         throw new StatementError({ at: { start: 0, end: 0 } }, "The text contains no statement.");
       if (second !== undefined) throw new StatementError(second, "Only one query is allowed at a time.");
-      if (statement.type === "select") return this.#select(statement, { state, session, signal });
       if (statement.type !== "print topic")
         throw new StatementError(statement, "This statement is not a query. Only SELECT and PRINT return rows.");
       const names = topics.map(({ name }) => name);
@@ -212,31 +211,40 @@ export class SqlService implements SqlEngine {
     return user === undefined ? state : stateVisibleToUser(state, user);
   }
 
-  #select(select: SelectStatement, { state, session, signal }: Selecting): QueryResult {
+  #select(
+    select: SelectStatement | PlannedStandardSelect,
+    { state, session: { properties }, signal }: Selecting,
+  ): QueryResult {
     const { kafka, functions, logger, world } = this.#parts;
-    const context: PlanContext = createPlanContext(state.catalogue, functions);
-    const query = this.#newQuery(select, select.emit === undefined ? "query" : "transient");
-    const { id: queryId, ending } = query;
-    const until = AbortSignal.any([signal, ending.signal]);
-    const problems = new QueryErrorLog(queryId, { clock: world.clock, logger });
-    const log = problems.note;
+    const statement = "root" in select ? select.statement : select;
+    const kind = statement.emit === undefined ? "pull" : "push";
+    const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
+    const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
     const memory = this.#parts.memory.openAccount();
-    if (select.emit === undefined) {
-      const plan = planPullQuery(select, context);
-      if (!isTableScanEnabled(session.properties)) requireKeyLookup(select, context);
-      const isForwarded = isForwardedRequest(session.properties);
-      const forwardQuery = isForwarded ? undefined : this.#parts.forwardQuery;
-      const reading = { kafka, signal: until, log, memory, queries: state.queries, forwardQuery, isForwarded };
-      const source = createSourceReader(select, context, reading);
-      const read = (step: ReadStep) => withEventLoopYields(source(step), world.clock);
-      const rows = this.#shown.follow(query, withAccount(memory, asResults(runPullQuery(plan, { read, log, memory }))));
-      return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows, problems };
-    }
-    const plan = planSelect(select, context, undefined);
-    const from = autoOffsetResetSetting(session.properties);
-    const rows = runPushQuery(plan, { kafka, from, limit: rowLimitOf(select), signal: until, log, memory });
-    const followed = this.#shown.follow(query, withAccount(memory, rows));
-    return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
+    const isForwarded = isForwardedRequest(properties);
+    const options: SelectOptions = {
+      kafka,
+      properties,
+      memory,
+      isForwarded,
+      clock: world.clock,
+      signal: AbortSignal.any([signal, query.ending.signal]),
+      log: problems.note,
+      queries: state.queries,
+      forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,
+    };
+    const { rows, ...result } =
+      "root" in select
+        ? startStandardSelect(select, options)
+        : startSelect(select, createPlanContext(state.catalogue, functions), options);
+    return {
+      type: "rows",
+      kind,
+      queryId: query.id,
+      ...result,
+      rows: this.#shown.follow(query, withAccount(memory, rows)),
+      problems,
+    };
   }
 
   #print(
@@ -254,7 +262,7 @@ export class SqlService implements SqlEngine {
     return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
   }
 
-  #newQuery(statement: SelectStatement | PrintStatement, prefix: "query" | "transient" | "print"): TransientQuery {
+  #newQuery(statement: Statement, prefix: "query" | "transient" | "print"): TransientQuery {
     return {
       id: `${prefix}_${this.#parts.world.random.bytes(8).toString("hex")}`,
       statementText: `${printStatement(statement)};`,
@@ -270,17 +278,6 @@ interface Selecting {
   readonly signal: AbortSignal;
 }
 
-function resultOf(
-  { kind, columns }: PlannedQuery,
-  select: SelectStatement,
-): Pick<QueryResult, "columns" | "isTable" | "limit"> {
-  return {
-    columns: columns.map(({ name, type, keyIndex }) => ({ name, type, isKey: keyIndex !== undefined })),
-    isTable: kind === "TABLE",
-    limit: rowLimitOf(select),
-  };
-}
-
 function topicsOf({ from, joins }: SelectStatement, { sources }: Catalogue): string[] {
   return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name)?.topic ?? []);
 }
@@ -288,6 +285,7 @@ function topicsOf({ from, joins }: SelectStatement, { sources }: Catalogue): str
 /** Statements, and the text that they were parsed from. */
 interface Written {
   readonly text: string;
+  readonly tokens?: readonly Token[];
   readonly statements: readonly Statement[];
 }
 
@@ -296,8 +294,4 @@ function written(given: string, { properties, variables }: Session, version: Sql
     ? substituteVariables(given, variables, { hasEscapes: version > 2 })
     : given;
   return { text, statements: parseStatements(text) };
-}
-
-async function* asResults(rows: AsyncIterable<Row>): AsyncGenerator<ResultRow> {
-  for await (const columns of rows) yield { columns };
 }

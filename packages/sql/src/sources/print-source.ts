@@ -3,15 +3,17 @@
  * service can be recreated elsewhere from these.
  */
 import { printIdentifier, printTextLiteral } from "../parser/names.ts";
+import { printWatermark } from "../parser/statements/watermark.ts";
 import { formatDuration } from "../values/durations.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import type { DataSource, SourceColumn } from "./source.ts";
 
 export function printSourceDefinition(source: DataSource): string {
-  const { kind, isReadOnly, columns } = source;
+  const { kind, isReadOnly, columns, watermark } = source;
   const list = columns.map(
     (column) => `${printIdentifier(column)} ${formatSqlType(column.type)}${roleText(column, kind)}`,
   );
+  if (watermark !== undefined) list.push(printWatermark({ ...watermark, column: { name: watermark.column } }));
   const properties = propertiesOf(source).map(([property, value]) => `${property} = ${value}`);
   const what = `${isReadOnly ? "SOURCE " : ""}${kind}`;
   return `CREATE ${what} ${printIdentifier(source)} (${list.join(", ")}) WITH (${properties.join(", ")})`;

@@ -1,4 +1,6 @@
 /** Pull queries over streams and tables after a test has written all its input. */
+
+import { createSimulation } from "@samsa/env/simulated";
 import { toBufferView } from "@samsa/values";
 import type { ProcessingError } from "../graph/graph-context.ts";
 import { parseStatements } from "../parser/read-statements.ts";
@@ -9,7 +11,9 @@ import { lookupKeysOf } from "../queries/pull/key-lookup.ts";
 import type { StoredRecord } from "../queries/pull/latest-records.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { decodeRecordsToRows } from "../queries/pull/record-rows.ts";
-import { QueryMemory } from "../queries/query-memory.ts";
+import { type MemoryAccount, QueryMemory } from "../queries/query-memory.ts";
+import { chooseDialect } from "../queries/standard/plan-select.ts";
+import { runStandardPull } from "../queries/standard/pull.ts";
 import { withSqlErrors } from "../statement-error.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
@@ -20,16 +24,32 @@ export interface FinalQueryRows {
 }
 
 /** Runs one SELECT without EMIT. Throws an SqlError if it is invalid. */
-export async function queryFinalRows(service: TestService, text: string): Promise<FinalQueryRows> {
-  const [select] = parseStatements(text);
-  if (select?.type !== "select") throw new Error(`${text} is no query.`);
-  const plan = withSqlErrors(text, () => planPullQuery(select, service.context));
+export async function queryFinalRows(
+  service: TestService,
+  text: string,
+  memory: MemoryAccount = new QueryMemory().openAccount(),
+): Promise<FinalQueryRows> {
+  const [statement] = parseStatements(text);
+  if (statement?.type !== "select" && statement?.type !== "standard select") throw new Error(`${text} is no query.`);
+  const { catalogue, properties, context } = service;
+  const select = withSqlErrors(text, () => chooseDialect(statement, { text, properties, catalogue, plan: context }));
   const log = (problem: ProcessingError): void => void service.problems.push(problem);
-  const memory = new QueryMemory().openAccount();
-  const keys = lookupKeysOf(select, service.context);
+  const keys = "root" in select ? undefined : lookupKeysOf(select, context);
   const read = (step: ReadStep) =>
     decodeRecordsToRows(step, [service.records(step.source.topic).map(storedRecord)], { log, memory, keys });
   const rows: Row[] = [];
+  if ("root" in select) {
+    const local = {
+      log,
+      memory,
+      clock: createSimulation({ seed: 1 }).world("sql").clock,
+      signal: new AbortController().signal,
+    };
+    for await (const row of runStandardPull(select, ([{ source }]) => read({ type: "read", source }), local))
+      rows.push(row);
+    return { columns: select.fields.map(({ written, type }) => ({ name: written, type })), rows };
+  }
+  const plan = planPullQuery(select, context);
   for await (const row of runPullQuery(plan, { read, log, memory })) rows.push(row);
   return { columns: plan.columns, rows };
 }

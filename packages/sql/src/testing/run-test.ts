@@ -13,7 +13,7 @@ import type { Statement } from "../parser/statement.ts";
 import type { AssertSourceStatement, AssertValuesStatement } from "../parser/statements/assert-content.ts";
 import { windowColumnNames } from "../plan/read-source.ts";
 import { evaluateForColumn, rowTimeColumn } from "../queries/insert-values.ts";
-import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, generatedKeyName, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { isSameValue } from "../values/comparing.ts";
@@ -131,7 +131,10 @@ const furtherColumns: readonly SourceColumn[] = [
 ];
 
 function columnsOfAssertion({ columns, isDeletion }: AssertValuesStatement, source: DataSource): SourceColumn[] {
-  if (columns.length === 0) return isDeletion ? columnsWithRole(source, "key") : [...source.columns];
+  if (columns.length === 0)
+    return isDeletion
+      ? columnsWithRole(source, "key")
+      : source.columns.filter(({ name }) => source.view === undefined || name !== generatedKeyName);
   return columns.map((name) => {
     const column = [...source.columns, ...furtherColumns].find((each) => each.name === name.name);
     if (column === undefined) throw new StatementError(name, `${source.name} has no column ${name.name}.`);

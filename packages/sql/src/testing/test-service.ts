@@ -9,7 +9,7 @@ import {
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
-import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
@@ -49,7 +49,7 @@ export class TestService {
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
   readonly #topics = new Map<string, TestTopicRecord[]>();
-  readonly #properties = new Map<string, string>();
+  readonly properties: Map<string, string> = new Map();
   #number = 0;
 
   constructor(functions: FunctionRegistry) {
@@ -62,7 +62,7 @@ export class TestService {
   }
 
   set(name: string, value: string): void {
-    this.#properties.set(name, value);
+    this.properties.set(name, value);
   }
 
   /** Like `run`, but also infers columns and uses the registry, as a server does. */
@@ -91,7 +91,7 @@ export class TestService {
   run(statement: Statement): StatementOutcome | undefined {
     if (isCatalogueStatement(statement)) return this.#apply(statement);
     if (statement.type === "set") this.set(statement.name.value, statement.value.value);
-    else if (statement.type === "unset") this.#properties.delete(statement.name.value);
+    else if (statement.type === "unset") this.properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
       const { losses, ...record } = insertStatementToRecord(statement, source, this.context);
@@ -110,10 +110,10 @@ export class TestService {
     const records = this.#topics.get(topic);
     if (records === undefined) this.#topics.set(topic, [record]);
     else records.push(record);
-    for (const { driver, reads, writes } of [...this.#queries.values()]) {
-      if (!reads.has(topic)) continue;
-      driver.topic(topic, raw).send({ headers: [], ...record });
-      for (const result of driver.read<Uint8Array, Uint8Array>(writes, raw)) this.write(writes, result);
+    for (const query of [...this.#queries.values()]) {
+      if (!query.reads.has(topic)) continue;
+      query.driver.topic(topic, raw).send({ headers: [], ...record });
+      this.#passOn(query);
     }
   }
 
@@ -122,7 +122,7 @@ export class TestService {
   }
 
   get #formats(): ApplyStatementOptions["formats"] {
-    return { ...defaultFormats(this.#properties), registry: this.registry };
+    return { ...defaultFormats(this.properties), registry: this.registry };
   }
 
   #newestRecords(topic: string): SampleRecord[] {
@@ -137,7 +137,7 @@ export class TestService {
       functions: this.#functions,
       number: this.#number,
       formats: this.#formats,
-      properties: this.#properties,
+      properties: this.properties,
       version: this.version,
     };
     const applied = applyStatement(statement, this.catalogue, options);
@@ -154,9 +154,20 @@ export class TestService {
     const target = this.catalogue.sources.get(query.into);
     if (target === undefined) throw new Error(`${query.id} writes to ${query.into}, which does not exist`);
     const { builder } = buildQueryTopology(query, target, (problem) => this.problems.push(problem));
-    const reads = new Set(sourcesReadByStep(query.plan.step).map(({ topic }) => topic));
+    const reads = new Set(sourcesReadByPlan(query.plan).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });
-    this.#queries.set(query.id, { driver, reads, writes: target.topic });
+    const running = { driver, reads, writes: target.topic };
+    this.#queries.set(query.id, running);
+    if (target.view === undefined || old !== undefined) return;
+    // A view reads its sources from their start, and can have a row without any input.
+    driver.advance(0);
+    for (const topic of reads)
+      for (const record of this.records(topic)) driver.topic(topic, raw).send({ headers: [], ...record });
+    this.#passOn(running);
+  }
+
+  #passOn({ driver, writes }: RunningQuery): void {
+    for (const result of driver.read<Uint8Array, Uint8Array>(writes, raw)) this.write(writes, result);
   }
 }

@@ -1,7 +1,7 @@
 /** The authors of streams, tables, types and queries. */
 
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { lateRowsTopicOf } from "../catalogue/settings.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -60,7 +60,7 @@ export function topicsAccessedByQuery(
   { plan, isKeeper, properties }: PersistentQuery,
   target: DataSource,
 ): TopicAccess {
-  const reads = [...new Set(sourcesReadByStep(plan.step).map(({ topic }) => topic))];
+  const reads = [...new Set(sourcesReadByPlan(plan).map(({ topic }) => topic))];
   const late = lateRowsTopicOf(properties, target.topic) ?? [];
   return { reads, writes: isKeeper === true ? [] : [target.topic, late].flat() };
 }

@@ -214,6 +214,14 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     return { topic: source, ...withDefaultTypes({ key, value }, `the topic ${source}`, this.#topology) };
   }
 
+  /**
+   * For materialized views, which add their own operators.
+   * @internal
+   */
+  get topologyBuilder(): TopologyBuilder {
+    return this.#topology;
+  }
+
   /** @internal */
   get topology(): Topology {
     return this.#mergesRepartitions ? mergeRepartitions(this.#topology) : this.#topology;

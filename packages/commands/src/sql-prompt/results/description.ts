@@ -25,7 +25,7 @@ export function formatSourceDescription(source: SourceDescription, room: number)
     columnsTable(fields, room, type === "TABLE" ? "PRIMARY KEY" : "KEY"),
     queryList("Queries that write to it", source.writeQueries),
     queryList("Queries that read from it", source.readQueries),
-    titled("Figures", source.extended ? source.statistics : ""),
+    titled("Figures", source.statistics ?? ""),
     titled("Errors", source.extended ? source.errorStats : ""),
     source.extended ? "" : `\nDESCRIBE ${name} EXTENDED; also shows its topic, queries and statistics.\n`,
   ].join("");

@@ -29,7 +29,7 @@ interface Step {
 }
 
 const statementsMax = 100;
-const queryTypes: ReadonlySet<Statement["type"]> = new Set(["select", "print topic"]);
+const queryTypes: ReadonlySet<Statement["type"]> = new Set(["select", "standard select", "print topic"]);
 const readingTypes = new Set([...queryTypes, "show", "describe", "describe other", "explain"]);
 
 /** ALTER SYSTEM has the type `set`, too. */
@@ -53,7 +53,8 @@ export async function* runSqlStatements(
       const state = { properties, variables, commandSequenceNumber };
       if (statement.type === "set") await service.checkProperty(statement.name.value, signal);
       if (changesSession(statement)) yield { kind: "text", text: `${text.trim()} applies to the statements after it.` };
-      else if (statement.type === "select") yield* select(service, text, state, signal, statement.emit !== undefined);
+      else if (statement.type === "select" || statement.type === "standard select")
+        yield* select(service, text, state, signal, statement.emit !== undefined);
       else if (statement.type === "print topic") yield* print(service, text, state, signal);
       else
         for (const entity of await service.execute(text, state, signal)) {

@@ -1,5 +1,5 @@
 /** `POST /ksql`: runs statements in order and returns a result for each. SELECT and PRINT have their own endpoints. */
-import { type Entity, parseStatements } from "@samsa/sql";
+import { type Entity, isQueryStatement, parseStatements } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlCallerContext, SqlServerContext } from "../context.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
@@ -44,7 +44,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
 /** Returns false for a text that cannot be parsed: the engine reports the error. */
 function isQuery(text: string): boolean {
   try {
-    return parseStatements(text).some(({ type }) => type === "select" || type === "print topic");
+    return parseStatements(text).some(isQueryStatement);
   } catch {
     return false;
   }

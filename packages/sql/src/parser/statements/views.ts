@@ -4,7 +4,7 @@
  *     CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)] AS query [EMIT FINAL | CHANGES] [WITH DATA]
  *     query [EMIT CHANGES | FINAL [LIMIT number]]
  */
-import { readTokens } from "../lexer.ts";
+import { readTokens, type Token } from "../lexer.ts";
 import { printIdentifier, printProperties, readProperties } from "../names.ts";
 import { present, readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../select.ts";
 import { standardDialect } from "../standard/expressions.ts";
@@ -84,13 +84,13 @@ export function readTopLevelQuery(reader: TokenReader): SelectStatement | Standa
 }
 
 /** Reads that range of the text in standard SQL, although ksqlDB's dialect may accept it. Throws SqlError. */
-export function readAsStandardSelect(text: string, { start, end }: TextRange): StandardSelect {
-  const tokens = readTokens(text.slice(start, end)).map((token) => ({
-    ...token,
-    start: token.start + start,
-    end: token.end + start,
-  }));
-  return new TokenReader(text, tokens).firstOf(standardReading);
+export function readAsStandardSelect(
+  text: string,
+  { start, end }: TextRange,
+  all: readonly Token[] = readTokens(text),
+): StandardSelect {
+  const tokens = all.filter((token) => token.start >= start && token.start < end);
+  return new TokenReader(text, [...tokens, { kind: "end", value: "", start: end, end }]).firstOf(standardReading);
 }
 
 export function printCreateView(view: CreateView): string {

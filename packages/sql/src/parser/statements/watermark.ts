@@ -36,7 +36,7 @@ function readDelayMs(reader: TokenReader): number {
   );
 }
 
-export function printWatermark({ column, delayMs }: WatermarkClause): string {
+export function printWatermark({ column, delayMs }: { column: Pick<Identifier, "name">; delayMs: number }): string {
   const name = printIdentifier(column);
   return `WATERMARK FOR ${name} AS ${name}${delayMs === 0 ? "" : ` - INTERVAL '${delayMs / 1000}' SECOND`}`;
 }

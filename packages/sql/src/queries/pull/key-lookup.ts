@@ -31,14 +31,26 @@ export function lookupKeysOf(
   if (joins.length > 0 || where === undefined) return undefined;
   const relation = relationOfSource(context.source(from.name), (from.alias ?? from.name).name);
   const conditions = conditionsOf(where);
+  const keys = [...relation.columns.keys()].filter((index) => relation.columns[index]?.isKey);
+  return combineLookupKeys(
+    keys.map((index) => conditions.flatMap((condition) => namedValues(condition, index, relation, context) ?? [])[0]),
+  );
+}
+
+/** Returns all combinations of the values of the key columns; undefined if a column can have any value. */
+export function combineLookupKeys(
+  columns: readonly (readonly LookupKey[] | undefined)[],
+): readonly LookupKey[] | undefined {
   let keys: readonly LookupKey[] = [{ values: [], condition: "" }];
-  for (const [index, { isKey }] of relation.columns.entries()) {
-    if (!isKey) continue;
-    const values = conditions.flatMap((condition) => namedValues(condition, index, relation, context) ?? [])[0];
+  for (const values of columns) {
     if (values === undefined || values.length * keys.length > namedKeysMax) return undefined;
     keys = keys.flatMap((key) => values.map((value) => joined(key, value)));
   }
-  return relation.keys.length === 0 ? undefined : keys;
+  return columns.length === 0 ? undefined : keys;
+}
+
+export function tableScanRefusal(table: string): string {
+  return `This query reads all rows of ${table}, but ksql.query.pull.table.scan.enabled is false. Restrict the key in WHERE.`;
 }
 
 /** Throws StatementError if a query over a table may need a full scan. */
@@ -49,10 +61,7 @@ export function requireKeyLookup(select: SelectStatement, context: PlanContext):
   const { from, joins, where } = select;
   const relation = relationOfSource(context.source(from.name), (from.alias ?? from.name).name);
   if (joins.length === 0 && where !== undefined && relation.keys.length === 1 && limitsKey(where, relation)) return;
-  throw new StatementError(
-    select.where ?? table,
-    `This query reads all rows of ${table.name.name}, but ksql.query.pull.table.scan.enabled is false. Restrict the key in WHERE.`,
-  );
+  throw new StatementError(select.where ?? table, tableScanRefusal(table.name.name));
 }
 
 /** Whether the condition allows only ranges of the key, which ksqlDB does not count as a table scan. */

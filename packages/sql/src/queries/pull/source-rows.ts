@@ -54,11 +54,22 @@ export function createSourceReader(
   context: PlanContext,
   options: SourceRowsOptions,
 ): PullQueryContext["read"] {
+  const needs = { keys: lookupKeysOf(select, context), needsPosition: selectsRecordPosition(select) };
+  return (step) => readSourceRows(step, needs, options);
+}
+
+export function readSourceRows(
+  step: ReadStep,
+  { keys, needsPosition }: Pick<RowsRequest, "keys"> & { readonly needsPosition: boolean },
+  options: SourceRowsOptions,
+): RowBatches {
+  if (needsPosition) return topicRows(step, options, keys);
   const { forwardQuery, signal } = options;
-  const keys = lookupKeysOf(select, context);
-  if (selectsRecordPosition(select)) return (step) => topicRows(step, options, keys);
-  const remoteKeyLookup = forwardQuery && createRemoteKeyLookup(forwardQuery, signal);
-  return (step) => sourceRows(step, { ...options, keys, remoteKeyLookup });
+  return sourceRows(step, {
+    ...options,
+    keys,
+    remoteKeyLookup: forwardQuery && createRemoteKeyLookup(forwardQuery, signal),
+  });
 }
 
 /** Only the topic has the partition and offset of a row. */

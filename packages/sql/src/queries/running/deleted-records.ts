@@ -1,7 +1,7 @@
 /** The reports of a query whose next records or offsets were deleted, or whose topic was created again. */
 import type { DeletedRecords, Kafka } from "@samsa/client";
 import { findLateStarts, lateStartDetail } from "@samsa/health/problems";
-import { sourcesReadByStep } from "../../catalogue/new-query.ts";
+import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ProcessingError } from "../../graph/graph-context.ts";
 
@@ -59,7 +59,7 @@ export async function lateStartErrors(
   { applicationId, query }: Pick<RestartedQuery, "applicationId" | "query">,
   options: { readonly timeoutMs: number },
 ): Promise<ProcessingError[]> {
-  const names = sourcesReadByStep(query.plan.step).flatMap(({ kind, envelope, topic }) =>
+  const names = sourcesReadByPlan(query.plan).flatMap(({ kind, envelope, topic }) =>
     kind === "TABLE" && envelope !== undefined && !query.starts?.has(topic) ? [topic] : [],
   );
   if (names.length === 0) return [];

@@ -1,13 +1,23 @@
 /** Converts the properties of a session to options of a streams application. */
 import type { RunOptions } from "@samsa/streams";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { settingValueOf } from "../../catalogue/settings.ts";
 
-export function toStreamsRunOptions(
-  properties: ReadonlyMap<string, string>,
-): Pick<RunOptions, "guarantee" | "commitIntervalMs"> {
+/** One change of a view can have very many results, which belong to one transaction. */
+const viewTransactionTimeoutMs = 60_000;
+
+export function toStreamsRunOptions({
+  plan,
+  properties,
+}: PersistentQuery): Pick<RunOptions, "guarantee" | "commitIntervalMs" | "transactionTimeoutMs"> {
+  const commitIntervalMs = Number(settingValueOf(properties, "commit.interval.ms"));
+  // A repeated retraction would corrupt the state of a view.
+  if ("relation" in plan)
+    return {
+      guarantee: "exactly-once",
+      commitIntervalMs,
+      transactionTimeoutMs: viewTransactionTimeoutMs + commitIntervalMs,
+    };
   const guarantee = settingValueOf(properties, "processing.guarantee");
-  return {
-    guarantee: guarantee === "at_least_once" ? "at-least-once" : "exactly-once",
-    commitIntervalMs: Number(settingValueOf(properties, "commit.interval.ms")),
-  };
+  return { guarantee: guarantee === "at_least_once" ? "at-least-once" : "exactly-once", commitIntervalMs };
 }

@@ -4,7 +4,7 @@ import { backoffMs, type Logger, messageOf, type Timer, type World } from "@sams
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import { runWithStateStorage } from "@samsa/streams/internals";
-import { sourcesReadByStep } from "../../catalogue/new-query.ts";
+import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
@@ -26,6 +26,7 @@ import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
+import { viewStatistics } from "./view-statistics.ts";
 
 export interface QueryEnvironment {
   /** Each application opens its own connections with these options. */
@@ -86,7 +87,7 @@ export class RunningQuery {
     this.graph = buildQueryTopology(query, target, this.problems.note, {
       onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
     });
-    const directory = `${environment.stateDirectory}/${applicationIdOf(environment.prefix, query.id)}`;
+    const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
     this.#sampleProgress();
@@ -94,6 +95,10 @@ export class RunningQuery {
 
   get application(): Application | undefined {
     return this.#application;
+  }
+
+  get applicationId(): string {
+    return applicationIdOf(this.#environment.prefix, this.#query.id);
   }
 
   get state(): QueryState {
@@ -124,6 +129,10 @@ export class RunningQuery {
 
   get query(): PersistentQuery {
     return this.#query;
+  }
+
+  describeView(): Promise<string> {
+    return viewStatistics(this, this.#environment.admin);
   }
 
   /** Pauses or resumes the query, according to `query.isPaused`. */
@@ -205,7 +214,7 @@ export class RunningQuery {
   /** Runs beside the query, which does not wait for it. */
   async #sampleJoinedTables(): Promise<void> {
     const { admin, logger } = this.#environment;
-    for (const { kind, topic, window } of sourcesReadByStep(this.#query.plan.step)) {
+    for (const { kind, topic, window } of sourcesReadByPlan(this.#query.plan)) {
       const sample = this.graph.partitionSamples.get(topic);
       if (kind !== "TABLE" || window !== undefined || !sample?.isJoined || sample.partitionCount === 1) continue;
       try {
@@ -227,7 +236,7 @@ export class RunningQuery {
       if (!this.expectsOffsets) return;
       const committed = await admin.admin().groups.offsets(group, options);
       const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
-      for (const { topic } of sourcesReadByStep(this.#query.plan.step)) {
+      for (const { topic } of sourcesReadByPlan(this.#query.plan)) {
         if (committed.some((each) => each.topic === topic)) continue;
         if (await mayRepeatOrSkipRecords(admin, restarted, topic, options)) this.problems.note(lostOffsetsError(topic));
       }
@@ -257,7 +266,7 @@ export class RunningQuery {
     try {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
-      for (const source of sourcesReadByStep(this.#query.plan.step)) requireRegistry(source, this.#query);
+      for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -308,11 +317,11 @@ export class RunningQuery {
   }
 
   #options(): RunOptions {
-    const { kafka, prefix, stateDirectory, endpoint } = this.#environment;
+    const { kafka, stateDirectory, endpoint } = this.#environment;
     return {
       ...kafka,
-      ...toStreamsRunOptions(this.#query.properties),
-      applicationId: applicationIdOf(prefix, this.#query.id),
+      ...toStreamsRunOptions(this.#query),
+      applicationId: this.applicationId,
       stateDirectory,
       startTimeoutMs,
       onBadRecord: ({ message }) => {

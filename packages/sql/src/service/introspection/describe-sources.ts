@@ -15,7 +15,24 @@ export async function describeSources(
   { isExtended }: { readonly isExtended: boolean },
   context: IntrospectionContext,
 ): Promise<SourceDescription[]> {
-  if (!isExtended) return sources.map((source) => describePlain(source, context));
+  const descriptions = isExtended
+    ? await describeAllExtended(sources, context)
+    : sources.map((source) => describePlain(source, context));
+  return Promise.all(
+    descriptions.map(async (description, index) => {
+      const [writer] = sources[index]?.view ? description.writeQueries : [];
+      const ofView = await context.state.queries.get(writer?.id ?? "")?.describeView?.();
+      return ofView === undefined
+        ? description
+        : { ...description, statistics: `${description.statistics}\n${ofView}`.trim() };
+    }),
+  );
+}
+
+async function describeAllExtended(
+  sources: readonly DataSource[],
+  context: IntrospectionContext,
+): Promise<SourceDescription[]> {
   const { kafka, world } = context;
   const metrics = await fetchTopicMetrics(
     kafka,

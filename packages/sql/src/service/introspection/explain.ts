@@ -9,11 +9,15 @@ import { processorNameGenerator } from "../../graph/graph-context.ts";
 import { printStatement } from "../../parser/print-statement.ts";
 import type { SelectStatement } from "../../parser/select.ts";
 import type { ExplainStatement } from "../../parser/statement.ts";
+import type { StandardSelect } from "../../parser/statements/views.ts";
+import type { PlanContext } from "../../plan/plan-context.ts";
 import { planPullQuery } from "../../plan/plan-pull.ts";
 import { planSelect } from "../../plan/plan-select.ts";
 import { printPlanSteps } from "../../plan/print-steps.ts";
 import type { PlanStep } from "../../plan/steps.ts";
+import { chooseDialect, type PlannedStandardSelect } from "../../queries/standard/plan-select.ts";
 import { StatementError } from "../../statement-error.ts";
+import { printDataflow } from "../../views/dataflow/steps.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";
@@ -23,7 +27,7 @@ import { toSchemaInfo } from "./schema-info.ts";
 export function explainStatement({ what }: ExplainStatement, context: IntrospectionContext): DescribedQuery {
   const { state, session } = context;
   if (what.type === "query id") return describeQuery(findQuery(what.id, state.catalogue), context);
-  if (what.type === "select") return explainSelect(what, context);
+  if (what.type === "select" || what.type === "standard select") return explainSelect(what, context);
   if (isCatalogueStatement(what)) {
     const { catalogue, queryId } = applyStatement(what, state.catalogue, state.applyOptions(session.properties));
     const query = queryId === undefined ? undefined : catalogue.queries.get(queryId);
@@ -32,25 +36,60 @@ export function explainStatement({ what }: ExplainStatement, context: Introspect
   throw new StatementError(what, `${printStatement(what)} has no query, so there is nothing to explain.`);
 }
 
-function explainSelect(select: SelectStatement, { state, functions, session }: IntrospectionContext): DescribedQuery {
-  const plan = createPlanContext(state.catalogue, functions);
+function explainSelect(statement: SelectStatement | StandardSelect, context: IntrospectionContext): DescribedQuery {
+  const {
+    state: { catalogue },
+    functions,
+    session: { properties },
+    written: text,
+    tokens,
+  } = context;
+  const plan = createPlanContext(catalogue, functions);
+  const select = chooseDialect(statement, { text, tokens, properties, catalogue, plan });
+  return {
+    id: "",
+    ...("root" in select ? describeStandardSelect(select) : describeSelect(select, plan, properties)),
+    overriddenProperties: Object.fromEntries(properties),
+    state: null,
+    queryType: statement.emit === undefined ? "PULL" : "PUSH",
+    queryErrors: [],
+    tasksMetadata: [],
+  };
+}
+
+type DescribedPlan = Pick<
+  DescribedQuery,
+  "statementText" | "windowType" | "fields" | "sources" | "sinks" | "topology" | "executionPlan"
+>;
+
+function describeSelect(
+  select: SelectStatement,
+  plan: PlanContext,
+  properties: ReadonlyMap<string, string>,
+): DescribedPlan {
   const isPush = select.emit !== undefined;
   const { step, columns, window } = isPush ? planSelect(select, plan, undefined) : planPullQuery(select, plan);
   return {
-    id: "",
     statementText: `${printStatement(select)};`,
     windowType: window?.type ?? null,
     fields: columns.map(({ name, type }) => ({ name, schema: toSchemaInfo(type) })),
     sources: [...new Set(sourcesReadByStep(step).map(({ name }) => name))],
     sinks: [],
     // A pull query has no graph.
-    topology: isPush ? topologyOf(step, autoOffsetResetSetting(session.properties)) : "",
+    topology: isPush ? topologyOf(step, autoOffsetResetSetting(properties)) : "",
     executionPlan: printPlanSteps(step),
-    overriddenProperties: Object.fromEntries(session.properties),
-    state: null,
-    queryType: isPush ? "PUSH" : "PULL",
-    queryErrors: [],
-    tasksMetadata: [],
+  };
+}
+
+function describeStandardSelect({ statement, fields, sources, root }: PlannedStandardSelect): DescribedPlan {
+  return {
+    statementText: `${printStatement(statement)};`,
+    windowType: null,
+    fields: fields.map(({ written, type }) => ({ name: written, schema: toSchemaInfo(type) })),
+    sources: sources.map(({ name }) => name),
+    sinks: [],
+    topology: "",
+    executionPlan: printDataflow(root),
   };
 }
 

@@ -56,7 +56,7 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
     case "TABLES":
       return showSources("TABLE", isExtended, context);
     case "VIEWS":
-      throw new Error("SHOW VIEWS is not supported yet.");
+      return showSources("VIEW", isExtended, context);
     case "TOPICS":
       return showTopics(statement, kafka);
     case "QUERIES":

@@ -4,6 +4,7 @@ import type { World } from "@samsa/env";
 import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
+import type { Token } from "../../parser/lexer.ts";
 import type { RunningQuery } from "../../queries/running/running-query.ts";
 import type { ConnectRequestSender } from "../connect-api.ts";
 import type { Session } from "../engine.ts";
@@ -24,11 +25,16 @@ export interface IntrospectionContext {
   readonly shown: Pick<TransientQueries, "push">;
   readonly functions: FunctionRegistry;
   readonly session: Session;
+  /** The text that the statements were parsed from, and the tokens of a template. */
+  readonly written: string;
+  readonly tokens?: readonly Token[] | undefined;
   /** Undefined without a Connect worker. */
   readonly sendToConnect?: ConnectRequestSender | undefined;
 }
 
-export interface QueryStatus extends Pick<RunningQuery, "state" | "failure" | "tasks"> {
+export interface QueryStatus
+  extends Pick<RunningQuery, "state" | "failure" | "tasks">,
+    Partial<Pick<RunningQuery, "describeView">> {
   readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
 }
 

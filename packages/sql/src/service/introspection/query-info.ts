@@ -1,8 +1,11 @@
 /** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { viewTasksOf } from "../../catalogue/settings.ts";
 import { buildQueryTopology } from "../../graph/query-graph.ts";
 import { printPlanSteps } from "../../plan/print-steps.ts";
+import { buildViewDataflow } from "../../views/dataflow/build-dataflow.ts";
+import { printDataflow } from "../../views/dataflow/steps.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
 import { toFieldInfos } from "./schema-info.ts";
@@ -47,15 +50,19 @@ export function describePlannedQuery(query: PersistentQuery, { sources }: Catalo
   const { statement, plan, into, reads, properties, isKeeper } = query;
   const target = sources.get(into);
   if (target === undefined) throw new Error(`${query.id} writes to ${into}, which does not exist`);
+  const steps =
+    "relation" in plan
+      ? printDataflow(buildViewDataflow(plan, viewTasksOf(properties)).root, 1)
+      : printPlanSteps(plan.step, 1);
   return {
     id: "",
     statementText: `${statement};`,
-    windowType: plan.window?.type ?? null,
+    windowType: "relation" in plan ? null : (plan.window?.type ?? null),
     fields: toFieldInfos(target.columns),
     sources: [...new Set(reads)],
     sinks: isKeeper ? [] : [into],
     topology: buildQueryTopology(query, target, () => {}).builder.describe(),
-    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${printPlanSteps(plan.step, 1)}`,
+    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${steps}`,
     overriddenProperties: Object.fromEntries(properties),
     state: null,
     queryType: "PERSISTENT",

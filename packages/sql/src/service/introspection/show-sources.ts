@@ -1,15 +1,16 @@
-/** SHOW STREAMS and SHOW TABLES. */
+/** SHOW STREAMS, TABLES and VIEWS. A view is a table too. */
 import type { DataSource } from "../../sources/source.ts";
 import type { SourceDescriptions, SourceInfo, SourcesEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 
 export async function showSources(
-  kind: DataSource["kind"],
+  kind: DataSource["kind"] | "VIEW",
   isExtended: boolean,
   context: IntrospectionContext,
 ): Promise<SourcesEntity | SourceDescriptions> {
-  const sources = sourcesOfKind(kind, context);
+  const sources =
+    kind === "VIEW" ? sourcesOfKind("TABLE", context).filter(({ view }) => view) : sourcesOfKind(kind, context);
   if (isExtended)
     return {
       "@type": "source_descriptions",

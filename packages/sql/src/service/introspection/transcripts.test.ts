@@ -59,19 +59,20 @@ async function transcriptOf(text: string): Promise<string> {
   for (const block of blocks) {
     const results = block.startsWith("#")
       ? []
-      : await Promise.all(parseStatements(block).map((each) => execute(each, service)));
+      : await Promise.all(parseStatements(block).map((each) => execute(each, block, service)));
     actual.push([block, ...results.flatMap((result) => result.split("\n").map((line) => `  ${line}`))].join("\n"));
   }
   return `${actual.join("\n\n")}\n`;
 }
 
-async function execute(statement: Statement, service: TestService): Promise<string> {
+async function execute(statement: Statement, written: string, service: TestService): Promise<string> {
   if (!isIntrospectionStatement(statement)) return service.run(statement)?.message ?? "done";
   const { catalogue } = service;
   const properties = new Map([["auto.offset.reset", "earliest"]]);
   const context: IntrospectionContext = {
     kafka: {} as Kafka,
     world,
+    written,
     functions,
     session: { properties, variables: new Map([["CITY", "Oslo"]]) },
     shown: { push: new Map([["transient_1", "SELECT * FROM ORDERS EMIT CHANGES;"]]) },

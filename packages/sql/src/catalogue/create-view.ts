@@ -1,0 +1,149 @@
+/** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
+import { printStatement } from "../parser/print-statement.ts";
+import type { CreateView } from "../parser/statements/views.ts";
+import type { PlanContext } from "../plan/plan-context.ts";
+import { pseudoColumnNames, relationOfSource } from "../plan/read-source.ts";
+import { planTimestampColumn } from "../plan/row-time.ts";
+import { type DataSource, eventTimeColumnOf, generatedKeyName, type SourceColumn } from "../sources/source.ts";
+import { readSourceProperties } from "../sources/source-properties.ts";
+import { StatementError } from "../statement-error.ts";
+import { varcharType } from "../values/sql-type.ts";
+import { spelling } from "../views/binding/scope.ts";
+import { buildViewDataflow, storesResult } from "../views/dataflow/build-dataflow.ts";
+import { storeNames } from "../views/dataflow/steps.ts";
+import { planStandardQuery, type ResultField, type StandardPlan } from "../views/plan-query.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { checkSourceFormats } from "./define-source.ts";
+import { createPersistentQuery } from "./new-query.ts";
+import type { PlannedView } from "./persistent-query.ts";
+import { outputTopicPrefixOf, viewTasksOf } from "./settings.ts";
+
+const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS"];
+/** Each has a changelog, and all may be in one task. */
+const storesMax = 100;
+
+export function createView(
+  create: CreateView,
+  catalogue: Catalogue,
+  context: PlanContext,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const { name } = create;
+  if (catalogue.sources.has(name.name)) {
+    const message = `${name.name} already exists.`;
+    if (create.ifNotExists) return { catalogue, message };
+    throw new StatementError(name, `${message} To change a view, DROP it and create it again.`);
+  }
+  const other = create.properties.find((property) => !viewProperties.includes(property.name.name.toUpperCase()));
+  if (other !== undefined)
+    throw new StatementError(
+      other,
+      `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
+    );
+  const properties = readSourceProperties(create.properties);
+  const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
+  if ([...catalogue.sources.values()].some((each) => each.topic === topic))
+    throw new StatementError(
+      name,
+      `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
+    );
+  const plan = planView(create, context);
+  if (storeNames(buildViewDataflow(plan, viewTasksOf(options.properties)).root).size > storesMax)
+    throw new StatementError(
+      name,
+      `A view can have at most ${storesMax} operators with state. Make a part of it another view.`,
+    );
+  if (properties.retentionMs !== undefined && storesResult(plan))
+    throw new StatementError(name, "RETENTION_MS needs a view whose rows never change, such as one with EMIT FINAL.");
+  const source = defineView(create, plan, topic);
+  const id = `VIEW_${name.name}_${options.number}`;
+  const query = createPersistentQuery({
+    id,
+    statement: printStatement(create),
+    plan,
+    into: source.name,
+    properties: options.properties,
+    offsetReset: "earliest",
+    topicIds: options.topicIds,
+    version: context.version,
+  });
+  return {
+    catalogue: {
+      ...catalogue,
+      sources: withMapEntry(catalogue.sources, source.name, source),
+      queries: withMapEntry(catalogue.queries, id, query),
+    },
+    message: `Created query with ID ${id}`,
+    queryId: id,
+    topic: {
+      name: topic,
+      properties: { ...properties, cleanupPolicy: properties.retentionMs === undefined ? "compact" : "compact,delete" },
+      isTable: true,
+      likeTopic: (plan.sources[0] as DataSource).topic,
+    },
+  };
+}
+
+function planView(create: CreateView, context: PlanContext): PlannedView {
+  const plan = planStandardQuery(create, context, "view");
+  const timed = plan.sources.filter(({ watermark }) => watermark !== undefined);
+  const eventTimes = timed.flatMap((source) => {
+    const other = plan.sources.find(
+      (each) => each.topic === source.topic && each.watermark?.column !== source.watermark?.column,
+    );
+    if (other !== undefined)
+      throw new StatementError(
+        create.query,
+        `${source.name} and ${other.name} have one topic, so a view can read both only if they have a WATERMARK for the same column.`,
+      );
+    const column = eventTimeColumnOf(source);
+    return column === undefined
+      ? []
+      : [[source, planTimestampColumn(column, relationOfSource(source, source.name), context)] as const];
+  });
+  return { ...plan, eventTimes: new Map(eventTimes) };
+}
+
+function defineView(create: CreateView, plan: StandardPlan, topic: string): DataSource {
+  const fields = namedFields(create, plan);
+  const columns = fields.map(({ name, type, isKey }): SourceColumn => ({ name, type, role: isKey ? "key" : "value" }));
+  const fieldNames = fields.flatMap(({ written, nestedNames = [] }) => [
+    written,
+    ...nestedNames.map((path) => `${written}.${path}`),
+  ]);
+  if (!fields.some(({ isKey }) => isKey)) {
+    columns.push({ name: generatedKeyName, type: varcharType, role: "key" });
+    fieldNames.push(generatedKeyName.toLowerCase());
+  }
+  const format = { name: "JSON", fieldNames } as const;
+  const view = { isAppendOnly: plan.isAppendOnly, isStored: storesResult(plan) };
+  const source: DataSource = {
+    name: create.name.name,
+    kind: "TABLE",
+    isReadOnly: true,
+    columns,
+    topic,
+    keyFormat: format,
+    valueFormat: format,
+    view,
+  };
+  checkSourceFormats(source, create.name);
+  return source;
+}
+
+function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultField[] {
+  const surplus = columns[plan.fields.length];
+  if (surplus !== undefined) throw new StatementError(surplus, `The query has only ${plan.fields.length} columns.`);
+  const fields = plan.fields.map((field, index) => ({ ...field, ...spelling(columns[index] ?? field) }));
+  const taken = new Set<string>();
+  for (const { written } of fields) {
+    // Readers of JSON ignore case.
+    const own = written.toUpperCase();
+    if (taken.has(own)) throw new StatementError(name, `The view has the column ${written} twice. Rename one with AS.`);
+    if (pseudoColumnNames.has(own) || own === generatedKeyName)
+      throw new StatementError(name, `The name ${written} is reserved. Rename the column with AS.`);
+    taken.add(own);
+  }
+  return fields;
+}

@@ -1,0 +1,61 @@
+/** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
+import type { Kafka } from "@samsa/client";
+import { eventTimeOfOffset } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { formatTimestamp } from "../../values/time-text.ts";
+import { partitionRangesOf } from "../topic-records.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+/** `kafka` is the server's client, because users need no permission for a query's group. */
+export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<string> {
+  const progress = await progressLines(running, kafka).catch((error: unknown) => [
+    `progress unknown: ${messageOf(error)}`,
+  ]);
+  return [...progress, ...(await sizeLines(running))].join("\n");
+}
+
+async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const committed = await kafka.admin().groups.offsets(applicationId);
+  const sources = sourcesReadByPlan(query.plan);
+  // The group creates its topics before its first commit.
+  const internal =
+    committed.length === 0
+      ? []
+      : [...graph.builder.topology.repartitionTopics].map((name) => `${applicationId}-${name}`);
+  const topics = [...sources.map(({ topic }) => topic), ...internal];
+  const ranges = await partitionRangesOf(kafka, new Map(topics.map((topic) => [topic, "earliest"])));
+  const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+  const countsOf = (names: readonly string[]): [all: number, left: number] => {
+    let [all, left] = [0, 0];
+    for (const { topic, partition, startOffset, endOffset } of ranges.filter((range) => names.includes(range.topic))) {
+      all += endOffset - startOffset;
+      left += Math.max(0, endOffset - Math.max(startOffset, offsets.get(`${topic}-${partition}`) ?? 0));
+    }
+    return [all, left];
+  };
+  const lines = sources.map(({ name, topic }) => {
+    const [all, left] = countsOf([topic]);
+    return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
+  });
+  if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
+  const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));
+  const watermarkMs = Math.min(...times.flatMap((each) => each.watermarkMs ?? []));
+  const late = times.reduce((sum, { lateRecords }) => sum + lateRecords, 0);
+  if (Number.isFinite(watermarkMs))
+    lines.push(`event time: ${watermarkMs < 0 ? "none yet" : `${formatTimestamp(watermarkMs)}Z`}   late rows: ${late}`);
+  return lines;
+}
+
+async function sizeLines({ application, graph }: RunningQuery): Promise<string[]> {
+  const lines: string[] = [];
+  for (const store of graph.builder.topology.stores.keys()) {
+    const count = await application
+      ?.read({ store })
+      .approximateCount()
+      .catch(() => undefined);
+    const part = application?.hasRows({ store }) ? "" : " on this server";
+    lines.push(`${store}: ${count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`}${part}`);
+  }
+  return lines;
+}

@@ -1,0 +1,84 @@
+/** Starts a pull or push query in either dialect. */
+import type { Clock } from "@samsa/env";
+import { autoOffsetResetSetting, isTableScanEnabled } from "../catalogue/settings.ts";
+import type { SelectStatement } from "../parser/select.ts";
+import type { PlanContext } from "../plan/plan-context.ts";
+import { planPullQuery, rowLimitOf } from "../plan/plan-pull.ts";
+import { type PlannedQuery, planSelect } from "../plan/plan-select.ts";
+import type { ReadStep } from "../plan/steps.ts";
+import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
+import { runPullQuery } from "../queries/pull/pull-query.ts";
+import { createSourceReader, type SourceRowsOptions } from "../queries/pull/source-rows.ts";
+import { withEventLoopYields } from "../queries/pull/time-slices.ts";
+import { runPushQuery } from "../queries/push-query.ts";
+import type { PlannedStandardSelect } from "../queries/standard/plan-select.ts";
+import { runStandardPull } from "../queries/standard/pull.ts";
+import { runStandardPush } from "../queries/standard/push.ts";
+import { createScanReader, requireKeyLookups } from "../queries/standard/scan-rows.ts";
+import type { Row } from "../values/sql-value.ts";
+import type { QueryResult, ResultRow } from "./engine.ts";
+
+export interface SelectOptions extends SourceRowsOptions {
+  readonly properties: ReadonlyMap<string, string>;
+  readonly clock: Clock;
+}
+
+type Started = Pick<QueryResult, "columns" | "isTable" | "limit" | "rows">;
+
+export function startSelect(select: SelectStatement, context: PlanContext, options: SelectOptions): Started {
+  const { properties, clock } = options;
+  const limit = rowLimitOf(select);
+  if (select.emit !== undefined) {
+    const plan = planSelect(select, context, undefined);
+    return {
+      ...shapeOf(plan),
+      limit,
+      rows: runPushQuery(plan, { ...options, limit, from: autoOffsetResetSetting(properties) }),
+    };
+  }
+  const plan = planPullQuery(select, context);
+  if (!isTableScanEnabled(properties)) requireKeyLookup(select, context);
+  const source = createSourceReader(select, context, options);
+  const read = (step: ReadStep) => withEventLoopYields(source(step), clock);
+  return { ...shapeOf(plan), limit, rows: asResults(runPullQuery(plan, { ...options, read })) };
+}
+
+export function startStandardSelect(plan: PlannedStandardSelect, options: SelectOptions): Started {
+  const { kind, fields, limit, isAppendOnly } = plan;
+  if (kind === "pull" && !isTableScanEnabled(options.properties)) requireKeyLookups(plan);
+  // Without a key, a deletion names its row by all columns.
+  const areAllKeys = kind === "push" && !isAppendOnly && !fields.some(({ isKey }) => isKey);
+  const names = distinctNames(fields.map(({ written }) => written));
+  const columns = fields.map(({ type, isKey }, index) => ({
+    name: names[index] as string,
+    type,
+    isKey: isKey || areAllKeys,
+  }));
+  const rows =
+    kind === "pull"
+      ? asResults(runStandardPull(plan, createScanReader(options), options))
+      : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) });
+  return { columns, isTable: !isAppendOnly, limit, rows };
+}
+
+/** Programs get a row as an object, which would lose the second `count`. It becomes `count_2`. */
+function distinctNames(given: readonly string[]): string[] {
+  const taken = new Set(given);
+  return given.map((name, index) => {
+    let own = name;
+    if (given.indexOf(name) < index) for (let number = 2; taken.has(own); number++) own = `${name}_${number}`;
+    taken.add(own);
+    return own;
+  });
+}
+
+function shapeOf({ kind, columns }: PlannedQuery): Pick<Started, "columns" | "isTable"> {
+  return {
+    columns: columns.map(({ name, type, keyIndex }) => ({ name, type, isKey: keyIndex !== undefined })),
+    isTable: kind === "TABLE",
+  };
+}
+
+async function* asResults(rows: AsyncIterable<Row>): AsyncGenerator<ResultRow> {
+  for await (const columns of rows) yield { columns };
+}
