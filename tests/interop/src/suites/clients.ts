@@ -81,6 +81,7 @@ export const clientSuites: readonly Suite[] = [
       { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
       { name: "sql-postgres", needs: ["postgres"] },
       { name: "sql-expressions", needs: ["postgres"] },
+      { name: "views-postgres", needs: ["postgres"] },
       { name: "sql-streams", needs: ["streams-test-driver"] },
       { name: "sql-damages" },
     ],

@@ -1,0 +1,228 @@
+/** Runs the tasks of a view without a broker, in an order that a seed chooses, with commits and crashes in between. */
+import type { Random } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { viewTasksProperty } from "../../catalogue/settings.ts";
+import type { ProcessingError } from "../../graph/graph-context.ts";
+import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
+import { ViewStore } from "../../graph/views/view-store.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { groupPrefixLength } from "../../views/state/operator-store.ts";
+import { openTestService, runStatements } from "../open-test-service.ts";
+
+export interface SimulatedInput {
+  readonly topic: string;
+  readonly partition: number;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly timestamp: number;
+}
+
+type WireRecord = StreamRecord<Buffer | null, Buffer | null>;
+
+interface Task {
+  readonly stage: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly input: WireRecord[];
+  readonly stores: Map<string, CountingRows>;
+  operator: Operator | undefined;
+  position: { readonly offset: number; readonly timeMs: number };
+  committed: Task["position"];
+  watermarkMs: number;
+  /** Delivers a record of the open transaction. */
+  readonly uncommitted: (() => void)[];
+}
+
+class CountingRows extends InMemoryStoreRows {
+  touched = 0;
+
+  override get(key: Buffer): ReturnType<InMemoryStoreRows["get"]> {
+    this.touched++;
+    return super.get(key);
+  }
+
+  override between(first: Buffer, last: Buffer, countMax?: number): ReturnType<InMemoryStoreRows["between"]> {
+    const rows = super.between(first, last, countMax);
+    this.touched += 1 + rows.length;
+    return rows;
+  }
+
+  override lastBetween(first: Buffer, last: Buffer): ReturnType<InMemoryStoreRows["lastBetween"]> {
+    this.touched++;
+    return super.lastBetween(first, last);
+  }
+}
+
+export const sourcePartitions = 3;
+const { clock } = createSimulation({ seed: 1 }).world("views");
+const text = (given: string | null): Buffer | null => (given === null ? null : Buffer.from(given));
+
+export class SimulatedView {
+  /** The records of the view's topic. */
+  readonly written: (readonly [key: string, value: string | null])[] = [];
+  readonly problems: ProcessingError[] = [];
+  readonly #topology: QueryTopology["builder"]["topology"];
+  readonly #tasks: Task[] = [];
+  readonly #random: Random;
+  #sent = 0;
+
+  /** The last statement creates the view. */
+  constructor(statements: string, random: Random, tasks = 3) {
+    const service = openTestService();
+    service.set(viewTasksProperty, String(tasks));
+    runStatements(service, statements);
+    const query = [...service.catalogue.queries.values()].at(-1) as PersistentQuery;
+    const target = service.catalogue.sources.get(query.into) as DataSource;
+    this.#random = random;
+    this.#topology = buildQueryTopology(query, target, (problem) => this.problems.push(problem)).builder.topology;
+    for (const {
+      name,
+      topics: [topic = ""],
+    } of this.#topology.steps.filter((step) => step.kind === "source"))
+      for (
+        let partition = 0;
+        partition < (this.#topology.repartitionPartitions.get(topic) ?? sourcePartitions);
+        partition++
+      ) {
+        const position = { offset: 0, timeMs: -1 };
+        const empty = { input: [], stores: new Map(), operator: undefined, watermarkMs: -1, uncommitted: [] };
+        this.#tasks.push({
+          stage: name.replace("-input", ""),
+          topic,
+          partition,
+          position,
+          committed: position,
+          ...empty,
+        });
+      }
+  }
+
+  /** The values in the compacted topic, sorted. */
+  get rows(): string[] {
+    return [...new Map(this.written).values()].filter((value) => value !== null).sort();
+  }
+
+  /** The entries of stores that were read or written, and the records that were sent. */
+  get work(): number {
+    return this.#tasks
+      .flatMap(({ stores }) => [...stores.values()])
+      .reduce((sum, { touched }) => sum + touched, this.#sent);
+  }
+
+  /** The entries of all stores but that of the result. */
+  get stateSize(): number {
+    const stores = this.#tasks.flatMap((task) => [...task.stores].filter(([name]) => !name.startsWith("result")));
+    return stores.reduce((sum, [, rows]) => sum + rows.approximateCount, 0);
+  }
+
+  send({ topic, partition, key, value, timestamp }: SimulatedInput): void {
+    this.#taskOf(topic, partition)?.input.push({ key: text(key), value: text(value), timestamp, headers: [] });
+  }
+
+  /** Lets some tasks take a few records. Each then commits or crashes. */
+  stir(turns: number): void {
+    for (let turn = 0; turn < turns; turn++) {
+      const busy = this.#tasks.filter(({ input, position }) => position.offset < input.length);
+      const task = busy[this.#random.integer(Math.max(1, busy.length))];
+      if (task === undefined) return;
+      this.#process(task, 1 + this.#random.integer(3)).beforeCommit?.();
+      if (this.#random.integer(8) > 0) this.#commit(task);
+      else this.#crash(task);
+    }
+  }
+
+  /** Processes everything, and passes the watermark on. */
+  settle(): void {
+    const { watermarks, untimedSources, repartitionTopics } = this.#topology;
+    const timed = this.#tasks.filter(
+      ({ stage, topic }) => watermarks && !repartitionTopics.has(topic) && !untimedSources.has(`${stage}-input`),
+    );
+    for (const task of this.#tasks) {
+      const operator = this.#process(task, Number.POSITIVE_INFINITY);
+      const watermarkMs = timed.length === 0 ? -1 : Math.min(...timed.map(({ position }) => position.timeMs));
+      if (watermarkMs > task.watermarkMs) operator.advanceWatermark?.(watermarkMs);
+      task.watermarkMs = watermarkMs;
+      operator.beforeCommit?.();
+      this.#commit(task);
+    }
+  }
+
+  #process(task: Task, count: number): Operator {
+    const operator = task.operator ?? this.#open(task);
+    const source = `${task.stage}-input`;
+    for (const given of task.input.slice(task.position.offset, task.position.offset + count)) {
+      const { offset, timeMs } = task.position;
+      const timestamp = this.#topology.times.get(source)?.(given, timeMs) ?? given.timestamp;
+      task.position = { offset: offset + 1, timeMs: Math.max(timeMs, timestamp) };
+      operator.process({
+        ...given,
+        timestamp,
+        value: given.value && this.#topology.types.get(source)?.value.decode(given.value),
+      });
+    }
+    return operator;
+  }
+
+  #commit(task: Task): void {
+    for (const deliver of task.uncommitted.splice(0)) deliver();
+    for (const rows of task.stores.values()) rows.commit();
+    task.committed = task.position;
+  }
+
+  #crash(task: Task): void {
+    task.uncommitted.length = 0;
+    for (const rows of task.stores.values()) rows.revert();
+    task.position = task.committed;
+    task.operator = undefined;
+  }
+
+  #open(task: Task): Operator {
+    const context: Partial<OperatorContext> = {
+      clock,
+      nowMs: Number.MAX_SAFE_INTEGER,
+      get origin() {
+        return { topic: task.topic, partition: task.partition, offset: task.position.offset - 1 };
+      },
+      get streamTimeMs() {
+        return task.position.timeMs;
+      },
+      get inputTimeMs() {
+        return task.position.timeMs;
+      },
+      get watermarkMs() {
+        return task.watermarkMs;
+      },
+      store: <Store>(name: string) => {
+        const rows = task.stores.get(name) ?? new CountingRows(groupPrefixLength);
+        task.stores.set(name, rows);
+        return new ViewStore({ name, rows, writeChange: () => void rows.touched++ }) as Store;
+      },
+      forwardTo: (sink, record) => void task.uncommitted.push(() => this.#deliver(sink, record)),
+      reportLate: (reason) => void this.problems.push({ doing: "late", reason }),
+      requestCommit: () => {},
+      outputRoom: () => undefined,
+    };
+    task.operator = this.#topology.operators.get(task.stage)?.(context as OperatorContext) as Operator;
+    task.operator.start?.();
+    return task.operator;
+  }
+
+  #deliver(name: string, record: StreamRecord): void {
+    const { steps, partitioners, types } = this.#topology;
+    const sink = steps.find((step) => step.name === name);
+    const task = this.#taskOf(
+      sink?.kind === "sink" ? String(sink.topic) : "",
+      partitioners.get(name)?.(record, 0) ?? 0,
+    );
+    this.#sent++;
+    if (task === undefined)
+      this.written.push([String(record.key), record.value === null ? null : String(record.value)]);
+    else task.input.push({ ...record, key: null, value: types.get(name)?.value.encode(record.value) as Buffer });
+  }
+
+  #taskOf(topic: string, partition: number): Task | undefined {
+    return this.#tasks.find((task) => task.topic === topic && task.partition === partition);
+  }
+}

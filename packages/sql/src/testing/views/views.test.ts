@@ -1,0 +1,219 @@
+/** The rules of views that PostgreSQL cannot judge: keys, errors, time and costs. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { QueryMemory } from "../../queries/query-memory.ts";
+import { queryFinalRows } from "../final-rows.ts";
+import { openTestService, runStatements } from "../open-test-service.ts";
+import { viewCaseSources } from "./random-cases.ts";
+import { SimulatedView } from "./simulated-view.ts";
+
+const { random } = createSimulation({ seed: 1 }).world("views");
+const viewOf = (query: string, sources = viewCaseSources) =>
+  new SimulatedView(`${sources} CREATE MATERIALIZED VIEW v AS ${query};`, random);
+
+function send(view: SimulatedView, topic: string, id: number, row: object | null, partition = id % 3): void {
+  view.send({ topic, partition, key: String(id), value: row && JSON.stringify(row), timestamp: 1 });
+}
+
+test("a view's records have its unique key and the statement's spelling, or else a generated key", () => {
+  for (const [query, key, value] of [
+    ["SELECT count(*) AS rowCount, C FROM s GROUP BY c", '"x"', '{"rowCount":1,"C":"x"}'],
+    ["SELECT b, max(a) FROM s GROUP BY b", "null", '{"b":null,"max":7}'],
+    ["SELECT DISTINCT a, c FROM s", '{"a":7,"c":"x"}', '{"a":7,"c":"x"}'],
+    ["SELECT * FROM t", "7", '{"id":7,"a":7,"b":null,"c":"x"}'],
+    ["SELECT t.c FROM s JOIN t ON t.id = s.a", '"1:0"', '{"c":"x"}'],
+    ["SELECT sum(a * INTERVAL '1 hour') AS spent FROM s", '"row"', '{"spent":"07:00:00"}'],
+  ] as const) {
+    const view = viewOf(query);
+    for (const topic of ["s", "t"]) send(view, topic, 7, { a: 7, c: "x" });
+    view.settle();
+    assert.deepEqual(view.written, [[key, value]], query);
+  }
+});
+
+test("an error in one row is reported once and gives NULL, and the row can be retracted", () => {
+  const view = viewOf("SELECT sum(a / b) AS n, 100 / count(*) AS share FROM t");
+  view.settle();
+  for (const b of [0, 2]) send(view, "t", b, { a: 8, b });
+  view.settle();
+  assert.deepEqual(view.rows, ['{"n":4,"share":50}']);
+  send(view, "t", 0, null);
+  view.settle();
+  assert.deepEqual(view.rows, ['{"n":4,"share":100}']);
+  assert.deepEqual(
+    view.problems.map(({ doing }) => doing),
+    ["evaluating a / b"],
+  );
+});
+
+test("a row beyond the size of a record is reported, and the others are written", () => {
+  for (const query of ["SELECT repeat(c, a) AS c FROM s", "SELECT DISTINCT repeat(c, a) AS c FROM s"]) {
+    const view = viewOf(query);
+    for (const a of [2_000_000, 2]) send(view, "s", 0, { a, c: "x" });
+    view.settle();
+    assert.deepEqual([view.rows, view.problems.length], [['{"c":"xx"}'], 1]);
+  }
+});
+
+test("a sum of doubles forgets a huge value and NaN when their rows are deleted", () => {
+  const view = viewOf("SELECT sum(c::float8) FROM t");
+  for (const [id, c] of ["0.1", "1e300", "NaN"].entries()) send(view, "t", id, { c });
+  view.settle();
+  for (const id of [1, 2]) send(view, "t", id, null);
+  view.settle();
+  assert.deepEqual(
+    view.written.map(([, value]) => value),
+    ['{"sum":"NaN"}', '{"sum":0.1}'],
+  );
+});
+
+test("a view over a database's table keeps an unchanged large value, and TRUNCATE empties it", () => {
+  const view = viewOf(
+    "SELECT * FROM d",
+    "CREATE TABLE d (id INT PRIMARY KEY, a INT, c VARCHAR) WITH (KAFKA_TOPIC = 'd', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM');",
+  );
+  const change = (op: string, after: { id: number; a: number; c: string } | null): string[] => {
+    view.send({
+      topic: "d",
+      partition: 0,
+      key: after && `{"id":${after.id}}`,
+      value: JSON.stringify({ op, before: null, after, source: {} }),
+      timestamp: 1,
+    });
+    view.settle();
+    return view.rows;
+  };
+  for (let id = 0; id < 9; id++) change("c", { id, a: 1, c: "long" });
+  assert.equal(change("u", { id: 0, a: 2, c: "__debezium_unavailable_value" })[0], '{"id":0,"a":2,"c":"long"}');
+  assert.deepEqual([change("t", null), view.problems], [[], []]);
+});
+
+test("a row is late only for a window that its own partition has closed", () => {
+  const [windows, all] = [
+    viewOf("SELECT count(*) FROM TUMBLE(s, ts, INTERVAL '10' SECOND) GROUP BY window_start EMIT FINAL"),
+    viewOf("SELECT count(*) FROM s"),
+  ];
+  for (const view of [windows, all]) {
+    for (const ts of [12_999, 1, 13_000, 2]) send(view, "s", 0, { ts });
+    for (const partition of [1, 2]) {
+      view.settle();
+      for (const ts of [3, 13_000]) send(view, "s", partition, { ts });
+    }
+    view.settle();
+  }
+  assert.deepEqual([windows.written, windows.problems.length], [[['"0"', '{"count":3}']], 1]);
+  assert.deepEqual([all.rows, all.problems], [['{"count":8}'], []]);
+});
+
+test("a day in a time zone has 25 hours when summer time ends", () => {
+  const view = viewOf(
+    "SELECT to_char(window_start, 'DD HH24') AS day, count(*) FROM TUMBLE(s, ts, INTERVAL '1' DAY, 'Europe/Oslo') GROUP BY window_start EMIT FINAL",
+  );
+  // 2026-10-24T22:00:00Z.
+  for (let hour = 0; hour < 29; hour++) send(view, "s", hour, { ts: 1_792_879_200_000 + hour * 3_600_000 });
+  view.settle();
+  assert.deepEqual(view.rows, ['{"day":"24 22","count":25}']);
+});
+
+test("with a watermark, the state of windows and of joins by time does not grow with the input", () => {
+  const tumble = "TUMBLE(s, ts, INTERVAL '5' SECOND)";
+  for (const query of [
+    "SELECT count(DISTINCT a) FROM HOP(s, ts, INTERVAL '5' SECOND, INTERVAL '10' SECOND) GROUP BY window_end",
+    "SELECT b, count(*) FROM SESSION(s PARTITION BY b, ts, INTERVAL '2' SECOND) GROUP BY b, window_start EMIT FINAL",
+    `SELECT a, rank() OVER (PARTITION BY window_start ORDER BY a) FROM ${tumble} EMIT FINAL`,
+    `SELECT a FROM ${tumble} JOIN (SELECT window_end, max(a) AS a FROM ${tumble} GROUP BY 1) m USING (window_end, a) EMIT FINAL`,
+    "SELECT x.a FROM s x LEFT JOIN s y ON x.b = y.b AND y.ts BETWEEN x.ts AND x.ts + INTERVAL '2' SECOND",
+  ]) {
+    const view = viewOf(query);
+    const sizes: number[] = [];
+    for (let a = 1; a <= 300; a++) {
+      send(view, "s", a, { a, b: Math.floor(a / 5), ts: 1000 * a });
+      if (a % 30 === 0) view.settle();
+      sizes.push(view.stateSize);
+    }
+    assert.ok(
+      view.stateSize < 1.5 * (sizes[29] ?? 0) && view.rows.length > 50,
+      `${query}: ${sizes[29]}, then ${view.stateSize}`,
+    );
+  }
+});
+
+test("the work for one change is the same with ten times the rows", () => {
+  for (const query of [
+    "SELECT c, max(a), count(DISTINCT a), avg(a) FROM t GROUP BY c",
+    "SELECT t.id, s.b FROM t FULL JOIN s ON s.a = t.a",
+    "SELECT id FROM t ORDER BY a DESC LIMIT 5",
+    "SELECT id, lag(a) OVER w, sum(a) OVER w, min(a) OVER () FROM t WINDOW w AS (ORDER BY a)",
+    "SELECT id FROM t WHERE a > (SELECT avg(a) FROM t)",
+    "SELECT id FROM t x WHERE a > (SELECT avg(a) FROM s WHERE c = x.c)",
+    "SELECT id FROM t WHERE c IN (SELECT c FROM s) AND b NOT IN (SELECT a FROM s)",
+    "SELECT t.id FROM t JOIN s ON s.c = t.c AND s.a BETWEEN t.a - 1 AND t.a + 1",
+    "SELECT c, window_end, sum(a) FROM SESSION(s PARTITION BY c, ts, INTERVAL '1' HOUR) GROUP BY 1, 2",
+  ]) {
+    const [small = 0, large = 0] = [40, 400].map((size) => {
+      const view = viewOf(query);
+      const insert = (a: number): void => {
+        for (const topic of ["s", "t"]) send(view, topic, a, { a, b: -1, c: "x", ts: a });
+      };
+      for (let a = 0; a < size; a++) insert(a);
+      view.settle();
+      const before = view.work;
+      send(view, "t", size - 1, null);
+      view.settle();
+      insert(size);
+      view.settle();
+      return view.work - before;
+    });
+    assert.ok(large < 1.3 * small, `${query}: ${small}, then ${large}`);
+  }
+});
+
+test("what a view cannot do is refused with its name", () => {
+  for (const [query, message] of [
+    ["SELECT a FROM s WHERE ts > now()", /now\(\) is not supported/],
+    ["SELECT a, count(*) FROM s", /a must be in GROUP BY/],
+    ["SELECT a FROM s, t", /a is ambiguous/],
+    ["SELECT s.a, t.a FROM s, t", /column a twice/],
+    ["SELECT a FROM s WHERE count(*) > 1", /aggregate function is only allowed/],
+    ["SELECT ntile(2) OVER (ORDER BY a) FROM s", /NTILE is not supported/],
+    ["SELECT (SELECT max(a) FROM t WHERE t.b < s.b) FROM s", /only be correlated by equalities/],
+    ["SELECT (SELECT s.a FROM t) FROM s", /reference to the outer query/],
+    ["SELECT count(*) FROM s EMIT FINAL", /EMIT FINAL needs/],
+    ["SELECT 1", /must read a stream/],
+    [
+      `WITH w0 AS (SELECT a FROM s)${Array.from({ length: 30 }, (_, n) => `, w${n + 1} AS (SELECT x.a FROM w${n} x, w${n} y)`).join("")} SELECT a FROM w30`,
+      /at most 200 tables/,
+    ],
+    [
+      `SELECT ${Array.from({ length: 30 }, (_, n) => `max(a) OVER (PARTITION BY b + ${n}) AS m${n}`)} FROM s`,
+      /more than 2000 steps/,
+    ],
+    ["SELECT a FROM s; INSERT INTO v VALUES (1, 'x')", /it is a materialized view/],
+  ] as const)
+    assert.throws(() => viewOf(query), message);
+});
+
+test("a SELECT follows the standard if it reads a view, if ksqlDB's dialect refuses it, or after SET", async () => {
+  const service = openTestService();
+  runStatements(
+    service,
+    `${viewCaseSources} INSERT INTO s (a) VALUES (1); CREATE MATERIALIZED VIEW v AS SELECT a, b FROM s;`,
+  );
+  const rowsOf = async (query: string) => (await queryFinalRows(service, query)).rows;
+  assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM s"), [[1, false]]);
+  assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM v"), [[1, null]]);
+  assert.deepEqual(await rowsOf("SELECT lower('X'), b > 0 FROM s"), [["x", null]]);
+  await assert.rejects(rowsOf("SELECT lower(c), typo FROM s"), /typo does not exist/i);
+  service.set("samsa.sql.dialect", "standard");
+  assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM s"), [[1, null]]);
+});
+
+test("a pull query that needs more memory than the limit ends with an error that names it", async () => {
+  const numbers = `UNNEST(ARRAY[${[...Array(300).keys()]}])`;
+  const query = `SELECT * FROM (SELECT * FROM ${numbers} a) x, (SELECT * FROM ${numbers} b) y ORDER BY a`;
+  await assert.rejects(
+    queryFinalRows(openTestService(), query, new QueryMemory(2 ** 21).openAccount()),
+    /limit of 2 MiB/,
+  );
+});

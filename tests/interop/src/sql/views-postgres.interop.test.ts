@@ -1,0 +1,51 @@
+/** Compares random views with PostgreSQL. `SAMSA_SEED` and `SAMSA_QUERIES` choose them. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { digestOfResults, randomViewCase, runViewCase } from "@samsa/sql/testing";
+import { chosenSeed } from "../../../crash/src/random.ts";
+import { applyInputs, expectedRows, openViewOracle } from "./view-oracle.ts";
+
+const firstSeed = chosenSeed();
+const count = Number(process.env.SAMSA_QUERIES ?? 2000);
+const recordedCount = 80;
+const recording = new URL("../../../../packages/sql/src/testing/views/testdata/postgres-digests.txt", import.meta.url);
+const postgres = await openViewOracle();
+after(() => postgres[Symbol.asyncDispose]());
+
+/** Returns the digests of PostgreSQL's results. */
+async function compare(first: number, length: number): Promise<string[]> {
+  const [digests, differences]: [string[], string[]] = [[], []];
+  let withRows = 0;
+  for (let seed = first; seed < first + length; seed++) {
+    const given = randomViewCase(seed);
+    await postgres.rows("TRUNCATE s, t, u");
+    try {
+      const expected: string[][] = [];
+      // The pull query follows the last step.
+      for (const inputs of [...given.steps, []]) {
+        await applyInputs(postgres, inputs);
+        expected.push(await expectedRows(postgres, given.query));
+      }
+      digests.push(digestOfResults(expected));
+      if (expected.flat().length > 0) withRows++;
+      for (const [step, rows] of (await runViewCase(given)).entries())
+        assert.deepEqual({ step, rows }, { step, rows: expected[step] });
+    } catch (error) {
+      differences.push(`seed ${seed}: ${given.query}\n${String(error).slice(0, 600)}`);
+    }
+  }
+  const shortest = differences.sort((one, other) => one.indexOf("\n") - other.indexOf("\n")).slice(0, 10);
+  assert.ok(differences.length === 0, `${differences.length} differ:\n${shortest.join("\n\n")}`);
+  assert.ok(withRows > length * 0.8, `only ${withRows} queries have rows`);
+  return digests;
+}
+
+test("the views of the quick tier equal PostgreSQL after each step", async () => {
+  const digests = await compare(0, recordedCount);
+  if (process.env.SAMSA_RECORD === "1") writeFileSync(recording, `${digests.join("\n")}\n`);
+});
+
+test(`${count} random views equal PostgreSQL after each step, and so do pull queries (seed ${firstSeed})`, async () => {
+  await compare(firstSeed, count);
+});
