@@ -7,7 +7,6 @@ import { test } from "node:test";
 import { silentLogger as logger, text } from "@samsa/client";
 import { type Application, Builder, run, tumbling } from "@samsa/streams";
 import { checkAccessibility } from "./check-access.ts";
-import { checkPhoneLayout } from "./check-phone.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { kafka, bootstrap: brokers, openPage } = await openConsole();
@@ -62,6 +61,7 @@ test("an application's page shows its steps and a store's windows, and rebuilds 
   await page.getByLabel("Key").fill("<b>Oslo");
   await page.getByRole("button", { name: "Look up" }).click();
   await row.waitFor();
-  await checkPhoneLayout(page);
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.waitForFunction("document.documentElement.scrollWidth <= 390");
   await page.close();
 });
