@@ -12,6 +12,8 @@ export interface TaskStoresContext {
   readonly applicationId: string;
   readonly partition: number;
   readonly logger: Logger;
+  /** Gets the warnings about bugs in the program, which a test without a logger must show too. */
+  readonly bugLogger?: Logger | undefined;
   /** `step` is the sending step, and `source` the record that the result comes from; undefined for timers. */
   readonly send: (record: OutgoingRecord, step: string, source: TopicRecord | undefined) => void;
   readonly openRows: (store: string, definition: StoreDefinition) => StoreRows;
@@ -47,7 +49,7 @@ export class TaskStores {
     if (global !== undefined) return global;
     const definition = this.#topology.stores.get(name);
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
-    const { applicationId, partition, send, openRows, logger } = this.#context;
+    const { applicationId, partition, send, openRows, logger, bugLogger = logger } = this.#context;
     const topic = changelogTopicName(applicationId, name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
       if (this.#isClosed)
@@ -55,6 +57,6 @@ export class TaskStores {
       if (definition.changelog === false) return;
       send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
     };
-    return definition.open({ name, rows: openRows(name, definition), writeChange, logger });
+    return definition.open({ name, rows: openRows(name, definition), writeChange, logger: bugLogger });
   }
 }

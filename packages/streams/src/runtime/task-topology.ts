@@ -358,7 +358,7 @@ export class TaskTopology {
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
     const checkDates =
       typeof to === "string" && this.#topology.repartitionTopics.has(to)
-        ? createLostDateCheck(types.value, `the topic ${fixedTopic}`, this.#context.logger)
+        ? createLostDateCheck(types.value, `the topic ${fixedTopic}`, this.#context.bugLogger ?? this.#context.logger)
         : undefined;
     return (record) => {
       const { key, value, timestamp, headers } = record;

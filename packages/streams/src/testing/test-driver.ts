@@ -6,7 +6,7 @@
 
 import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
-import { adaptLogger, checkCall } from "@samsa/client/internals";
+import { adaptLogger, checkCall, loggerFromOptions } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Builder } from "../dsl/builder.ts";
@@ -112,7 +112,7 @@ export class TestDriver {
   /** @internal */
   constructor(
     topology: Topology,
-    { applicationId = "app", startMs = 0, logger = silentLogger, keepsWritten = true, continues }: TestOptions,
+    { applicationId = "app", startMs = 0, logger, keepsWritten = true, continues }: TestOptions,
   ) {
     this.#topology = topology;
     this.#applicationId = applicationId;
@@ -131,7 +131,8 @@ export class TestDriver {
       timePlan,
       handleFailure: (error) => void this.#failures.push(error),
       applicationId,
-      logger: adaptLogger(logger),
+      logger: adaptLogger(logger ?? silentLogger),
+      bugLogger: logger === undefined ? loggerFromOptions({}) : undefined,
       partition: 0,
       clock: this.#clock,
       emitIntervalMs: 0,
