@@ -1,3 +1,4 @@
+/** The tagged field with an application's description. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDescriptionField } from "./application-description.ts";

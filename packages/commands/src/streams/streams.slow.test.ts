@@ -1,3 +1,4 @@
+/** The commands on a stopped application with a window. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { Kafka, silentLogger as logger, text } from "@samsa/client";

@@ -1,3 +1,4 @@
+/** The topics that queries create. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";

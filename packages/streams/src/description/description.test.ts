@@ -1,3 +1,4 @@
+/** The description that an instance sends to its group. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Builder, text } from "../index.ts";
