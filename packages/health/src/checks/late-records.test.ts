@@ -1,3 +1,4 @@
+/** The notice about late records, on offsets written by hand. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Writer } from "@samsa/protocol";

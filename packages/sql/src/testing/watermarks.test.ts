@@ -1,3 +1,4 @@
+/** The settings of event time for persistent queries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { topicsAccessedByQuery } from "../users/authorship.ts";

@@ -1,3 +1,4 @@
+/** Results that a changelog or an output topic refuses. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Builder, json, text } from "@samsa/streams";
