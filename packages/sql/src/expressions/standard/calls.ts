@@ -13,6 +13,7 @@ import { formattingFunctions } from "./functions/formatting.ts";
 import { jsonFunctions } from "./functions/json.ts";
 import { numberFunctions } from "./functions/numbers.ts";
 import { patternFunctions } from "./functions/patterns.ts";
+import { setFunctions } from "./functions/sets.ts";
 import { textFunctions } from "./functions/text.ts";
 import { timeFunctions } from "./functions/time.ts";
 import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
@@ -29,8 +30,13 @@ for (const overload of [
   jsonFunctions,
   arrayFunctions,
   conditionalFunctions,
+  setFunctions,
 ].flat())
   for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
+
+export function isSetFunction(name: string): boolean {
+  return standardFunctions.has(`SETOF ${name}`);
+}
 
 export function applyOperator(name: string, values: readonly CompiledExpression[]): CompiledExpression {
   const overloads = standardFunctions.get(name) ?? [];
@@ -55,6 +61,7 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   if (functions.find(name).length > 0)
     return (overloads && applyOverloads(overloads, compileArguments())) ?? compileRegistered(call, compiler);
   if (overloads !== undefined) return applyOperator(name, compileArguments());
+  if (isSetFunction(name)) throw new Error(`${name} returns several rows. Call it in FROM.`);
   if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
   throw new Error(`Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);

@@ -32,6 +32,8 @@ export function numericTypeOf(value: CompiledExpression): SqlType {
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
+  const names = [typeName(one), typeName(other)];
+  if (names.includes("text") && (names.includes("timestamp") || names.includes("date"))) return types.timestamp;
   if (one.kind === "DATE" && other.kind === "TIMESTAMP") return other;
   if (one.kind === "TIMESTAMP" && other.kind === "DATE") return one;
   const type = isInterval(one) === isInterval(other) ? widerType(one, other) : undefined;

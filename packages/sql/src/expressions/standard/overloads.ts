@@ -42,7 +42,8 @@ const conversions: Readonly<Record<string, readonly string[]>> = {
   bigint: ["double", "numeric", "integer"],
   numeric: ["double"],
   date: ["timestamp"],
-  text: ["json"],
+  // An inferred source has nested values and times as texts.
+  text: ["json", "timestamp"],
 };
 
 function costOf(value: CompiledExpression, parameter: string, given: readonly string[]): number {

@@ -3,7 +3,7 @@ import { present } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
 import type { Identifier } from "../tree.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
-import { rowItems } from "./nodes.ts";
+import { operatorCall, rowItems } from "./nodes.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
 import type { DerivedTable, FromItem, JoinedTable, NamedTable, TableAlias, WindowTable } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase } from "./words.ts";
@@ -55,29 +55,31 @@ function readJoinCondition(reader: TokenReader): Pick<JoinedTable, "on" | "using
 
 function readTable(reader: TokenReader): FromItem {
   const { start } = reader.next;
-  if (takePhrase(reader, "LATERAL") && reader.wordAhead(0) !== "UNNEST")
-    reader.refuse("LATERAL is not supported, except before UNNEST", start);
+  if (takePhrase(reader, "LATERAL") && reader.next.kind !== "word")
+    reader.refuse(
+      "a LATERAL subquery is not supported. Join with one that has GROUP BY, DISTINCT ON or row_number",
+      start,
+    );
   if (reader.isSymbol("(") && !isAtSubquery(reader))
     return reader.nested(() => reader.inParentheses(() => readJoins(reader)));
   if (reader.next.kind !== "word" || reader.symbolAhead(1) !== "(") return readSource(reader);
   const { name } = reader.readName();
   reader.advance();
   if (name === "TUMBLE" || name === "HOP" || name === "SESSION") return readWindowTable(reader, name, start);
-  if (name !== "UNNEST")
-    reader.refuse(
-      `${name}(…) is not supported in FROM. The functions there are TUMBLE, HOP, SESSION and UNNEST`,
-      start,
-    );
-  const array = readStandardExpression(reader);
+  if (name === "TABLE") reader.refuse("TABLE(…) is not supported. Write FROM TUMBLE(source, time, size)", start);
+  const given = readExpressions(reader);
   reader.expectSymbol(")");
+  const call = operatorCall(name, given, reader.since(start));
   refuseUnsupported(reader, ["WITH ORDINALITY"]);
-  return { type: "unnest", array, ...takeTableAlias(reader), at: reader.since(start) };
+  return { type: "function", call, ...takeTableAlias(reader), at: reader.since(start) };
 }
 
 function readSource(reader: TokenReader): NamedTable | DerivedTable {
   const { start } = reader.next;
   if (reader.isSymbol("("))
     return { type: "derived", query: readSubquery(reader), ...takeTableAlias(reader), at: reader.since(start) };
+  if (reader.symbolAhead(1) === ".")
+    reader.refuse("a schema is not supported. Write only the name of the stream, table or view");
   return { type: "named", name: reader.readName(), ...takeTableAlias(reader), at: reader.since(start) };
 }
 

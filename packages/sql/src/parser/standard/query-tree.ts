@@ -1,5 +1,5 @@
 /** The nodes of a query in standard SQL. */
-import type { Expression } from "../expression-tree.ts";
+import type { Expression, FunctionCall } from "../expression-tree.ts";
 import type { Identifier, SyntaxNode } from "../tree.ts";
 
 /** `[WITH …] body [ORDER BY …] [LIMIT n] [OFFSET n]`. */
@@ -64,7 +64,7 @@ export type QueryItem =
   | (SyntaxNode & { readonly type: "all"; readonly source?: Identifier })
   | (SyntaxNode & { readonly type: "value"; readonly value: Expression; readonly alias?: Identifier });
 
-export type FromItem = NamedTable | DerivedTable | WindowTable | UnnestTable | JoinedTable;
+export type FromItem = NamedTable | DerivedTable | WindowTable | FunctionTable | JoinedTable;
 
 export interface NamedTable extends SyntaxNode {
   readonly type: "named";
@@ -93,10 +93,10 @@ export interface WindowTable extends SyntaxNode {
   readonly alias?: TableAlias;
 }
 
-/** `[LATERAL] UNNEST(array)`. The array can use the columns to its left. */
-export interface UnnestTable extends SyntaxNode {
-  readonly type: "unnest";
-  readonly array: Expression;
+/** `[LATERAL] UNNEST(array)` or another function that returns rows. It can use the columns to its left. */
+export interface FunctionTable extends SyntaxNode {
+  readonly type: "function";
+  readonly call: FunctionCall;
   readonly alias?: TableAlias;
 }
 

@@ -106,6 +106,17 @@ test("a row is late only for a window that its own partition has closed", () => 
   assert.deepEqual([all.rows, all.problems], [['{"count":8}'], []]);
 });
 
+test("a join by the day of a time keeps its rows for the whole day", () => {
+  const view = viewOf(
+    "SELECT y.a FROM s x JOIN s y ON y.ts::date + INTERVAL '1' HOUR <= x.ts WHERE x.a = 2 AND y.a = 9",
+  );
+  for (const a of [2, 5, 9]) {
+    for (const partition of [0, 1, 2]) send(view, "s", partition, { a, ts: a * 3_600_000 });
+    view.settle();
+  }
+  assert.equal(view.rows.length, 9);
+});
+
 test("a day in a time zone has 25 hours when summer time ends", () => {
   const view = viewOf(
     "SELECT to_char(window_start, 'DD HH24') AS day, count(*) FROM TUMBLE(s, ts, INTERVAL '1' DAY, 'Europe/Oslo') GROUP BY window_start EMIT FINAL",
@@ -143,6 +154,7 @@ test("the work for one change is the same with ten times the rows", () => {
   for (const query of [
     "SELECT c, max(a), count(DISTINCT a), avg(a) FROM t GROUP BY c",
     "SELECT t.id, s.b FROM t FULL JOIN s ON s.a = t.a",
+    "SELECT x.id FROM t x, t y, s WHERE x.a = s.a AND (y.a, y.b) = (s.a, s.b)",
     "SELECT id FROM t ORDER BY a DESC LIMIT 5",
     "SELECT id, lag(a) OVER w, sum(a) OVER w, min(a) OVER () FROM t WINDOW w AS (ORDER BY a)",
     "SELECT id FROM t WHERE a > (SELECT avg(a) FROM t)",
@@ -180,6 +192,9 @@ test("what a view cannot do is refused with its name", () => {
     ["SELECT (SELECT max(a) FROM t WHERE t.b < s.b) FROM s", /only be correlated by equalities/],
     ["SELECT (SELECT s.a FROM t) FROM s", /reference to the outer query/],
     ["SELECT count(*) FROM s EMIT FINAL", /EMIT FINAL needs/],
+    ["SELECT unnest(ARRAY[a]), unnest(ARRAY[b]) AS b FROM s", /only one function that returns rows/],
+    ["SELECT a FROM s WHERE unnest(ARRAY[a]) = 1", /UNNEST returns several rows/],
+    ["SELECT count(s.*) FROM s", /whole row is not supported/],
     ["SELECT 1", /must read a stream/],
     [
       `WITH w0 AS (SELECT a FROM s)${Array.from({ length: 30 }, (_, n) => `, w${n + 1} AS (SELECT x.a FROM w${n} x, w${n} y)`).join("")} SELECT a FROM w30`,

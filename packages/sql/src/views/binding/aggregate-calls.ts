@@ -1,6 +1,9 @@
 /** Binds the call of an aggregate function: the value that it takes from each row, and its accumulator. */
 import type { ColumnScope } from "../../expressions/scope.ts";
+import { jsonbOf, jsonOf } from "../../expressions/standard/texts.ts";
+import { isInterval, types } from "../../expressions/standard/types.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { rowItems } from "../../parser/standard/nodes.ts";
 import { planAggregateCall } from "../../plan/plan-calls.ts";
 import type { PlanContext } from "../../plan/plan-context.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -11,6 +14,7 @@ import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.
 import { continuousPercentile, discretePercentile, listedTuples, mostFrequent } from "../functions/lists.ts";
 import type { AggregateCall } from "../relations/relation.ts";
 import {
+  columnScalar,
   computedScalar,
   constantScalar,
   convertScalar,
@@ -19,12 +23,18 @@ import {
   tupleType,
   withoutRow,
 } from "../relations/scalar.ts";
-import { orderedKey, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
+import { ascending, orderedKey, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 
 type Bound = TypedAccumulator & { readonly value: Scalar };
 
-const listFunctions: ReadonlySet<string> = new Set(["STRING_AGG", "ARRAY_AGG"]);
+/** With their numbers of arguments. */
+const listFunctions: ReadonlyMap<string, number> = new Map([
+  ["STRING_AGG", 2],
+  ["ARRAY_AGG", 1],
+  ["JSON_AGG", 1],
+  ["JSONB_AGG", 1],
+]);
 const orderedSetFunctions: ReadonlyMap<string, (values: CountedValues, fraction: number) => SqlValue> = new Map([
   ["PERCENTILE_CONT", continuousPercentile],
   ["PERCENTILE_DISC", discretePercentile],
@@ -36,8 +46,6 @@ const unsupported: ReadonlyMap<string, string> = new Map([
   ["LATEST_BY_OFFSET", "DISTINCT ON (key) … ORDER BY key, time DESC"],
   ["EARLIEST_BY_OFFSET", "DISTINCT ON (key) … ORDER BY key, time"],
   ["COUNT_DISTINCT", "count(DISTINCT …)"],
-  ["JSON_AGG", "array_agg"],
-  ["JSONB_AGG", "array_agg"],
 ]);
 
 export function isAggregateCall({ name: { name } }: FunctionCall, { functions }: PlanContext): boolean {
@@ -106,8 +114,9 @@ function filtered(value: Scalar, condition: Scalar): Scalar {
 
 function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): Bound {
   const { name } = call.name;
-  const [argument] = argumentsOf(call, name === "COUNT" ? 0 : 1, 1);
-  const value = argument === undefined ? constantScalar(booleanType, true) : binder.bind(argument);
+  const nodes = name === "COUNT" ? argumentsOf(call, 0, 1).flatMap(rowItems) : argumentsOf(call, 1);
+  const parts = nodes.map((node) => binder.bind(node));
+  const value = parts.length > 1 ? tupleScalar(parts) : (parts[0] ?? constantScalar(booleanType, true));
   const typed = unaryAggregates.get(name)?.(value.type, isAppendOnly);
   if (typed === undefined) throw new StatementError(call, `${name} does not take ${formatSqlType(value.type)}.`);
   const { type, accumulator: fold } = typed;
@@ -125,21 +134,29 @@ function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
   const fraction = argument === undefined ? 0 : constantNumber(argument, binder);
   if (!(fraction >= 0 && fraction <= 1)) throw new StatementError(call, "A percentile must be between 0 and 1.");
   const given = binder.bind(order.value);
-  const value = name === "PERCENTILE_CONT" ? convertScalar(order, given, doubleType) : given;
+  const value = name === "PERCENTILE_CONT" && !isInterval(given.type) ? convertScalar(order, given, doubleType) : given;
   const result = (values: CountedValues): SqlValue => orderedSetFunctions.get(name)?.(values, fraction) ?? null;
   return { type: value.type, value, accumulator: { kind: "list", keyOf: (each) => orderedKey(each, order), result } };
 }
 
-/** The value of a row is a tuple of the arguments and the sort values. Without ORDER BY the arguments are the order. */
+/** The value of a row is a tuple of the arguments and the sort values. The arguments decide the remaining ties. */
 function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   const { name, orderBy = [], isDistinct = false } = call;
-  const count = { STRING_AGG: 2, ARRAY_AGG: 1 }[name.name];
+  const count = listFunctions.get(name.name);
   const nodes = argumentsOf(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
   if (isDistinct && !orderBy.every(({ value }) => nodes.some((node) => binder.idOf(node) === binder.idOf(value))))
     throw new StatementError(call, "With DISTINCT, ORDER BY can only have the function's arguments.");
   const given = nodes.map((node) => binder.bind(node));
-  const sortValues = orderBy.map(({ value }) => binder.bind(value));
-  const order = orderBy.map((item, index) => ({ ...item, index: given.length + index }));
+  // The lists of one group have their rows in the same order.
+  const ties =
+    isDistinct || count === undefined
+      ? []
+      : [...binder.order, ...binder.relation.keys[0].map((column) => ({ column, ...ascending }))];
+  const sortValues = [
+    ...orderBy.map(({ value }) => binder.bind(value)),
+    ...ties.map(({ column }) => columnScalar(column)),
+  ];
+  const order = [...orderBy, ...ties].map((item, index) => ({ ...item, index: given.length + index }));
   const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
   const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
     kind: "list",
@@ -165,6 +182,11 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
       value,
       accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
     };
+  const json = (tuples: readonly Row[]): string =>
+    `[${tuples.map(([item = null]) => jsonOf(item, (given[0] as Scalar).type)).join(", ")}]`;
+  if (name.name === "JSON_AGG") return { type: types.json, value, accumulator: listed(json) };
+  if (name.name === "JSONB_AGG")
+    return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
   const { type, result } = planOtherAggregate(call, given, binder.context.plan);
   return { type, value, accumulator: { kind: "list", keyOf, result } };
 }

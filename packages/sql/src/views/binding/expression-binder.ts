@@ -3,6 +3,7 @@ import type { ColumnScope } from "../../expressions/scope.ts";
 import { compileStandardExpression, constantInterval } from "../../expressions/standard/compile.ts";
 import { isVolatile } from "../../expressions/standard/volatile.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { rowItems } from "../../parser/standard/nodes.ts";
 import type { SortItem } from "../../parser/standard/query-tree.ts";
 import { replaceSubexpressions } from "../../parser/visit.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -48,12 +49,15 @@ export class ExpressionBinder {
   relation: Relation;
   readonly fields: readonly Field[];
   readonly context: BindContext;
+  /** That of the table, until its rows are grouped. */
+  order: readonly SortColumn[];
   /** The expressions that the relation has as columns, by `idOf`. */
   readonly #known = new Map<string, Column>();
 
-  constructor({ relation, fields }: BoundTable, context: BindContext) {
+  constructor({ relation, fields, order = [] }: BoundTable, context: BindContext) {
     this.relation = relation;
     this.fields = fields;
+    this.order = order;
     this.context = context;
   }
 
@@ -201,7 +205,7 @@ export class ExpressionBinder {
     const parts = isNullSafe
       ? { operator: "IS NOT DISTINCT FROM", left: node.operand.value, right: node.operand.from }
       : node;
-    if (!("left" in parts) || !isComparisonOperator(parts.operator)) return undefined;
+    if (!("left" in parts) || !isComparisonOperator(parts.operator) || isRow(parts.left)) return undefined;
     const operands = [this.#bind(parts.left), this.#bind(parts.right)] as const;
     // Equal values of these types can have different keys, such as one month and thirty days.
     if (operands.some(({ type }) => type.kind === "STRUCT")) return undefined;
@@ -210,6 +214,7 @@ export class ExpressionBinder {
   }
 
   #restrictionOf(node: Expression): Scalar["restriction"] {
+    if (node.type === "in" && isRow(node.value)) return undefined;
     const equal = node.type === "infix" && node.operator === "=" ? [node.left, node.right] : [];
     const operands = (node.type === "in" ? [node.value, ...node.list] : equal).map((each) => this.#bind(each));
     if (equal[0]?.type !== "column" && equal[1]?.type === "column") operands.reverse();
@@ -246,8 +251,17 @@ export function intervalMsOf(expression: Expression): number | undefined {
   return interval?.months === 0 ? interval.days * dayMs + interval.ms : undefined;
 }
 
+function isRow(node: Expression): boolean {
+  return rowItems(node)[0] !== node;
+}
+
 function conjunctsOf(node: Expression): Expression[] {
   if (node.type === "infix" && node.operator === "AND") return [...conjunctsOf(node.left), ...conjunctsOf(node.right)];
+  if (node.type === "infix" && node.operator === "=") {
+    const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
+    if (lefts.length === rights.length)
+      return lefts.map((left, index) => ({ ...node, left, right: rights[index] as Expression }));
+  }
   if (node.type !== "between") return [node];
   const { value: left, at } = node;
   return [
@@ -259,7 +273,8 @@ function conjunctsOf(node: Expression): Expression[] {
 function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Scalar["shift"] {
   const column = columns.get(node);
   if (column !== undefined) return { column, ms: 0 };
-  if (node.type === "cast") return columns.has(node.value) ? shiftOf(node.value, columns) : undefined;
+  if (node.type === "cast")
+    return columns.has(node.value) && node.to.type !== "DATE" ? shiftOf(node.value, columns) : undefined;
   if (node.type !== "infix" || (node.operator !== "+" && node.operator !== "-")) return undefined;
   const base = shiftOf(node.left, columns);
   const ms = node.right.type === "number" ? Number(node.right.digits) : intervalMsOf(node.right);

@@ -1,13 +1,10 @@
 /** The tables in FROM, and their joins. */
 import type { ColumnReference } from "../../parser/expression-tree.ts";
-import type { FromItem, JoinedTable, NamedTable, UnnestTable } from "../../parser/standard/query-tree.ts";
+import type { FromItem, JoinedTable, NamedTable } from "../../parser/standard/query-tree.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { StatementError } from "../../statement-error.ts";
-import { bigintType, formatSqlType } from "../../values/sql-type.ts";
-import type { Row } from "../../values/sql-value.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
 import { filter, join } from "../relations/conditions.ts";
-import { withFacts } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
   type Column,
@@ -15,7 +12,6 @@ import {
   comparisonScalar,
   computedScalar,
   type Scalar,
-  tupleType,
   unifyScalars,
 } from "../relations/scalar.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
@@ -30,6 +26,7 @@ import {
   unknownColumnError,
   withAlias,
 } from "./scope.ts";
+import { bindFunctionTable } from "./set-functions.ts";
 import { bindSource } from "./sources.ts";
 import { bindWindowTable } from "./window-tables.ts";
 
@@ -46,8 +43,8 @@ export function bindFrom(node: FromItem | undefined, context: BindContext): Boun
       );
     case "window":
       return withAlias(bindWindowTable(node, bindFrom(node.source, context), context), node.alias);
-    case "unnest":
-      return bindUnnest(node, bindFrom(undefined, context), context);
+    case "function":
+      return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), context));
     case "join":
       return bindJoin(node, context);
   }
@@ -61,40 +58,26 @@ function bindNamed({ name }: NamedTable, context: BindContext): BoundTable {
   return withAlias(requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH"), common.alias);
 }
 
-/** With `isPadded`, a row whose array is empty gets one NULL. */
-function bindUnnest(node: UnnestTable, left: BoundTable, context: BindContext, isPadded = false): BoundTable {
-  const binder = new ExpressionBinder(left, context);
-  const array = binder.bind(node.array);
-  if (array.type.kind !== "ARRAY")
-    throw new StatementError(node, `UNNEST takes an ARRAY, not ${formatSqlType(array.type)}.`);
-  const names = node.alias === undefined ? { name: "UNNEST", written: "unnest" } : spelling(node.alias.name);
-  const item: Column = { name: names.written, type: array.type.items };
-  const position: Column = { name: "position", type: bigintType };
-  const tuples = computedScalar(`UNNEST(${array.text})`, tupleType, [array], ([value]) => {
-    const items = (value ?? []) as Row;
-    return (isPadded && items.length === 0 ? [null] : items).map((each, index) => [each, index]);
-  });
-  const relation = withFacts({
-    type: "expand",
-    input: binder.relation,
-    tuples,
-    added: [item, position],
-    addedKey: [position],
-  });
-  return {
-    relation,
-    fields: [...left.fields, ...withAlias({ relation, fields: [{ ...names, column: item }] }, node.alias).fields],
-  };
+function startsWithFunction(node: FromItem): boolean {
+  if (node.type !== "join") return node.type === "function";
+  return node.kind !== "RIGHT" && node.kind !== "FULL" && startsWithFunction(node.left);
 }
 
 function bindJoin(node: JoinedTable, context: BindContext): BoundTable {
   const { kind, on, using } = node;
   const isInner = kind === "INNER" || kind === "CROSS";
+  // In `a, unnest(a.items) JOIN b` the JOIN binds first, but the function needs `a`.
+  if (kind === "CROSS" && node.right.type === "join" && startsWithFunction(node.right))
+    return bindJoin({ ...node.right, left: { ...node, right: node.right.left } }, context);
   const left = bindFrom(node.left, context);
-  if (node.right.type === "unnest") {
-    if (using !== undefined || !(isInner || (kind === "LEFT" && on?.type === "boolean" && on.value)))
-      throw new StatementError(node.right, "UNNEST is only supported in an inner join, and in LEFT JOIN … ON TRUE.");
-    return filteredBy(node, new ExpressionBinder(bindUnnest(node.right, left, context, !isInner), context));
+  if (node.right.type === "function" && (isInner || kind === "LEFT")) {
+    if (using !== undefined || !(isInner || (on?.type === "boolean" && on.value)))
+      throw new StatementError(
+        node.right,
+        "A function is not supported with USING, and in a LEFT JOIN only with ON TRUE.",
+      );
+    const expanded = bindFunctionTable(node.right, new ExpressionBinder(left, context), !isInner);
+    return filteredBy(node, new ExpressionBinder(expanded, context));
   }
   const right = bindFrom(node.right, context);
   const twice = right.fields.find(

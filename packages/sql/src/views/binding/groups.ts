@@ -48,6 +48,7 @@ export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall
     dependent,
     calls,
   };
+  binder.order = [];
   binder.relation = withFacts(overWholeSessions(node) ?? node);
 }
 

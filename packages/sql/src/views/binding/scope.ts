@@ -28,6 +28,8 @@ export interface Field {
 export interface BoundTable {
   readonly relation: Relation;
   readonly fields: readonly Field[];
+  /** The ORDER BY of a subquery. As in PostgreSQL, it holds in a query that reads only this table and has no other. */
+  readonly order?: readonly SortColumn[];
 }
 
 export interface BoundQuery extends BoundTable {
@@ -116,8 +118,8 @@ export function spelling({
   return { name, written };
 }
 
-export function withAlias({ relation, fields }: BoundTable, alias: TableAlias | undefined): BoundTable {
-  if (alias === undefined) return { relation, fields };
+export function withAlias({ relation, fields, order = [] }: BoundTable, alias: TableAlias | undefined): BoundTable {
+  if (alias === undefined) return { relation, fields, order };
   const shown = fields.filter(({ visibility }) => visibility === undefined);
   const surplus = alias.columns[shown.length];
   if (surplus !== undefined)
@@ -127,7 +129,7 @@ export function withAlias({ relation, fields }: BoundTable, alias: TableAlias | 
     table: alias.name.name,
     ...spelling(alias.columns[shown.indexOf(field)] ?? field),
   });
-  return { relation, fields: fields.map(renamed) };
+  return { relation, fields: fields.map(renamed), order };
 }
 
 export function requireUncorrelated(bound: BoundQuery, node: SyntaxNode, where: string): BoundQuery {

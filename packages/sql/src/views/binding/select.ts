@@ -23,6 +23,7 @@ import {
   spelling,
   unknownTableError,
 } from "./scope.ts";
+import { createResultExpander } from "./set-functions.ts";
 import { bindWindowCalls } from "./window-calls.ts";
 
 /** An expression, or a column that `*` stands for. */
@@ -47,10 +48,12 @@ export function bindSelect(
   const results = [...items.map(({ value }) => value), ...sortValues, ...distinctValues].filter(
     (value) => value.type !== "field of all",
   );
-  const columnOf = (value: Value): Column =>
-    value.type === "field of all"
-      ? binder.add(binder.requireOwn(columnScalar(value.column), value))
-      : binder.column(value);
+  const expand = createResultExpander(binder);
+  const columnOf = (value: Value): Column => {
+    if (value.type === "field of all") return binder.add(binder.requireOwn(columnScalar(value.column), value));
+    expand(value);
+    return binder.column(value);
+  };
 
   const aggregates = findCalls("aggregate", having === undefined ? results : [...results, having], binder);
   if (aggregates.length > 0 || groupBy.length > 0 || having !== undefined) {
@@ -70,11 +73,12 @@ export function bindSelect(
   const fields = items.map(({ value, ...names }): Field => ({ ...names, column: columnOf(value) }));
   const resultOf = (value: Value): Column =>
     fields[items.findIndex((item) => item.value === value)]?.column ?? columnOf(value);
-  const order = orderBy.map(({ isDescending, areNullsFirst }, index) => ({
+  const ownOrder = orderBy.map(({ isDescending, areNullsFirst }, index) => ({
     column: resultOf(sortValues[index] as Value),
     isDescending,
     areNullsFirst,
   }));
+  const order = ownOrder.length > 0 || distinct === "rows" ? ownOrder : binder.order;
   const distinctOn = distinctValues.map(resultOf);
   if (distinct === undefined || correlation.hasEmptyGroup)
     return { relation: binder.relation, fields, order, correlation };

@@ -108,7 +108,13 @@ function addOrderedStep(
 ): WindowCall[] {
   const order = (nodes[0] as OverCall).over.orderBy.map((item) => binder.sortColumn(item));
   const calls = nodes.map((node) => bindWindowCall(node, order, binder));
-  binder.relation = withFacts({ type: "ordered", input: binder.relation, partitionBy, order, calls });
+  binder.relation = withFacts({
+    type: "ordered",
+    input: binder.relation,
+    partitionBy,
+    order: order.length > 0 ? order : binder.order,
+    calls,
+  });
   return calls;
 }
 

@@ -46,13 +46,13 @@ export function bindWindowTable(node: WindowTable, source: BoundTable, context: 
   return { relation, fields: [...kept, ...added] };
 }
 
-/** A BIGINT has milliseconds, as ROWTIME does. */
+/** A BIGINT has milliseconds, as ROWTIME does. The offset in a text counts, as it does for the watermark. */
 function timeOf({ time }: WindowTable, binder: ExpressionBinder): Scalar {
   const given = binder.bind(time);
   const { at } = time;
   return ["TIMESTAMP", "BIGINT"].includes(given.type.kind)
     ? given
-    : binder.bind({ type: "cast", value: time, to: { type: "TIMESTAMP", at }, at });
+    : binder.bind({ type: "cast", value: time, to: { type: "own", name: { name: "timestamptz", at }, at }, at });
 }
 
 function requireTime(time: SqlValue | undefined): number {

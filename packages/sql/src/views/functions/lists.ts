@@ -1,4 +1,5 @@
 /** The results of aggregate functions that need all values of a group in order. */
+import { addIntervals, multiplyInterval } from "../../expressions/standard/intervals.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import type { CountedValue, CountedValues, Fold } from "./accumulator.ts";
@@ -24,8 +25,10 @@ export function continuousPercentile(values: CountedValues, fraction: number): S
   const all = [...values];
   if (all.length === 0) return null;
   const position = fraction * (totalOf(all) - 1);
-  const [low, high] = [valueAt(all, Math.floor(position)) as number, valueAt(all, Math.ceil(position)) as number];
-  return low === high ? low : low + (position - Math.floor(position)) * (high - low);
+  const [low, high] = [valueAt(all, Math.floor(position)), valueAt(all, Math.ceil(position))];
+  if (typeof low !== "number" || typeof high !== "number")
+    return addIntervals(low, multiplyInterval(addIntervals(high, low, -1), position % 1));
+  return low === high ? low : low + (position % 1) * (high - low);
 }
 
 export function discretePercentile(values: CountedValues, fraction: number): SqlValue {

@@ -4,7 +4,16 @@ import type { JoinKind } from "../operators/join.ts";
 import { extend, withColumn } from "./build.ts";
 import { withFacts } from "./facts.ts";
 import type { Join, Ordered, Relation } from "./relation.ts";
-import { type Column, type Comparison, constantScalar, isSubset, mirrored, type Scalar, withoutRow } from "./scalar.ts";
+import {
+  type Column,
+  type Comparison,
+  constantScalar,
+  isEquality,
+  isSubset,
+  mirrored,
+  type Scalar,
+  withoutRow,
+} from "./scalar.ts";
 
 export function filter(input: Relation, condition: Scalar): Relation {
   const pushed = pushDown(input, condition);
@@ -43,6 +52,8 @@ function withJoinCondition(node: Join, condition: Scalar): Join {
     return { ...node, right: filter(node.right, condition) };
   const across = isLeft ? undefined : comparisonAcross(condition, node.left.columns);
   if (across === undefined) return { ...node, conditions: [...node.conditions, condition] };
+  const reordered = isEquality(across) ? beforeCrossJoin(node, condition) : undefined;
+  if (reordered !== undefined) return reordered;
   const [[left, one], [right, other]] = [withColumn(node.left, across.left), withColumn(node.right, across.right)];
   return {
     ...node,
@@ -50,6 +61,24 @@ function withJoinCondition(node: Join, condition: Scalar): Join {
     right,
     comparisons: [...node.comparisons, { operator: across.operator, left: one, right: other }],
   };
+}
+
+/** `FROM a, b, c WHERE a.x = c.x` joins a with c first, so that a later condition can spare the product with b. */
+function beforeCrossJoin(node: Join, condition: Scalar): Join | undefined {
+  const { left, right } = node;
+  const isCross = ({ kind, comparisons }: Join): boolean => kind === "inner" && comparisons.length === 0;
+  if (left.type !== "join" || !isCross(node) || !isCross(left)) return undefined;
+  const linked = [left.left, left.right].find(({ columns }) =>
+    isSubset(condition.inputs, [...columns, ...right.columns]),
+  );
+  return (
+    linked && {
+      ...node,
+      left: join("inner", linked, right, [condition]),
+      right: linked === left.left ? left.right : left.left,
+      conditions: [...left.conditions, ...node.conditions],
+    }
+  );
 }
 
 /** Returns undefined if the condition must stay above the step. */

@@ -54,9 +54,11 @@ function member(value: CompiledExpression, key: CompiledExpression, isPath = fal
 
 function unquoted(value: CompiledExpression): CompiledExpression {
   if (typeName(value.type) === "text") return value;
-  return strict(types.text, [typeName(value.type) === "json" ? value : cast(value, types.json)], (json: string) =>
-    json === "null" || json.startsWith('"') ? JSON.parse(json) : json,
-  );
+  return strict(types.text, [typeName(value.type) === "json" ? value : cast(value, types.json)], unquotedJson);
+}
+
+export function unquotedJson(json: string): string | null {
+  return json === "null" || json.startsWith('"') ? JSON.parse(json) : json;
 }
 
 function follow(value: CompiledExpression, ...keys: CompiledExpression[]): CompiledExpression {
