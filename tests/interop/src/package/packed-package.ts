@@ -47,7 +47,7 @@ for await (const { value } of kafka.consumer({ topics: "words", from: "earliest"
 }
 const builder = new Builder();
 const counts = builder.stream("words", { key: text, value: text }).groupByKey().count({ store: "counts" });
-await using app = await run(builder, { applicationId: "counting", brokers: node.bootstrapServers });
+await using app = await run(builder, { applicationId: "counting", brokers: node.bootstrapServers, stateDirectory: "samsa-streams" });
 await app.running();
 while ((await app.read(counts.view).get("a")) !== 1) await new Promise((resolve) => setImmediate(resolve));
 if (readdirSync("samsa-streams", { recursive: true }).some((path) => path.endsWith("data.mdb"))) console.log("counted on disk");
