@@ -13,8 +13,8 @@ consume() { client -C -e -t "$@"; }
 # The other functions work on this container.
 use() { id=$1 group=/sys/fs/cgroup/system.slice/docker-$1.scope; }
 log() { jq -j .log "/var/lib/docker/containers/$id/$id-json.log"; }
-# wait_for COMMAND...: fails when the container ends first.
-wait_for() { until "$@" > /dev/null 2>&1; do [ -e "$group" ]; sleep 2; done; }
+# wait_for COMMAND...: fails when the container ends first. More frequent attempts starve the guest on a busy host.
+wait_for() { until "$@" > /dev/null 2>&1; do [ -e "$group" ]; sleep 5; done; }
 has_logged() { grep -q "$1" "/var/lib/docker/containers/$id/$id-json.log"; }
 # start OPTIONS...: `docker run`, until the node is ready.
 start() { use "$(docker run -d "$@")"; wait_for has_logged "Samsa is ready"; }
@@ -30,7 +30,7 @@ watch_memory() {
   while [ -e "$group" ]; do
     read -r name bytes < "$group/memory.stat" || break
     if ((bytes > peak)); then peak=$bytes; echo "$name $((peak / 1048576)) MiB" > /tmp/peak; fi
-    sleep 1
+    sleep 5
   done > /dev/null 2>&1 &
 }
 report_memory() { echo "peak $(< /tmp/peak)"; grep '^oom_kill ' "$group/memory.events"; }
@@ -39,7 +39,7 @@ report_memory() { echo "peak $(< /tmp/peak)"; grep '^oom_kill ' "$group/memory.e
 bulk_load() {
   local jobs=() job
   awk -v "text=$(head -c 7500 /dev/urandom | base64 -w0)" 'BEGIN { while (n++ < 3000) print text }' > /tmp/records
-  for _ in $(seq "$1"); do produce bulk -l /tmp/records & jobs+=($!); done
+  for _ in $(seq "$1"); do produce bulk -X linger.ms=1000 -l /tmp/records & jobs+=($!); done
   for job in "${jobs[@]}"; do wait "$job"; done
   jobs=()
   for _ in 1 2 3; do echo "bulk $(consume bulk -f '\n' | wc -l)" & jobs+=($!); done
@@ -56,7 +56,7 @@ copy_orders() {
 # server_load RECORDS: a query counts them, a sink copies them to /tmp/out, and they become a table.
 server_load() {
   samsa topics create orders --partitions 3 --table
-  seq "$1" | sed 's/.*/&:{"n":&}/' | produce orders -K :
+  seq "$1" | sed 's/.*/&:{"n":&}/' | produce orders -K : -X linger.ms=1000
   sql "CREATE STREAM orders (k VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');
     CREATE TABLE counts AS SELECT k, COUNT(*) AS n FROM orders GROUP BY k;"
   copy_orders /tmp/copy
