@@ -22,7 +22,9 @@ start() { use "$(docker run -d "$@")"; wait_for has_logged "Samsa is ready"; }
 stop() { docker stop -t 300 "$id" > /dev/null; docker inspect -f 'exit {{.State.ExitCode}}' "$id"; docker rm -v "$id" > /dev/null; }
 # Runs a command of Samsa in a container of its own.
 samsa() { docker run --rm --network host samsa samsa "$@" --timeout 600000 > /dev/null; }
-sql() { curl -sSf localhost:8088/ksql -H 'content-type: application/json' -d "$(jq -n --arg ksql "$1" '{$ksql, streamsProperties: {"auto.offset.reset": "earliest"}}')" > /dev/null; }
+# An emulated server can miss its own timeouts, so the requests that set up a test are idempotent and repeated.
+set_up() { curl -sS --fail-with-body --retry 5 --retry-delay 10 --retry-all-errors "$@" >&2; }
+sql() { set_up localhost:8088/ksql -H 'content-type: application/json' -d "$(jq -n --arg ksql "$1" '{$ksql, streamsProperties: {"auto.offset.reset": "earliest"}}')"; }
 
 # Samples the memory that the kernel cannot take back, until the container ends.
 watch_memory() {
@@ -49,17 +51,17 @@ bulk_load() {
 # copy_orders FILE: starts a sink for the topic orders.
 copy_orders() {
   local text=org.apache.kafka.connect.storage.StringConverter
-  curl -sSf -o /dev/null 127.0.0.1:8083/connectors --json "$(jq -n --arg file "$1" --arg text $text \
-    '{name: "copy", config: {"connector.class": "FileStreamSink", topics: "orders", $file, "key.converter": $text, "value.converter": $text}}')"
+  set_up -X PUT 127.0.0.1:8083/connectors/copy/config --json "$(jq -n --arg file "$1" --arg text $text \
+    '{"connector.class": "FileStreamSink", topics: "orders", $file, "key.converter": $text, "value.converter": $text}')"
 }
 
 # server_load RECORDS: a query counts them, a sink copies them to /tmp/out, and they become a table.
 server_load() {
   samsa topics create orders --partitions 3 --table
-  seq "$1" | sed 's/.*/&:{"n":&}/' | produce orders -K : -X linger.ms=1000
-  sql "CREATE STREAM orders (k VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');
-    CREATE TABLE counts AS SELECT k, COUNT(*) AS n FROM orders GROUP BY k;"
+  sql "CREATE STREAM IF NOT EXISTS orders (k VARCHAR KEY, n INT) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');
+    CREATE TABLE IF NOT EXISTS counts AS SELECT k, COUNT(*) AS n FROM orders GROUP BY k;"
   copy_orders /tmp/copy
+  seq "$1" | sed 's/.*/&:{"n":&}/' | produce orders -K : -X linger.ms=1000
   echo "counts $(client -C -t COUNTS -c "$1" | wc -l)"
   wait_for awk "END { exit NR != $1 }" /tmp/out/copy
   wait_for sh -c 'find /var/lib/docker/volumes/tables -name "*.parquet" | grep -q .'

@@ -64,7 +64,9 @@ test("the start warns if Docker's limit is too small for the servers", async (co
 
 test("deploy/compose.yaml becomes healthy, and keeps a record and a schema when it is created again", async (context) => {
   const script = `
-    compose() { docker compose -f /samsa/deploy/compose.yaml "$@" >&2; }
+    # A health check every five seconds would take most of the emulated core.
+    echo 'services: {kafka: {healthcheck: {interval: 45s, start_interval: 45s}}}' > /tmp/slow.yaml
+    compose() { docker compose -f /samsa/deploy/compose.yaml -f /tmp/slow.yaml "$@" >&2; }
     is_healthy() { [ "$(jq -r .State.Health.Status /var/lib/docker/containers/$id/config.v2.json)" = healthy ]; }
     up() { compose up -d --no-build; use $(docker ps -q --no-trunc); wait_for is_healthy; }
     up
