@@ -1,6 +1,6 @@
 /**
- * A shop: orders in PostgreSQL, totals by SQL, a cache in Redis, a table for DuckDB, and a live web page. Each `samsa`
- * command is printed before it runs, so you can type the same yourself. See README.md.
+ * A shop: orders in PostgreSQL, totals in a materialized view, a cache in Redis, a table for DuckDB, and a live web
+ * page. Each `samsa` command is printed before it runs, so you can type the same yourself. See README.md.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,9 +57,9 @@ async function runShop(cleanups, signal) {
   await samsa(
     "sql",
     "--execute",
-    "CREATE TABLE totals WITH (VALUE_FORMAT='JSON') AS SELECT city, COUNT(*) AS orders, SUM(price) AS total FROM orders GROUP BY city;",
+    "CREATE MATERIALIZED VIEW totals AS SELECT city, count(*) AS orders, sum(price) AS total FROM orders GROUP BY city;",
   );
-  await samsa("connect", "add", "cache", "redis", `url=${redis.url}`, "topics=TOTALS");
+  await samsa("connect", "add", "cache", "redis", `url=${redis.url}`, "topics=totals");
   const page = await servePage(cleanups, addresses.web);
 
   console.log(`
@@ -68,7 +68,7 @@ The shop is open. An order is added, changed or deleted every second. Ctrl-C sto
   live page   ${page}
   console     ${addresses.console}
   PostgreSQL  psql ${postgres.shownUrl} -c 'SELECT * FROM orders'
-  Redis       redis-cli -u ${redis.shownUrl} GET TOTALS:Oslo
+  Redis       redis-cli -u ${redis.shownUrl} GET totals:Oslo
   DuckDB      duckdb -c "ATTACH 'samsa' AS samsa (TYPE iceberg, ENDPOINT '${addresses.tables}', AUTHORIZATION_TYPE 'none');
                 SELECT city, sum(price) FROM samsa.kafka.\\"shop.public.orders\\" GROUP BY city"
 `);

@@ -77,10 +77,10 @@ else {
       .getByRole("link")
       .evaluateAll((links) => links.map((each) => each.getAttribute("title")));
     assert.deepEqual(arrows.map((text) => text?.replaceAll(/,.*/g, "").split("\n").sort().join(" / ")).sort(), [
-      "CTAS_TOTALS_1 / To topic TOTALS",
-      "TOTALS / To connector cache",
-      "To query CTAS_TOTALS_1 / To table shop.public.orders / shop.public.orders",
+      "To connector cache / totals",
+      "To query VIEW_TOTALS_1 / To table shop.public.orders / shop.public.orders",
       "To topic shop.public.orders / shop",
+      "To topic totals / VIEW_TOTALS_1",
       "cache",
       "shop.public.orders",
     ]);
@@ -165,7 +165,7 @@ else {
   test("the console shows the rows that a persistent query drops, and ends a push query when its browser tab closes", async () => {
     const page = await openPage("/sql");
     await page.getByLabel("Statements", { exact: true }).fill(`
-      CREATE STREAM wrong (total BOOLEAN) WITH (KAFKA_TOPIC = 'TOTALS', VALUE_FORMAT = 'JSON');
+      CREATE STREAM wrong (total BOOLEAN) WITH (KAFKA_TOPIC = 'totals', VALUE_FORMAT = 'JSON');
       CREATE STREAM nothing AS SELECT * FROM wrong;
       SELECT * FROM totals EMIT CHANGES`);
     await button(page, "Run").click();
@@ -182,6 +182,22 @@ else {
     assert(await hasPushQuery());
     await page.close();
     while (await hasPushQuery());
+  });
+
+  test("the SQL editor follows a query with WITH over a view, with its spelling and its deletions", async () => {
+    const page = await openPage("/sql");
+    await page
+      .getByLabel("Statements", { exact: true })
+      .fill(
+        "WITH large AS (SELECT * FROM totals WHERE total > 500) SELECT city, total AS inEuros FROM large EMIT CHANGES",
+      );
+    await button(page, "Run").click();
+    await page.getByText("inEuros", { exact: true }).and(page.locator("th")).waitFor();
+    await psql("INSERT INTO orders (city, price) VALUES ('Lund', 600)");
+    await page.getByRole("row", { name: "1 Lund 600.00" }).waitFor();
+    await psql("DELETE FROM orders WHERE city = 'Lund'");
+    await page.getByRole("row", { name: "2 Lund deleted" }).waitFor();
+    await page.close();
   });
 
   test("the SQL editor runs an INSERT only once after a double click on Run, and while Ctrl+Enter is held", async () => {
@@ -244,7 +260,7 @@ else {
         await activate(page, link(page, "Data flow"));
         await activate(page, page.getByRole("link", { name: "Redis Retrying cache" }));
         await page.getByRole("region", { name: "State" }).getByText("Redis cannot be reached").waitFor();
-        await activate(page, link(page, "topic TOTALS"));
+        await activate(page, link(page, "topic totals"));
         await page.getByRole("navigation", { name: "Neighbours" }).getByText("Retrying").waitFor();
         await page.close();
       });

@@ -76,11 +76,9 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
 
   const redis = (...words: string[]) => linesOf("redis-cli", "--raw", "-u", printed(/redis-cli -u (\S+)/), ...words);
   const cached = async () => {
-    const keys = await redis("KEYS", "TOTALS:*");
+    const keys = await redis("KEYS", "totals:*");
     const rows = (await redis("MGET", ...keys)).map((row, index) => ({ key: keys[index], ...JSON.parse(row) }));
-    return rows
-      .filter(({ ORDERS }) => ORDERS > 0)
-      .map(({ key, ORDERS, TOTAL }) => `${key.slice("TOTALS:".length)} ${ORDERS} ${Number(TOTAL).toFixed(2)}`);
+    return rows.map(({ key, orders, total }) => `${key.slice("totals:".length)} ${orders} ${Number(total).toFixed(2)}`);
   };
   await becomes("Redis", cached, expected);
 
@@ -100,6 +98,9 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
   await becomes("the page", shown, expected);
   await run("psql", ["-X", printed(/psql (\S+)/), "-c", "INSERT INTO orders (city, price) VALUES ('Århus', 0.10)"]);
   await becomes("the page after an order", shown, [...expected, "Århus 1 0.10"].toSorted());
+  await run("psql", ["-X", printed(/psql (\S+)/), "-c", "DELETE FROM orders WHERE city = 'Århus'"]);
+  await becomes("the page after a deletion", shown, expected);
+  await becomes("Redis after a deletion", cached, expected);
 
   assert.doesNotMatch(shop.output(), / (WARN|ERROR) /);
   assert.equal(await shop.end("SIGINT"), 0, shop.output());
