@@ -166,3 +166,59 @@ test("after its topic is deleted, a reader drops neither a stream nor its subjec
   assert.equal((await fetch(`${url}/subjects/pay-value/versions`)).status, 200);
   await anna.execute("DROP STREAM own DELETE TOPIC;", session);
 });
+
+test("a query or view in standard SQL needs READ on each source, wherever it is named", async (t) => {
+  const [cleo, server] = [authenticate("cleo"), authenticate("server")];
+  await allow("User:cleo", "READ", "staff");
+  await allow("User:cleo", "WRITE", "wages");
+  await allow("User:cleo", "ALL", "heads");
+  for (const name of ["staff", "wages", "hidden"])
+    await server.execute(
+      `CREATE STREAM ${name} (id INT) WITH (KAFKA_TOPIC='${name}', PARTITIONS=1, FORMAT='JSON');`,
+      session,
+    );
+  for (const [name, refusal] of Object.entries({
+    wages: /no permission to READ the topic wages/,
+    hidden: /HIDDEN does not exist/i,
+  }))
+    for (const query of [
+      `SELECT (SELECT max(id) FROM ${name}) FROM staff`,
+      `SELECT * FROM staff WHERE id IN (SELECT id FROM "${name}")`,
+      `SELECT * FROM staff s WHERE NOT EXISTS (SELECT 1 FROM ${name} o WHERE o.id = s.id)`,
+      `WITH staff AS (SELECT * FROM ${name}) SELECT * FROM staff`,
+      `SELECT id FROM staff EXCEPT SELECT id FROM (SELECT * FROM ${name}) o`,
+    ]) {
+      for (const end of [";", " EMIT CHANGES;"]) await assert.rejects(cleo.query(query + end, session, t), refusal);
+      await assert.rejects(cleo.execute(`CREATE MATERIALIZED VIEW heads AS ${query};`, session), refusal);
+    }
+});
+
+test("a view stops while its author lacks a source, its readers need only its topic, and DROP needs DELETE", async (t) => {
+  const [anna, cleo] = [authenticate("anna"), authenticate("cleo")];
+  const view = (name: string) => `CREATE MATERIALIZED VIEW ${name} AS SELECT (SELECT count(*) FROM staff) AS n;`;
+  await assert.rejects(
+    cleo.execute(view("other"), session),
+    /User:cleo has no permission to DESCRIBE and CREATE the topic other/,
+  );
+  await allow("User:anna", "WRITE", "heads");
+  await cleo.execute(view("heads"), session);
+  await assert.rejects(anna.query("SELECT n FROM heads;", session, t), /no permission to READ the topic heads/);
+  await allow("User:anna", "READ", "heads");
+  await t.waitFor(
+    async () => {
+      const result = await anna.query("SELECT n FROM heads;", session, t);
+      assert.deepEqual(result.type === "rows" && (await Array.fromAsync(result.rows)), [{ columns: [0] }]);
+    },
+    { timeout: 60_000 },
+  );
+  assert.doesNotMatch(JSON.stringify(await anna.execute("DESCRIBE heads EXTENDED; SHOW QUERIES;", session)), /staff/i);
+
+  await admin.admin().acls.delete([{ principal: "User:cleo", resourceName: "staff" }]);
+  await untilState(cleo, "heads", /^User:cleo has no permission to READ the topic staff\.$/);
+  await assert.rejects(
+    anna.execute("DROP MATERIALIZED VIEW heads;", session),
+    /no permission to DELETE the topic heads/,
+  );
+  await cleo.execute("DROP MATERIALIZED VIEW heads;", session);
+  assert(!(await admin.admin().topics.list()).some(({ name }) => name === "heads"));
+});
