@@ -21,7 +21,7 @@ type Kind = "sources" | "columns" | "functions" | "topics" | "queries";
 
 /** The kind of name that follows each of these keywords. */
 const kindsBehind: ReadonlyMap<string, Kind> = new Map([
-  ...["FROM", "JOIN", "INTO", "DESCRIBE", "STREAM", "TABLE"].map((word) => [word, "sources"] as const),
+  ...["FROM", "JOIN", "INTO", "DESCRIBE", "STREAM", "TABLE", "VIEW"].map((word) => [word, "sources"] as const),
   ...["PRINT", "TOPIC"].map((word) => [word, "topics"] as const),
   ...["TERMINATE", "PAUSE", "RESUME", "EXPLAIN"].map((word) => [word, "queries"] as const),
   ["FUNCTION", "functions"],

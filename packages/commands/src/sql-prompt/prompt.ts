@@ -10,7 +10,7 @@ import type { SqlRestClient } from "./sql-service.ts";
 import type { SqlSession } from "./sql-session.ts";
 import { type EnteredSqlStatement, SqlStatementSplitter } from "./statement-reader.ts";
 
-const help = `Statements end with a semicolon and may span several lines:\n\n  SHOW STREAMS;  SHOW TABLES;  SHOW TOPICS;  SHOW QUERIES;  SHOW FUNCTIONS;\n  DESCRIBE name;               columns; with EXTENDED also topic, queries and statistics\n  PRINT topic FROM BEGINNING;  the records of a topic\n  SELECT * FROM name EMIT CHANGES LIMIT 10;\n  SET 'auto.offset.reset' = 'earliest';  queries start at the earliest row\n  RUN SCRIPT 'file.sql';       runs the statements in a file\n  SPOOL 'file.txt';            copies all output to a file, until SPOOL OFF;\n\nTab completes words and names. Ctrl-C cancels a query; exit or Ctrl-D leaves the prompt.\n`;
+const help = `Statements end with a semicolon and may span several lines:\n\n  SHOW STREAMS;  SHOW TABLES;  SHOW VIEWS;  SHOW TOPICS;  SHOW QUERIES;  SHOW FUNCTIONS;\n  DESCRIBE name;               columns; with EXTENDED also topic, queries and statistics\n  PRINT topic FROM BEGINNING;  the records of a topic\n  CREATE MATERIALIZED VIEW name AS SELECT …;  keeps the result up to date\n  SELECT * FROM name EMIT CHANGES LIMIT 10;\n  SET 'auto.offset.reset' = 'earliest';  queries start at the earliest row\n  RUN SCRIPT 'file.sql';       runs the statements in a file\n  SPOOL 'file.txt';            copies all output to a file, until SPOOL OFF;\n\nTab completes words and names. Ctrl-C cancels a query; exit or Ctrl-D leaves the prompt.\n`;
 
 interface Prompt {
   readonly keyboard: InteractiveTerminal;

@@ -39,6 +39,7 @@ before(async () => {
       response.write(`[${header},\n`);
     },
     "SELECT * FROM gone EMIT CHANGES;": `[${header},\n{"row":{"columns":[3,null,null],"tombstone":true}}]`,
+    "SELECT DISTINCT * FROM gone EMIT CHANGES;": `[${header},\n{"row":{"columns":[3,"Oslo",1],"tombstone":true}}]`,
     "SELECT * FROM bad;": (response, { url }) =>
       void response.end(
         `[${header}${url === "/query?warnings=true&heartbeats=true" ? ',\n{"warning":"CITY is INTEGER"}' : ""}]`,
@@ -95,6 +96,8 @@ test("the SQL prompt shows a tombstone in a query result as a deleted row", asyn
   assert.match(output, /\n3 +deleted +deleted\n$/);
   const { output: json } = await callSqlCommand([server.address, "--json", "-e", statement]);
   assert.equal(json, '{"ID":3,"CITY":null,"__proto__":null,"@deleted":true}\n');
+  const { output: whole } = await callSqlCommand([server.address, "-e", "SELECT DISTINCT * FROM gone EMIT CHANGES;"]);
+  assert.match(whole, /\ndeleted 3 +Oslo +1\n$/);
 });
 
 test("a SQL script stops at the first error, and the error names the file", async () => {

@@ -145,7 +145,9 @@ function layoutByTypes(columns: readonly ResultColumn[], room: number): TableLay
 }
 
 function cellsOf({ values, isDeletion }: ResultRow): readonly string[] {
-  return values.map((value) => (isDeletion && value === null ? "deleted" : printUnquotedJson(value)));
+  const cells = values.map((value) => (isDeletion && value === null ? "deleted" : printUnquotedJson(value)));
+  // If all columns are the key, none is left to show the deletion.
+  return isDeletion && !values.includes(null) ? cells.with(0, `deleted ${cells[0]}`) : cells;
 }
 
 function jsonOf(columns: readonly ResultColumn[], { values, isDeletion }: ResultRow): string {

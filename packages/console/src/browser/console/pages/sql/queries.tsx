@@ -61,7 +61,8 @@ export function PersistentQueries() {
       {data === undefined && error === null && <LoadingNotice what="the queries" />}
       {data?.length === 0 && (
         <p className="quiet">
-          There is none. <code>CREATE TABLE … AS SELECT</code> and <code>CREATE STREAM … AS SELECT</code> start one.
+          There is none. <code>CREATE MATERIALIZED VIEW … AS SELECT</code> and <code>CREATE STREAM … AS SELECT</code>{" "}
+          start one.
         </p>
       )}
       {data !== undefined && data.length > 0 && (

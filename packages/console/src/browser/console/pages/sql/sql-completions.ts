@@ -8,7 +8,7 @@ interface EditorCompletions {
 }
 
 const optionsMax = 8;
-const beforeSources = /\b(?:FROM|JOIN|INTO|DESCRIBE|DROP\s+(?:STREAM|TABLE))\s+$/i;
+const beforeSources = /\b(?:FROM|JOIN|INTO|DESCRIBE|DROP\s+(?:STREAM|TABLE|MATERIALIZED\s+VIEW))\s+$/i;
 /** Strings and comments, also without their end. */
 const notCode = /'[^']*(?:'|$)|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 
