@@ -13,6 +13,7 @@ function stream(name: string, topic: string) {
 }
 
 const service: readonly Entity[] = [
+  { ...common, "@type": "tables", tables: [] },
   {
     ...common,
     "@type": "queries",
