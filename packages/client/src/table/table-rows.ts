@@ -89,7 +89,7 @@ export class TableRows<Key, Row> {
       return;
     }
     const key = by ? by(value, recordKey) : (recordKey as Key);
-    if (key === null || key === undefined) return;
+    if (key === undefined || (key === null && (by || !hasNullKeyHeader(record)))) return;
     const row = evolve && initial ? evolve(this.map.get(key) ?? initial(), value) : (value as Row);
     if (row === undefined || row instanceof Promise)
       throw new Error("evolve must return the row or null, and cannot be async");
@@ -149,4 +149,9 @@ function copyOf(view: Buffer): Buffer {
   const copy = Buffer.alloc(view.length);
   copy.set(view);
   return copy;
+}
+
+/** A materialized view marks the row of its NULL group. */
+function hasNullKeyHeader({ headers }: RawRecord): boolean {
+  return headers?.headers.some(({ key }) => key === "__samsa.null.key") === true;
 }

@@ -33,6 +33,19 @@ export function toIcebergPrimitiveType(type: Type): PrimitiveType {
   return decimalType(Math.max(0, type.precision - type.scale), Math.max(0, type.scale)) ?? "string";
 }
 
+/** The fewest whole digits with which a decimal column is more useful than text. */
+const wholeDigitsMin = 12;
+
+/** Returns the row's type with decimals that Iceberg has. A value with more whole digits does not fit its column. */
+export function withIcebergPrecision(row: Type | undefined): Type | undefined {
+  if (row?.kind !== "struct") return row;
+  const narrowed = (type: Type): Type =>
+    type.kind === "decimal" && type.scale <= precisionMax - wholeDigitsMin
+      ? { ...type, precision: Math.min(type.precision, precisionMax) }
+      : type;
+  return { ...row, fields: row.fields.map((field) => ({ ...field, type: narrowed(field.type) })) };
+}
+
 function decimalType(wholeDigits: number, scale: number): PrimitiveType | undefined {
   return wholeDigits + scale <= precisionMax ? `decimal(${wholeDigits + scale}, ${scale})` : undefined;
 }

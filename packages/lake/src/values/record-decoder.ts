@@ -22,6 +22,7 @@ import {
   TypesHeaderReader,
   typesHeaderName,
 } from "@samsa/values";
+import { withIcebergPrecision } from "../columns/column-types.ts";
 import {
   type DecodedRecord,
   type DecodedValue,
@@ -82,6 +83,7 @@ export class RecordDecoder {
   readonly #options: RecordDecoderOptions;
   readonly #headers = new TypesHeaderReader();
   readonly #plans = new Memo<RecordFieldTypes>();
+  readonly #narrowedHeaders = new Memo<RecordTypes>();
   readonly #keyTypes = new Memo<StructType>();
   readonly #mapTypes = new Memo<StructType>();
   readonly #envelopeTypes = new Memo<StructType>();
@@ -128,7 +130,13 @@ export class RecordDecoder {
 
   #headerOf(record: RawRecord): RecordTypes | undefined {
     const { mapping, topic } = this.#options;
-    return mapping === 1 ? undefined : this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
+    const header = mapping === 1 ? undefined : this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
+    if (header?.precision !== "computed") return header;
+    return this.#narrowedHeaders.get([header], () => ({
+      ...header,
+      key: withIcebergPrecision(header.key),
+      value: withIcebergPrecision(header.value),
+    }));
   }
 
   #addIgnoredTypes(record: RawRecord, schema: Type | undefined): void {

@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "@samsa/env";
-import { supersededHeaderName } from "@samsa/values";
+import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
 import type { FormatColumn } from "../formats/row-format.ts";
 import { type FieldMeanings, isTypeChangeWarning } from "../formats/typed/changed-types.ts";
 import type { ReadStep } from "../plan/steps.ts";
@@ -161,13 +161,14 @@ export class SourceChangeDecoder {
   ): RowChange | undefined {
     const { kind, envelope } = this.#source;
     const { keysAt, notes } = this.#reader;
-    const key = this.#keyOf(given, row);
+    const allowsNull = headers.some((header) => header.key === nullKeyHeaderName);
+    const key = this.#keyOf(given, row) ?? (allowsNull ? given : null);
     if (kind === "TABLE") {
       if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) {
         if (!headers.some((header) => header.key === mergedHeader)) return "truncate";
         throw new Error("A table was truncated, but its rows remain, because several tables write to the topic.");
       }
-      if (key === null || row.slice(keysAt, keysAt + this.#keyCount).includes(null))
+      if (key === null || (!allowsNull && row.slice(keysAt, keysAt + this.#keyCount).includes(null)))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
       if (notes.isTombstone || notes.operation === "d") {
         // The values of a deleted row do not matter, but its types can show that earlier rows were misread.

@@ -7,6 +7,9 @@ import { parseType, printType } from "../types/type-text.ts";
 
 export const typesHeaderName = "samsa.types";
 
+/** Marks a record whose key identifies a row although it has a null, as that of a view's NULL group does. */
+export const nullKeyHeaderName = "__samsa.null.key";
+
 export interface RecordTypes {
   /** The header is only valid in this topic, because programs copy headers to records with other values. */
   readonly topic: string;
@@ -20,11 +23,14 @@ export interface RecordTypes {
   readonly value?: Type | undefined;
   /** Debezium's placeholder for unchanged values, if it is not the default. */
   readonly placeholder?: string | undefined;
+  /** `computed`: the precision of a decimal column is the worst case of an expression, which hardly a value needs. */
+  readonly precision?: "computed" | undefined;
 }
 
-export function printTypesHeader({ topic, envelope, key, keyFormat, window, value, placeholder }: RecordTypes): string {
+export function printTypesHeader(types: RecordTypes): string {
+  const { topic, envelope, key, keyFormat, window, value, placeholder, precision } = types;
   const [keyText, valueText] = [key && printType(key), value && printType(value)];
-  return JSON.stringify({ topic, envelope, key: keyText, keyFormat, window, value: valueText, placeholder });
+  return JSON.stringify({ topic, envelope, key: keyText, keyFormat, window, value: valueText, placeholder, precision });
 }
 
 /** PostgreSQL's widest table, 1,600 columns with names of 63 bytes, needs 150 KB. */
@@ -45,6 +51,7 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
       ...((json.window === "time" || json.window === "session") && { window: json.window }),
       value: typeOf(json.value),
       placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
+      ...(json.precision === "computed" && { precision: "computed" }),
     };
   } catch {
     return undefined;

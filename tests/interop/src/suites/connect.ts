@@ -102,6 +102,10 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/sql/src/graph/views", "packages/connect/src/connectors/postgresql-sink", "packages/lake/src/values"],
+    [{ name: "view-readers", needs: ["postgres-server", "tables"], core: true }],
+  ),
+  ...covering(
     ["packages/connect/src/connectors/mirror"],
     [{ name: "mirror-handover", needs: ["kafka-connect"], brokers: both }],
   ),

@@ -12,6 +12,7 @@ import {
 import { withTypeParts } from "../postgresql/catalog/type-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
+import { nullableKeyPrefix } from "./nullable-key.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
 import { fitsColumnType, isStoredExactly, widerColumnType } from "./widening.ts";
 
@@ -74,7 +75,9 @@ export async function readTargetColumns(sql: Queries, table: TableName): Promise
          SELECT * FROM bases ORDER BY depth DESC LIMIT 1) b
        JOIN pg_type t ON t.oid = b.type
        LEFT JOIN pg_collation c ON c.oid = a.attcollation
-       LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
+       LEFT JOIN (SELECT indkey, indnkeyatts, indimmediate FROM pg_index JOIN pg_class x ON x.oid = indexrelid
+                   WHERE indrelid = to_regclass($1) AND (indisprimary OR indisunique AND x.relname ~ '^${nullableKeyPrefix}')
+                   ORDER BY indisprimary DESC, indexrelid LIMIT 1) i ON true
       WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`,
     [quoteTableName(table)],
   );

@@ -24,6 +24,7 @@ import {
   missingPrimaryKeyErrorText,
   primaryKeyError,
 } from "./key-problem.ts";
+import { makeKeyNullable, storesNullKey } from "./nullable-key.ts";
 import { isDecimalGuessed } from "./rounding.ts";
 import { missingRowProblem, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -69,6 +70,7 @@ export class TargetTable {
     await this.#read(catalog);
     const { changes, mayHaveKey } = await this.#withKeys(given);
     await this.#evolve(sql, changes, mayHaveKey);
+    await this.#allowNullKeys(sql, changes);
     if (this.#columns.size === 0) {
       if (changes.some(({ row }) => row !== undefined))
         this.#options.report(
@@ -120,6 +122,14 @@ export class TargetTable {
     await this.#read(this.#catalog.over(sql));
     // Another task may have created the table first, with the columns of its own records.
     if (table.columns.size === 0 && this.#columns.size > 0) await this.#evolve(sql, changes, mayHaveKey);
+  }
+
+  async #allowNullKeys(sql: Queries, changes: readonly RowChange[]): Promise<void> {
+    const required = this.#primaryKey.filter((name) => this.#columns.get(name)?.isRequired);
+    if (!this.#options.isEvolving || !changes.some((each) => storesNullKey(each, required))) return;
+    await makeKeyNullable(sql, this.name, this.#primaryKey);
+    this.forgetCatalog();
+    await this.#read(this.#catalog.over(sql));
   }
 
   /**
@@ -267,12 +277,15 @@ export class TargetTable {
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
     const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
+    const nullable = key.filter((name) => this.#columns.get(name)?.isRequired === false);
     const temporary = new Set([...newest].flatMap(([identity, { row }]) => (superseded.has(identity) ? [row] : [])));
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify([this.#namesIn(row), temporary.has(row)]))) {
       const [names, isTemporary] = JSON.parse(text) as [string[], boolean];
       const isPartial = group.some((row) => this.#hasPlaceholder(row));
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
-      if (canUpsert && !isPartial && !omitsRequired) statements.upsert(key, names, group);
+      // NULL never conflicts.
+      const hasNullKey = group.some((row) => nullable.some((name) => row.get(name)?.value === null));
+      if (canUpsert && !isPartial && !omitsRequired && !hasNullKey) statements.upsert(key, names, group);
       else {
         const problem = isPartial && !isTemporary ? missingToastValuesProblem(formatTableName(this.name)) : undefined;
         await statements.updateOrInsert(key, names, group, problem);

@@ -9,7 +9,6 @@ import { Circuit } from "../../views/dataflow/circuit.ts";
 import type { DataflowStep } from "../../views/dataflow/steps.ts";
 import type { Emit, Work } from "../../views/operators/operator.ts";
 import type { ProcessingLog } from "../graph-context.ts";
-import type { RecordHeader } from "../row-reader.ts";
 import { batchingOperator, receiveBatch, rowBytesMax } from "./change-batches.ts";
 import { createSourceFeeder, type FedRecord, type SourceFeeder, scansBySource } from "./source-feeder.ts";
 import { inletsOf, type Stage } from "./stages.ts";
@@ -20,7 +19,6 @@ export interface ViewParts {
   readonly stages: readonly Stage[];
   readonly storeNames: ReadonlyMap<DataflowStep, string>;
   readonly format: ViewRecordFormat;
-  readonly headers: readonly RecordHeader[];
   readonly log: ProcessingLog;
 }
 
@@ -144,7 +142,7 @@ export class StageOperator implements Operator {
   }
 
   #write(sink: string, row: Row, weight: number): void {
-    const { format, headers, log } = this.#parts;
+    const { format, log } = this.#parts;
     const key = Buffer.from(format.keyOf(row));
     let value = weight < 0 ? null : Buffer.from(format.valueOf(row));
     if (key.length + (value?.length ?? 0) > rowBytesMax) {
@@ -155,6 +153,6 @@ export class StageOperator implements Operator {
       if (key.length > rowBytesMax) return;
       value = null;
     }
-    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers });
+    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers: format.headersOf(row) });
   }
 }

@@ -34,9 +34,8 @@ export function buildViewTopology(
 ): QueryTopology {
   const { root, key, storedBy } = buildViewDataflow(plan, viewTasksOf(properties));
   const stages = stagesOf(root);
-  const format = viewRecordFormat(target, key);
-  const headers = isTypesHeaderEnabled(properties) ? [format.typesHeader] : [];
-  const parts: ViewParts = { stages, storeNames: storeNames(root), format, headers, log };
+  const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
+  const parts: ViewParts = { stages, storeNames: storeNames(root), format, log };
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(

@@ -1,5 +1,5 @@
 /** The records of a view's topic, in JSON. The value has all fields, also those of the key. */
-import { printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
+import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
 import { jsonFieldsWriter, jsonValueWriter } from "../../formats/json-writers.ts";
 import { structTypeOfColumns } from "../../formats/typed/sql-types.ts";
 import { columnsAsWritten } from "../../sources/field-names.ts";
@@ -14,11 +14,11 @@ export interface ViewRecordFormat {
   readonly keyValuesOf: (row: Row) => Row;
   readonly keyOf: (row: Row) => string;
   readonly valueOf: (row: Row) => string;
-  readonly typesHeader: RecordHeader;
+  readonly headersOf: (row: Row) => readonly RecordHeader[];
 }
 
 /** `key` has the positions of the unique key in the rows. */
-export function viewRecordFormat(view: DataSource, key: readonly number[]): ViewRecordFormat {
+export function viewRecordFormat(view: DataSource, key: readonly number[], hasTypesHeader: boolean): ViewRecordFormat {
   const all = columnsAsWritten(
     { ...view, columns: view.columns.map((column) => ({ ...column, role: "value" })) },
     "value",
@@ -37,13 +37,16 @@ export function viewRecordFormat(view: DataSource, key: readonly number[]): View
     topic: view.topic,
     key: structTypeOfColumns(keys),
     value: structTypeOfColumns(values),
+    precision: "computed",
   });
+  const headers = hasTypesHeader ? [{ key: typesHeaderName, value: Buffer.from(types) }] : [];
+  const nullKeyHeaders = [...headers, { key: nullKeyHeaderName, value: Buffer.from("true") }];
   return {
     keyValuesOf,
     // A compacted topic needs a key, so that of the NULL group is the text `null`.
     keyOf: (row) => (keys.length === 1 ? writeSingle(keyValuesOf(row)[0] ?? null) : writeKey(keyValuesOf(row), 0)),
     valueOf: (row) => writeValue(row, 0),
-    typesHeader: { key: typesHeaderName, value: Buffer.from(types) },
+    headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
   };
 }
 

@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { after, type TestContext, test } from "node:test";
 import { json } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
+import { rebuild } from "@samsa/streams";
 import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture } from "../../../tools/node-fixture.ts";
 import { openSql } from "../../program/open-sql.ts";
 import { openSqlService } from "../../service/open-service.ts";
+import { terminateCluster } from "../../service/terminate-cluster.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();
@@ -36,10 +38,14 @@ test("a view has the earlier rows, follows an update, and is a table, a push que
       await run("INSERT INTO customers VALUES (1, 'Ann', 'Lund');");
   assert.deepEqual(changes.sort(), ["+300,", "+600,Lund", "+600,Oslo", "-,Oslo"]);
   await becomes(t, "SELECT totalcents FROM turnover WHERE city IN ('Lund', 'Oslo');", ["[600]"]);
-  const table = await kafka.table("turnover", { value: json() });
-  assert.deepEqual(table.rows.get('"Lund"'), { totalCents: 600, city: "Lund" });
+  const table = await kafka.table("turnover", { key: json(), value: json() });
+  assert.deepEqual(table.rows.get("Lund"), { totalCents: 600, city: "Lund" });
+  assert.deepEqual(table.rows.get(null), { totalCents: 300, city: null });
   assert.equal(table.rows.size, 2);
   await table.close();
+  await run("CREATE TABLE inferred WITH (KAFKA_TOPIC = 'turnover');");
+  await becomes(t, "SELECT totalcents, city FROM inferred;", ["[300,null]", '[600,"Lund"]']);
+  await run("DROP TABLE inferred;");
   assert.match(await described("turnover"), /read of ORDERS: 100 % \(3 of 3 offsets\).*result-4: 2 rows/);
 });
 
@@ -90,4 +96,20 @@ test("a template's parameters reach a query that only the standard accepts, and 
   assert.deepEqual(await sql.all`SELECT lower(name), lower(${"'X"}) FROM customers WHERE id = ${2}`, [
     { lower: "bo", lower_2: "'x" },
   ]);
+});
+
+test("a rebuild of a view's application is refused, because the topic would keep stale rows", async () => {
+  const applicationId = [...service.runningQueries.values()][0]?.applicationId ?? "";
+  await assert.rejects(rebuild({ kafka, applicationId }), /is a query of SQL/);
+});
+
+test("terminating the cluster drops the views, but only if their topics are listed", async () => {
+  await assert.rejects(terminateCluster(service, ["turnover"]), /deleteTopicList: .*minutes/);
+  await terminateCluster(service, [".*"]);
+  assert.match(JSON.stringify(await run("SHOW TABLES;")), /"tables":\[\]/);
+  const topics = (await kafka.admin().topics.list()).map(({ name }) => name);
+  assert.deepEqual(
+    ["orders", "turnover", "minutes"].filter((name) => topics.includes(name)),
+    ["orders"],
+  );
 });
