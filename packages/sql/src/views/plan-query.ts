@@ -24,7 +24,7 @@ export interface StandardPlan extends SyntaxNode {
   readonly order: readonly SortColumn[];
   /** If no field `isKey`, the result does not show all of its columns. */
   readonly key: UniqueKey;
-  /** With EMIT FINAL, the column by which a row's window closes. */
+  /** With EMIT FINAL, the column by which a row's window closes, or the time for its matches in a join ends. */
   readonly final: Column | undefined;
   /** Each row is emitted once, and never retracted. */
   readonly isAppendOnly: boolean;
@@ -103,10 +103,12 @@ function finalColumn(relation: Relation, node: SyntaxNode, kind: QueryKind): Col
       node,
       "In standard SQL only a materialized view can have EMIT FINAL. Follow that view with EMIT CHANGES.",
     );
-  const column = closingColumn(relation, relation.columns);
+  const column =
+    closingColumn(relation, relation.columns) ??
+    [...relation.times.keys()].find((each) => relation.columns.includes(each));
   if (column !== undefined) return column;
   throw new StatementError(
     node,
-    "EMIT FINAL needs rows that close with a window: TUMBLE, HOP or SESSION by the WATERMARK column of a stream, and window_start or window_end in each GROUP BY and PARTITION BY. A join with a table can change at any time, so put it into a second view.",
+    "EMIT FINAL needs rows that close with a window: TUMBLE, HOP or SESSION by the WATERMARK column of a stream, and window_start or window_end in each GROUP BY and PARTITION BY. An inner or LEFT join of streams that bounds their times closes too. Put other joins and OVER into a second view.",
   );
 }

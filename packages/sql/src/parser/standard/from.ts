@@ -89,6 +89,7 @@ function readWindowTable(reader: TokenReader, kind: WindowTable["kind"], start: 
   const partitionBy =
     kind === "SESSION" && reader.takeWord("PARTITION", "BY") ? rowItems(readStandardExpression(reader)) : [];
   reader.expectSymbol(",");
+  if (reader.symbolAhead(1) === "(") takePhrase(reader, "DESCRIPTOR");
   const time = readStandardExpression(reader);
   reader.expectSymbol(",");
   const given = readExpressions(reader);

@@ -42,7 +42,7 @@ for (const [, query = "", result] of recorded.matchAll(/^(.+)\n {2}(.+)$/gm))
 
 test("a window over an ISO text applies the text's offset", () => {
   assert.equal(
-    resultOf("SELECT window_start::text FROM TUMBLE(e, sent, INTERVAL '1' HOUR) WHERE id = 2"),
+    resultOf("SELECT window_start::text FROM TUMBLE(TABLE e, DESCRIPTOR(sent), INTERVAL '1' HOUR) WHERE id = 2"),
     '{"window_start":"2026-05-04 09:00:00"}',
   );
 });

@@ -117,6 +117,28 @@ test("a join by the day of a time keeps its rows for the whole day", () => {
   assert.equal(view.rows.length, 9);
 });
 
+test("with EMIT FINAL, a row without a match is only written when the time for one has passed", () => {
+  const match = "y.a = -x.a AND y.ts BETWEEN x.ts AND x.ts + INTERVAL '10' SECOND";
+  for (const rest of [
+    `LEFT JOIN s y ON ${match} WHERE y.a IS NULL`,
+    `WHERE NOT EXISTS (SELECT 1 FROM s y WHERE ${match})`,
+  ]) {
+    const view = viewOf(`SELECT x.a FROM s x ${rest} AND x.a > 0 EMIT FINAL`);
+    const counts = [
+      [1, 0],
+      [2, 0],
+      [0, 13_000],
+      [-1, 10_000],
+      [-2, 13_001],
+    ].map(([a, ts]) => {
+      for (const partition of [0, 1, 2]) send(view, "s", partition, { a: partition === 0 ? a : 0, ts });
+      view.settle();
+      return view.written.length;
+    });
+    assert.deepEqual([counts, view.rows, view.problems], [[0, 0, 0, 0, 1], ['{"a":2}'], []]);
+  }
+});
+
 test("a day in a time zone has 25 hours when summer time ends", () => {
   const view = viewOf(
     "SELECT to_char(window_start, 'DD HH24') AS day, count(*) FROM TUMBLE(s, ts, INTERVAL '1' DAY, 'Europe/Oslo') GROUP BY window_start EMIT FINAL",
@@ -134,6 +156,7 @@ test("with a watermark, the state of windows and of joins by time does not grow 
     "SELECT b, count(*) FROM SESSION(s PARTITION BY b, ts, INTERVAL '2' SECOND) GROUP BY b, window_start EMIT FINAL",
     `SELECT a, rank() OVER (PARTITION BY window_start ORDER BY a) FROM ${tumble} EMIT FINAL`,
     `SELECT a FROM ${tumble} JOIN (SELECT window_end, max(a) AS a FROM ${tumble} GROUP BY 1) m USING (window_end, a) EMIT FINAL`,
+    "SELECT a FROM s x WHERE NOT EXISTS (SELECT 1 FROM s WHERE b = x.b AND ts > x.ts AND ts < x.ts + INTERVAL '2' SECOND)",
     "SELECT x.a FROM s x LEFT JOIN s y ON x.b = y.b AND y.ts BETWEEN x.ts AND x.ts + INTERVAL '2' SECOND",
   ]) {
     const view = viewOf(query);

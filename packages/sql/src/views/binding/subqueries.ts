@@ -69,9 +69,12 @@ function hasMatch(binder: ExpressionBinder, inner: Relation, conditions: readonl
   const used = inner.columns.filter((column) => conditions.some(({ inputs }) => inputs.includes(column)));
   // Only the first and the last of equal inner rows change a result, so the others do not reach the join.
   const [input, constant] = extend(inner, constantScalar(booleanType, true));
-  const distinct = inner.keys.some((key) => isSubset(key, used))
-    ? inner
-    : aggregate(input, used.length > 0 ? used : [constant]);
+  // The join can release rows by their time, but their groups would stay.
+  const isTimed = used.some((column) => inner.times.get(column)?.isWindow === false);
+  const distinct =
+    isTimed || inner.keys.some((key) => isSubset(key, used))
+      ? inner
+      : aggregate(input, used.length > 0 ? used : [constant]);
   binder.relation = join("mark", binder.relation, distinct, conditions, mark);
   return mark;
 }
