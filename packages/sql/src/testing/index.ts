@@ -14,5 +14,5 @@ export {
   runReferenceCase,
 } from "./recorded-queries.ts";
 export type { TestService } from "./test-service.ts";
-export { digestOfResults, randomViewCase, runViewCase, type ViewCase } from "./views/random-cases.ts";
+export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSources } from "./views/random-cases.ts";
 export { toPostgres } from "./views/random-queries.ts";

@@ -24,17 +24,21 @@ export class KillableSqlServers {
     this.#servers = servers;
   }
 
-  /** Resolves when both servers are ready. */
-  static async start(bootstrap: string, directory: string): Promise<KillableSqlServers> {
+  /** Resolves when the servers are ready. */
+  static async start(
+    bootstrap: string,
+    directory: string,
+    { count = 2, env = {} }: { readonly count?: number; readonly env?: Record<string, string> } = {},
+  ): Promise<KillableSqlServers> {
     const [, [file = "", ...command]] = samsaCommand(["sql", "server", "--bootstrap-server", bootstrap]);
-    const ports = await freePorts(2);
+    const ports = await freePorts(count);
     const servers = ports.map((port) => {
       const address = `127.0.0.1:${port}`;
       const args = ["--port", String(port), "--endpoint", address, "--state-directory", join(directory, String(port))];
       const onLine = (words: readonly string[]): void => {
         if (words.join(" ").includes("The SQL server is ready")) server.isReady = true;
       };
-      const program = new RestartedProgram(file, () => [...command, ...args], onLine);
+      const program = new RestartedProgram(file, () => [...command, ...args], onLine, env);
       const server: Server = { address, program, isReady: false };
       return server;
     });
