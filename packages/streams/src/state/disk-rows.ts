@@ -75,7 +75,8 @@ export class DiskStoreRows implements StoreRows {
   }
 
   set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
-    this.#changes.set(key, row);
+    const toggled = this.#changes.set(key, row);
+    if (toggled !== undefined) this.#order.toggled(toggled);
     this.#pace.changedBytes += key.length + (row === null ? 0 : row.value.length);
   }
 
@@ -167,7 +168,7 @@ export class DiskStoreRows implements StoreRows {
     return this.#merged((order) => order.inGroup(first, range), range, isInGroup);
   }
 
-  /** `keysOf` returns the keys whose rows in memory may differ from those on disk. */
+  /** `keysOf` returns the keys whose rows in memory may differ from those on disk. It may omit deleted ones. */
   *#merged(
     keysOf: (order: SortedKeyIndex) => Iterable<string>,
     range: KeyRange,
@@ -182,7 +183,7 @@ export class DiskStoreRows implements StoreRows {
         const id = row[0].toString("latin1");
         for (; !next.done && isBefore(next.value, id, range); next = keys.next()) yield* this.#row(next.value);
         if (next.done || next.value !== id) {
-          yield row;
+          if (!this.#isDeleted(row[0])) yield row;
           continue;
         }
         yield* this.#row(id);
@@ -190,6 +191,11 @@ export class DiskStoreRows implements StoreRows {
       }
     }
     for (; !next.done; next = keys.next()) yield* this.#row(next.value);
+  }
+
+  #isDeleted(key: Buffer): boolean {
+    const row = this.#changes.get(key);
+    return row === null || (row === undefined && !this.#isSealedOnDisk && this.#sealed.get(key) === null);
   }
 
   /** Returns an empty list if the row was deleted. */

@@ -23,16 +23,10 @@ export class SortedKeyIndex {
     this.#groupBytes = groupBytes;
   }
 
-  /** Returns the keys in the group of the key `group`. */
+  /** Returns the keys in the group of the key `group`, without deleted ones: a busy group has mostly those. */
   inGroup(group: Buffer, range: KeyRange): Iterable<string> {
-    for (; this.#grouped < this.#table.count; this.#grouped++) {
-      const key = this.#table.keyOf(this.#grouped);
-      const id = key.toString("latin1");
-      const name = id.slice(0, this.#groupBytes(key));
-      const keys = this.#groups.get(name) ?? new SortedKeys();
-      keys.add(id);
-      this.#groups.set(name, keys);
-    }
+    for (; this.#grouped < this.#table.count; this.#grouped++)
+      if (!this.#table.isDeletion(this.#grouped)) this.#updateGroup(this.#grouped);
     return this.#groups.get(group.toString("latin1", 0, this.#groupBytes(group)))?.range(textsOf(range)) ?? [];
   }
 
@@ -43,12 +37,27 @@ export class SortedKeyIndex {
     return this.#all.range(textsOf(range));
   }
 
+  /** Must be called when an entry has lost or regained its row. */
+  toggled(entry: number): void {
+    if (entry < this.#grouped) this.#updateGroup(entry);
+  }
+
   /** Must be called when keys were removed from the table. */
   forget(): void {
     this.#groups.clear();
     this.#grouped = 0;
     this.#all = new SortedKeys();
     this.#sorted = 0;
+  }
+
+  #updateGroup(entry: number): void {
+    const key = this.#table.keyOf(entry);
+    const id = key.toString("latin1");
+    const name = id.slice(0, this.#groupBytes(key));
+    const keys = this.#groups.get(name) ?? new SortedKeys();
+    if (this.#table.isDeletion(entry)) keys.delete(id);
+    else keys.add(id);
+    this.#groups.set(name, keys);
   }
 }
 

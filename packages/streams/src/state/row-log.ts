@@ -59,6 +59,10 @@ export class InMemoryRowLog {
     return true;
   }
 
+  isDeletionAt(position: number): boolean {
+    return this.#pageOf(position).numbers[(position % pageBytesMax) / 4 + 1] === deleted;
+  }
+
   keyAt(position: number): Buffer {
     const { bytes, numbers } = this.#pageOf(position);
     const start = position % pageBytesMax;

@@ -46,18 +46,23 @@ export class RowHashTable {
     return entry < 0 ? undefined : this.#log.rowAt(this.#positions[entry] as number);
   }
 
-  /** Sets the row of the key. Null deletes it. */
-  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
+  /** Sets the row of the key. Null deletes it. Returns the entry if it existed, and has now lost or regained its row. */
+  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): number | undefined {
     const hash = this.#hash(key);
     const found = this.#find(key, hash);
     const position = this.#log.append(key, row);
     if (found < 0) {
       this.#add(~found, hash, position);
-      return;
+      return undefined;
     }
     const before = this.#positions[found] as number;
     if (found < this.#committedCount && before < this.#committedEnd) this.#before.push(found, before);
     this.#positions[found] = position;
+    return this.#log.isDeletionAt(before) === (row === null) ? undefined : found;
+  }
+
+  isDeletion(entry: number): boolean {
+    return this.#log.isDeletionAt(this.#positions[entry] as number);
   }
 
   keyOf(entry: number): Buffer {
