@@ -40,7 +40,7 @@ export class StageOperator implements Operator {
   #feeders: readonly SourceFeeder[] = [];
   #inlets: readonly Emit[] = [];
   /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
-  #state: "new" | "changed" | "flushed" = "new";
+  #needsFlush = true;
   #flush: Work | undefined;
   #watermarkMs: number | undefined;
 
@@ -87,7 +87,7 @@ export class StageOperator implements Operator {
   }
 
   process(record: StreamRecord): void {
-    this.#state = "changed";
+    this.#needsFlush = true;
     if (this.#inlets.length > 0) receiveBatch(record.value as Row, this.#inlets);
     for (const feed of this.#feeders) feed(record as FedRecord, this.#context.origin as Parameters<SourceFeeder>[1]);
     if (this.#circuit.isFull) this.#context.requestCommit();
@@ -95,12 +95,12 @@ export class StageOperator implements Operator {
 
   advanceWatermark(watermarkMs: number): void {
     this.#watermarkMs = watermarkMs;
-    this.#state = "changed";
+    this.#needsFlush = true;
   }
 
   /** After a pause it is called again. */
   beforeCommit(): void {
-    if (this.#flush === undefined && this.#state === "flushed") return;
+    if (this.#flush === undefined && !this.#needsFlush) return;
     const { clock, outputRoom, hold } = this.#context;
     const slice = new TimeSlice(clock, foregroundSliceMs);
     this.#flush ??= this.#flushAll();
@@ -120,8 +120,8 @@ export class StageOperator implements Operator {
   *#flushAll(): Work {
     const { stores } = this.#circuit;
     for (const store of stores) store.timestamp = this.#timestamp;
-    while (this.#state !== "flushed") {
-      this.#state = "flushed";
+    while (this.#needsFlush) {
+      this.#needsFlush = false;
       yield* this.#circuit.flush(this.#watermarkMs);
     }
     for (const store of stores) store.saveSize();
