@@ -66,8 +66,9 @@ export function dropSource(
   const makers = writers.filter(({ id }) => !id.startsWith("INSERTQUERY_"));
   const others = [...new Set([...readers, ...writers])].filter((query) => !makers.includes(query));
   if (others.length > 0) {
-    const ids = others.map(({ id }) => id).join(", ");
-    const advice = others.every(({ plan }) => "relation" in plan) ? "DROP these views" : "TERMINATE these queries";
+    const areViews = others.every(({ plan }) => "relation" in plan);
+    const ids = others.map(({ id, into }) => (areViews ? into : id)).join(", ");
+    const advice = areViews ? "DROP these views" : "TERMINATE these queries";
     throw new StatementError(name, `${source.name} is used by ${ids}. ${advice} first.`);
   }
   const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));

@@ -55,7 +55,7 @@ function readJoinCondition(reader: TokenReader): Pick<JoinedTable, "on" | "using
 
 function readTable(reader: TokenReader): FromItem {
   const { start } = reader.next;
-  if (takePhrase(reader, "LATERAL") && reader.next.kind !== "word")
+  if (takePhrase(reader, "LATERAL") && reader.takeSymbol("("))
     reader.refuse(
       "a LATERAL subquery is not supported. Join with one that has GROUP BY, DISTINCT ON or row_number",
       start,
@@ -78,9 +78,10 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
   const { start } = reader.next;
   if (reader.isSymbol("("))
     return { type: "derived", query: readSubquery(reader), ...takeTableAlias(reader), at: reader.since(start) };
-  if (reader.symbolAhead(1) === ".")
-    reader.refuse("a schema is not supported. Write only the name of the stream, table or view");
-  return { type: "named", name: reader.readName(), ...takeTableAlias(reader), at: reader.since(start) };
+  const name = reader.readName();
+  if (reader.symbolAhead(0) === "." && reader.advance())
+    reader.refuse("a schema is not supported. Write only the name of the stream, table or view", start);
+  return { type: "named", name, ...takeTableAlias(reader), at: reader.since(start) };
 }
 
 function readWindowTable(reader: TokenReader, kind: WindowTable["kind"], start: number): WindowTable {

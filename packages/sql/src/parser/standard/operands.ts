@@ -25,7 +25,7 @@ export function readStandardOperand(reader: TokenReader): Expression {
   if (reader.symbolAhead(1) !== ".") return tryReadTypedLiteral(reader) ?? readOperand(reader);
   const source = reader.readName();
   reader.advance();
-  if (reader.symbolAhead(0) === "*")
+  if (reader.symbolAhead(0) === "*" && reader.advance())
     reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
   return { type: "column", source, name: reader.readLabel(), at: reader.since(start) };
 }

@@ -52,12 +52,17 @@ export function chooseDialect(
     try {
       return asStandard();
     } catch (error) {
-      // The dialect that understands more of the text is probably the one that was meant.
-      throw error instanceof SqlError || (error instanceof StatementError && error.at.start <= refusal.at.start)
+      throw error instanceof SqlError || (error instanceof StatementError && !cameFurther(error, refusal))
         ? refusal
         : error;
     }
   }
+}
+
+/** The dialect that understands more of the text is probably the one that was meant. */
+function cameFurther(standard: StatementError, ksql: StatementError): boolean {
+  const lacksFunction = ({ message }: StatementError): boolean => /^Function \S+ does not exist/.test(message);
+  return (lacksFunction(ksql) && !lacksFunction(standard) ? standard.at.end : standard.at.start) > ksql.at.start;
 }
 
 function planStandardSelect(statement: StandardSelect, { text, plan: context }: SelectContext): PlannedStandardSelect {

@@ -1,4 +1,4 @@
-/** EXPLAIN of a running query, by its id, or of a statement as if it were executed now. */
+/** EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. */
 import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
@@ -26,7 +26,10 @@ import { toSchemaInfo } from "./schema-info.ts";
 /** Throws StatementError if the statement is invalid, or has no query. */
 export function explainStatement({ what }: ExplainStatement, context: IntrospectionContext): DescribedQuery {
   const { state, session } = context;
-  if (what.type === "query id") return describeQuery(findQuery(what.id, state.catalogue), context);
+  if (what.type === "query id") {
+    const view = state.catalogue.queries.values().find(({ into, plan }) => into === what.id.name && "relation" in plan);
+    return describeQuery(view ?? findQuery(what.id, state.catalogue), context);
+  }
   if (what.type === "select" || what.type === "standard select") return explainSelect(what, context);
   if (isCatalogueStatement(what)) {
     const { catalogue, queryId } = applyStatement(what, state.catalogue, state.applyOptions(session.properties));

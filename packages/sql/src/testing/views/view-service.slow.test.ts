@@ -67,7 +67,8 @@ test("a view over a view continues on a server without local state, after its so
 });
 
 test("a dropped view takes its topic along, and no view is created on a topic with other rows", async (t) => {
-  await assert.rejects(run("DROP MATERIALIZED VIEW turnover;"), /DROP these views first/);
+  await assert.rejects(run("DROP MATERIALIZED VIEW turnover;"), /used by BEST. DROP these views first/);
+  await assert.doesNotReject(run("EXPLAIN best;"));
   await run(`DROP MATERIALIZED VIEW best; DROP MATERIALIZED VIEW turnover;
     CREATE MATERIALIZED VIEW turnover AS SELECT count(*) FROM orders WHERE cents < 0 UNION ALL VALUES (7);`);
   await becomes(t, "SELECT count FROM turnover WHERE ROWOFFSET >= 0;", ["[0]", "[7]"]);

@@ -217,7 +217,6 @@ test("what a view cannot do is refused with its name", () => {
     ["SELECT count(*) FROM s EMIT FINAL", /EMIT FINAL needs/],
     ["SELECT unnest(ARRAY[a]), unnest(ARRAY[b]) AS b FROM s", /only one function that returns rows/],
     ["SELECT a FROM s WHERE unnest(ARRAY[a]) = 1", /UNNEST returns several rows/],
-    ["SELECT count(s.*) FROM s", /whole row is not supported/],
     ["SELECT 1", /must read a stream/],
     [
       `WITH w0 AS (SELECT a FROM s)${Array.from({ length: 30 }, (_, n) => `, w${n + 1} AS (SELECT x.a FROM w${n} x, w${n} y)`).join("")} SELECT a FROM w30`,
@@ -245,6 +244,20 @@ test("a SELECT follows the standard if it reads a view, if ksqlDB's dialect refu
   await assert.rejects(rowsOf("SELECT lower(c), typo FROM s"), /typo does not exist/i);
   service.set("samsa.sql.dialect", "standard");
   assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM s"), [[1, null]]);
+});
+
+test("a SELECT that both dialects refuse gets the standard's error for what only that knows", async () => {
+  const service = openTestService();
+  runStatements(service, viewCaseSources);
+  for (const [query, message] of [
+    ["SELECT date_trunc('day', a) FROM s", /DATE_TRUNC does not accept/],
+    ["SELECT sum(lower(c)) FROM s", /SUM does not take STRING/],
+    ["SELECT latest_by_offset(a), max(ucas(c)) FROM s", /Did you mean UCASE/],
+    ["SELECT 1 FROM s LEFT JOIN LATERAL (SELECT 1) x ON true", /LATERAL subquery is not supported/],
+    ["SELECT 1 FROM public.s", /schema is not supported/],
+    ["SELECT count(s.*) FROM s", /whole row is not supported/],
+  ] as const)
+    await assert.rejects(queryFinalRows(service, query), message);
 });
 
 test("a pull query that needs more memory than the limit ends with an error that names it", async () => {
