@@ -1,6 +1,7 @@
 /** These tests are about errors that belong to no record. Bad records themselves are tested on a node. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { inspect } from "node:util";
 import { KafkaError } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { StepError } from "../runtime/step-error.ts";
@@ -24,4 +25,25 @@ test("an error in a processor's timer stops the application with onBadRecord: st
   const warning =
     "A result without an input record is skipped, and a timer will run again: sweeping failed in a timer: no service";
   assert.deepEqual(warnings, [warning, warning]);
+});
+
+test("onBadRecord gets an error with the fields of 0.8, and one that ends the application prints its record as text", () => {
+  const key = Buffer.from("p1");
+  const record = { topic: "in", partition: 0, offset: 7, timestamp: 0, key, value: null, headers: [] };
+  const error = new StepError("counting", record, new Error("no depot"));
+  const stop = (given: StepError): "stop" => {
+    assert.deepEqual({ ...given }, { name: "StepError", step: "counting", record });
+    assert.match(inspect(given), /offset: 7/);
+    return "stop";
+  };
+  for (const choice of [stop, "stop"] as const)
+    assert.throws(
+      () => handleBadRecord(error, choice, { logger: silentLogger, send: undefined }),
+      (thrown: StepError) => {
+        assert.equal({ ...thrown }.record, record);
+        assert.match(inspect(thrown, { customInspect: false }), /key: 'p1'/);
+        assert.doesNotMatch(inspect(thrown, { customInspect: false }), /Buffer/);
+        return true;
+      },
+    );
 });

@@ -4,7 +4,7 @@ import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
-import { StepError } from "../runtime/step-error.ts";
+import { StepError, withReadableRecord } from "../runtime/step-error.ts";
 
 /**
  * `stop` ends the application; the record is processed again after a restart. `skip` continues with the next record.
@@ -26,9 +26,11 @@ export interface BadRecordContext {
 export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
   if (isStorageError(error)) throw error;
   if (onBadRecord === "stop" && error.record !== undefined)
-    throw new StepError(error.step, error.record, error.cause, " (onBadRecord can skip the record)", error.label);
+    throw withReadableRecord(
+      new StepError(error.step, error.record, error.cause, " (onBadRecord can skip the record)", error.label),
+    );
   const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
-  if (choice === "stop") throw error;
+  if (choice === "stop") throw withReadableRecord(error);
   if (error.record === undefined) {
     logger.warn(`A result without an input record is skipped, and a timer will run again: ${error.message}`);
     return;

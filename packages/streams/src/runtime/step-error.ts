@@ -19,13 +19,19 @@ export class StepError extends Error {
     this.step = step;
     this.record = record;
     this.label = label;
-    // Node prints the enumerable properties of an uncaught error, and a Buffer as rows of numbers.
-    Object.defineProperties(this, {
-      label: { enumerable: false },
-      record: { enumerable: false },
-      ...(record && { input: { enumerable: true, value: { key: preview(record.key), value: preview(record.value) } } }),
-    });
+    Object.defineProperty(this, "label", { enumerable: false });
   }
+}
+
+/**
+ * Prepares an error that may be uncaught. Node then prints a Buffer as rows of numbers, but calls no getter. A spread
+ * and JSON still have the record.
+ */
+export function withReadableRecord(error: StepError): StepError {
+  const { record } = error;
+  if (record === undefined) return error;
+  Object.defineProperty(error, "record", { get: () => record });
+  return Object.assign(error, { input: { key: preview(record.key), value: preview(record.value) } });
 }
 
 const previewBytesMax = 200;

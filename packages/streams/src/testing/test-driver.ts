@@ -21,6 +21,7 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
+import { StepError, withReadableRecord } from "../runtime/step-error.ts";
 import { StreamTask, type StreamTaskContext } from "../runtime/task.ts";
 import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
@@ -271,7 +272,7 @@ export class TestDriver {
   /** Throws the error. The caller can send other records after it. */
   #skipFailed(error: unknown): never {
     this.#task.skip();
-    throw error;
+    throw error instanceof StepError ? withReadableRecord(error) : error;
   }
 
   #write(record: OutgoingRecord): void {
