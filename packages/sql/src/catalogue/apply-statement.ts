@@ -49,6 +49,8 @@ export interface ApplyStatementOptions {
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   /** The newest by default. */
   readonly version?: SqlSemanticsVersion;
+  /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
+  readonly keepsAllWindows?: boolean | undefined;
 }
 
 export interface StatementOutcome {

@@ -96,7 +96,7 @@ function createAs(
   select: SelectStatement,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, formats, properties: settings, starts, topicIds }: ApplyStatementOptions,
+  { number, formats, properties: settings, starts, topicIds, keepsAllWindows }: ApplyStatementOptions,
 ): StatementOutcome {
   const { name, kind } = create;
   const old = catalogue.sources.get(name.name);
@@ -148,7 +148,7 @@ function createAs(
         : missingGraceWarnings(select),
     topic: {
       name: source.topic,
-      properties: withWindowRetention(properties, source, select),
+      properties: keepsAllWindows ? properties : withWindowRetention(properties, source, select),
       isTable: kind === "TABLE",
       ...(first === undefined ? {} : { likeTopic: first.topic }),
     },

@@ -34,6 +34,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       logger,
       functions,
       version: compatibility === "0.4" ? 2 : newestSqlSemanticsVersion,
+      keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {
         kafka: kafkaOptions,

@@ -31,7 +31,7 @@ import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 
-export interface SqlServiceStateOptions {
+export interface SqlServiceStateOptions extends Pick<ApplyStatementOptions, "keepsAllWindows"> {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
@@ -125,8 +125,9 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry, version } = this.#options;
-    return { functions, version, number, formats: { ...defaultFormats(properties), registry }, properties };
+    const { functions, registry, version, keepsAllWindows } = this.#options;
+    const formats = { ...defaultFormats(properties), registry };
+    return { functions, version, number, formats, properties, keepsAllWindows };
   }
 
   /**

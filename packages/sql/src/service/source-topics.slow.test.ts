@@ -33,3 +33,15 @@ test("a windowed table's topic deletes only with a stated retention, and a daily
     assert.equal(values.join(" "), settings, text);
   }
 });
+
+test("with the compatibility of 0.8, a windowed table's topic keeps all windows", async () => {
+  const options = { brokers, serviceId: "old", stateDirectory: directory, logger: silentLogger };
+  await using service = await openSqlService(options, "0.8");
+  await service.execute(
+    `CREATE STREAM v (k INT KEY, n INT) WITH (KAFKA_TOPIC='v', FORMAT='JSON', PARTITIONS=1);
+    CREATE TABLE kept AS SELECT k, COUNT(*) FROM v WINDOW TUMBLING (SIZE 1 HOUR, RETENTION 2 DAYS) GROUP BY k;`,
+    fromBeginningSession,
+  );
+  const [topic] = await kafka.admin().configs.describe([{ type: "topic", name: "KEPT" }], { keys: ["cleanup.policy"] });
+  assert.equal(topic?.configs?.[0]?.value, "compact");
+});
