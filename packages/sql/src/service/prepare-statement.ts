@@ -4,6 +4,8 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { buildQueryTopology } from "../graph/query-graph.ts";
 import type { DataSource } from "../sources/source.ts";
 import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
@@ -43,6 +45,7 @@ export async function prepareStatement(
   const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
+  if (user && query && target) await ensureLateRowsTopic(user, query, target);
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
     if (old !== source)
@@ -58,6 +61,14 @@ export async function prepareStatement(
     ...(topicIds && { topicIds }),
     ...(author && { author }),
   };
+}
+
+/** The query would otherwise create the topic with the server's permissions. */
+async function ensureLateRowsTopic(user: AuthenticatedUser, query: PersistentQuery, target: DataSource): Promise<void> {
+  const name = buildQueryTopology(query, target, () => {}).builder.topology.lateRecordsTopic;
+  if (name === undefined) return;
+  const topic = { name, properties: {}, likeTopic: target.topic, isTable: false };
+  await ensureTopic(user.kafka, topic).catch((error: unknown) => refuse(error, name, user));
 }
 
 async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSource): Promise<boolean> {

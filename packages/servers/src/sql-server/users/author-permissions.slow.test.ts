@@ -16,7 +16,7 @@ import { createAuthenticator } from "../../registry-server/login.ts";
 import { createRegistryServer } from "../../registry-server/server.ts";
 import { loadAcls } from "./load-acls.ts";
 
-const users = { server: "1", anna: "2", ben: "3", cleo: "4" };
+const users = { server: "1", anna: "2", ben: "3", cleo: "4", dora: "5" };
 const node = await startNode({
   users,
   topics: { orders: 1, secrets: 1, drafts: 1, salaries: 1 },
@@ -221,4 +221,19 @@ test("a view stops while its author lacks a source, its readers need only its to
   );
   await cleo.execute("DROP MATERIALIZED VIEW heads;", session);
   assert(!(await admin.admin().topics.list()).some(({ name }) => name === "heads"));
+});
+
+test("a query or view that keeps its late rows needs its author's permission to create and write their topic", async () => {
+  const dora = authenticate("dora");
+  const keeping: Session = { ...session, properties: new Map([["samsa.late.rows.keep", "true"]]) };
+  for (const topic of ["visits", "T", "v"]) await allow("User:dora", "ALL", topic);
+  await dora.execute("CREATE STREAM visits (k INT) WITH (KAFKA_TOPIC='visits', FORMAT='JSON', PARTITIONS=1);", session);
+  const table = "CREATE TABLE t AS SELECT k, COUNT(*) FROM visits WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY k;";
+  const view = "CREATE MATERIALIZED VIEW v AS SELECT k, COUNT(*) FROM visits GROUP BY k;";
+  await allow("User:dora", "WRITE", "T-late");
+  await assert.rejects(dora.execute(table, keeping), /no permission to DESCRIBE and CREATE the topic T-late/);
+  await admin.admin().topics.create([{ name: "T-late" }, { name: "v-late" }]);
+  await allow("User:dora", "READ", "v-late");
+  await assert.rejects(dora.execute(view, keeping), /no permission to WRITE the topic v-late/);
+  await dora.execute(table, keeping);
 });
