@@ -34,7 +34,7 @@ export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {
 interface RunningQuery {
   readonly driver: TestDriver;
   readonly reads: ReadonlySet<string>;
-  readonly writes: string;
+  readonly writes: readonly string[];
 }
 
 const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uint8Array> };
@@ -157,7 +157,7 @@ export class TestService {
     const reads = new Set(sourcesReadByPlan(query.plan).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });
-    const running = { driver, reads, writes: target.topic };
+    const running = { driver, reads, writes: [target.topic, builder.topology.lateRecordsTopic ?? []].flat() };
     this.#queries.set(query.id, running);
     if (target.view === undefined || old !== undefined) return;
     // A view reads its sources from their start, and can have a row without any input.
@@ -168,6 +168,7 @@ export class TestService {
   }
 
   #passOn({ driver, writes }: RunningQuery): void {
-    for (const result of driver.read<Uint8Array, Uint8Array>(writes, raw)) this.write(writes, result);
+    for (const topic of writes)
+      for (const result of driver.read<Uint8Array, Uint8Array>(topic, raw)) this.write(topic, result);
   }
 }

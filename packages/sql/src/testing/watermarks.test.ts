@@ -29,3 +29,25 @@ test("samsa.watermarks and samsa.late.rows.keep apply to the queries that are cr
   );
   assert.deepEqual(written.at(-1), ["LATER", "LATER-late"]);
 });
+
+for (const watermarks of [true, false])
+  test(`a late row is kept as its source has it, also after repartitions (watermarks: ${watermarks})`, async (context) => {
+    const service = openTestService();
+    context.after(() => service.close());
+    await executeStatements(
+      service,
+      `CREATE STREAM clicks (id VARCHAR KEY, page VARCHAR, note VARCHAR) WITH (KAFKA_TOPIC = 'clicks', FORMAT = 'JSON');
+      CREATE TABLE pages (url VARCHAR PRIMARY KEY, site VARCHAR) WITH (KAFKA_TOPIC = 'pages', FORMAT = 'JSON');
+      SET 'samsa.watermarks' = '${watermarks}';
+      SET 'samsa.late.rows.keep' = 'true';
+      CREATE TABLE visits AS SELECT site, COUNT(*) FROM clicks JOIN pages ON page = url
+        WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY site;
+      INSERT INTO pages (ROWTIME, url, site) VALUES (0, 'a', 'shop');
+      INSERT INTO clicks (ROWTIME, id, page) VALUES (9000, 'first', 'a');
+      INSERT INTO clicks (ROWTIME, id, page) VALUES (1, 'late', 'a');
+      INSERT INTO clicks (ROWTIME, id, page, note) VALUES (2, 'large', 'a', LPAD('', 140000, 'x'));`,
+    );
+    const textsOf = (topic: string): string[] => service.records(topic).map(({ key, value }) => `${key} ${value}`);
+    assert.deepEqual(textsOf("VISITS-late"), [textsOf("clicks")[1], "null null"]);
+    assert.doesNotMatch(JSON.stringify(["VISITS", "VISITS-late"].map((topic) => service.records(topic))), /original/);
+  });

@@ -64,6 +64,7 @@ export class TopologyBuilder implements Topology {
   watermarks: WatermarkSettings | undefined;
   readonly untimedSources: Set<string> = new Set();
   lateRecordsTopic: string | undefined;
+  keepsOriginals = false;
   readonly lateListeners: ((reason: string) => void)[] = [];
   readonly topicsToCreate: TopicToCreate[] = [];
   readonly deciders: DeciderDescription[] = [];

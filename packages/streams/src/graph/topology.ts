@@ -116,6 +116,8 @@ export interface Topology {
   /** The sources that neither advance a watermark nor hold it back. */
   readonly untimedSources: ReadonlySet<string>;
   readonly lateRecordsTopic: string | undefined;
+  /** Whether that topic gets input records, because nobody else can read the format of the repartition topics. */
+  readonly keepsOriginals: boolean;
   /** Called for records that arrive after a grace period. */
   readonly lateListeners: ((reason: string) => void)[];
   /** External topics that the application creates if they are missing. */

@@ -24,6 +24,11 @@ export interface TopicRecord extends RecordBytes {
    * @internal
    */
   readonly input?: Pick<TopicRecord, "topic" | "partition" | "offset">;
+  /**
+   * The input record that a record of a repartition topic comes from, if the topology keeps originals.
+   * @internal
+   */
+  readonly original?: Pick<TopicRecord, "topic" | "partition" | "offset" | "key" | "value">;
 }
 
 /** A record to write. */

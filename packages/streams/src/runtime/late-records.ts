@@ -43,8 +43,9 @@ export class LateRecords {
       return;
     }
     this.#reported.add(record);
-    const { key, value, timestamp } = record;
-    const { topic, partition, offset } = record.input ?? record;
+    const { timestamp } = record;
+    const { key, value } = record.original ?? record;
+    const { topic, partition, offset } = record.original ?? record.input ?? record;
     logger.warn(`The record at offset ${offset} of ${topic}-${partition} is too late for ${step}: ${reason}`, {
       timestamp,
     });

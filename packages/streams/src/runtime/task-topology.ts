@@ -12,6 +12,7 @@ import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { inputHeaderOf } from "./input-times.ts";
+import { originalHeadersOf } from "./original-records.ts";
 import { StepError } from "./step-error.ts";
 import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
 
@@ -332,8 +333,11 @@ export class TaskTopology {
 
   #withInputHeader({ timestamp, headers }: StreamRecord): StreamRecord["headers"] {
     const { record } = this.#task;
-    const isLate = record !== undefined && this.#context.timePlan?.isLate(Math.max(0, timestamp), this.#inputTimeMs);
-    return isLate ? [...headers, inputHeaderOf(record)] : headers;
+    if (record === undefined) return headers;
+    const { watermarks, keepsOriginals } = this.#topology;
+    const kept = keepsOriginals ? [...headers, ...originalHeadersOf(record)] : headers;
+    const isLate = watermarks && this.#context.timePlan?.isLate(Math.max(0, timestamp), this.#inputTimeMs);
+    return isLate ? [...kept, inputHeaderOf(record)] : kept;
   }
 
   #forwardFrom(origin: Origin, record: StreamRecord, forward: Process): void {
@@ -351,7 +355,6 @@ export class TaskTopology {
     const fixedTopic =
       typeof to === "string" ? resolveTopicName(this.#topology, this.#context.applicationId, to) : undefined;
     const isTimed =
-      this.#topology.watermarks !== undefined &&
       this.#context.timePlan?.domains.flat().some((topic) => topic === fixedTopic) &&
       this.#topology.repartitionTopics.has(to as string);
     const partitionOf = this.#topology.partitioners.get(name);

@@ -17,6 +17,7 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { InputTimes } from "./input-times.ts";
 import { LateRecords } from "./late-records.ts";
+import { withOriginal } from "./original-records.ts";
 import { TaskInputQueues } from "./partition-queues.ts";
 import { PendingAsyncCalls } from "./pending-async-calls.ts";
 import { TaskProgress, type TopicProgress } from "./progress.ts";
@@ -42,6 +43,7 @@ export class StreamTask {
   readonly lateRecords: LateRecords;
   /** Undefined without the option. */
   readonly watermarks: TaskWatermarks | undefined;
+  readonly #topicsWithOriginals: ReadonlySet<string> | undefined;
   readonly #inputTimes: InputTimes | undefined;
   readonly #context: StreamTaskContext;
   readonly #steps: TaskTopology;
@@ -104,6 +106,7 @@ export class StreamTask {
       }
     }
     this.#progress = new TaskProgress(this.#sources.keys());
+    this.#topicsWithOriginals = topology.keepsOriginals ? context.timePlan?.repartitionTopics : undefined;
     this.lateRecords = new LateRecords(topology, context);
     if (topology.watermarks === undefined) return;
     assert(context.timePlan !== undefined, "watermarks need a plan");
@@ -140,7 +143,8 @@ export class StreamTask {
   }
 
   /** `ownMs` is the timestamp that the record's event time is checked against; -1 if it has none. */
-  add(record: TopicRecord, ownMs: number = record.timestamp): void {
+  add(read: TopicRecord, ownMs: number = read.timestamp): void {
+    const record = this.#topicsWithOriginals?.has(read.topic) ? withOriginal(read) : read;
     const extractor = this.#times.get(record.topic);
     const timed = extractor?.timed(record) ?? record;
     const times = this.#inputTimes;
