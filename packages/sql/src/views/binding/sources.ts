@@ -4,7 +4,7 @@ import type { PlanContext } from "../../plan/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../../plan/read-source.ts";
 import { planTimestampColumn } from "../../plan/row-time.ts";
 import { type DataSource, eventTimeColumnOf, generatedKeyName } from "../../sources/source.ts";
-import { bigintType } from "../../values/sql-type.ts";
+import { bigintType, type SqlType } from "../../values/sql-type.ts";
 import { extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
@@ -16,7 +16,7 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
   const { watermark, view } = source;
   const spellings = [...(source.valueFormat.fieldNames ?? []), ...(source.keyFormat.fieldNames ?? [])];
   const writtenOf = (own: string): string =>
-    spellings.find((each) => each.toUpperCase() === own) ?? (own === own.toUpperCase() ? own.toLowerCase() : own);
+    spellings.find((each) => each.toUpperCase() === own) ?? defaultSpelling(own);
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
     layout.map((each): [string, Column] => [each.name, { name: writtenOf(each.name), type: each.type }]),
@@ -50,12 +50,29 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
     column: columnOf(own),
     table: source.name,
     tableKey,
-    nestedNames: spellings
-      .filter((path) => path.toUpperCase().startsWith(`${own}.`))
-      .map((path) => path.slice(own.length + 1)),
+    nestedNames:
+      spellings.length === 0
+        ? nestedPaths(columnOf(own).type)
+        : spellings
+            .filter((path) => path.toUpperCase().startsWith(`${own}.`))
+            .map((path) => path.slice(own.length + 1)),
     ...(!shown.includes(own) && { visibility: "pseudo" }),
   });
   return { relation, fields: [...new Set([...shown, ...columns.keys()])].map(fieldOf) };
+}
+
+/** PostgreSQL folds an unquoted name to lower case. */
+function defaultSpelling(name: string): string {
+  return name === name.toUpperCase() ? name.toLowerCase() : name;
+}
+
+function nestedPaths(type: SqlType): string[] {
+  if (type.kind === "ARRAY") return nestedPaths(type.items);
+  if (type.kind === "MAP") return nestedPaths(type.values);
+  return (type.kind === "STRUCT" ? type.fields : []).flatMap((field) => {
+    const name = defaultSpelling(field.name);
+    return [name, ...nestedPaths(field.type).map((path) => `${name}.${path}`)];
+  });
 }
 
 /** In PostgreSQL `"orders"` and `orders` are the same name. */
