@@ -47,6 +47,8 @@ export interface ProcessingError {
   /** What was attempted. */
   readonly doing: string;
   readonly reason: string;
+  /** One by default. Negative if a view has retracted rows with that error. */
+  readonly rows?: number;
 }
 
 export function processorNameGenerator(): TopologyContext["nameOf"] {

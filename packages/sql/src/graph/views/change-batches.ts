@@ -50,7 +50,11 @@ export function batchingOperator(
         const bytes = estimateBytes(row);
         const group = partitions === 1 ? undefined : groupOf(row);
         if (bytes > batchBytesMax && encodeRowBytes(row).length > rowBytesMax)
-          context.report("repartitioning a row", `The row is left out, because it has more than ${rowBytesMax} bytes.`);
+          context.report(
+            "repartitioning a row",
+            `The row is left out, because it has more than ${rowBytesMax} bytes.`,
+            weight,
+          );
         else if (group === undefined)
           for (let partition = 0; partition < partitions; partition++) add(partition, row, weight, bytes);
         // A lookup finds the task of a store's key by the same hash.

@@ -53,10 +53,6 @@ export class StageOperator implements Operator {
       bufferBytesMax: () => bufferBytesMax,
       openStore: (step) => context.store<ViewStore>(parts.storeNames.get(step) as string).state,
       isLate: (finalAfterMs) => this.#isLate(finalAfterMs),
-      report: (doing, reason) => {
-        // Before the first record, a division by a count is no fault of the input.
-        if (context.streamTimeMs >= 0 || this.#feeders.length > 0) parts.log({ doing, reason });
-      },
     });
   }
 
@@ -125,6 +121,7 @@ export class StageOperator implements Operator {
       yield* this.#circuit.flush(this.#watermarkMs);
     }
     for (const store of stores) store.saveSize();
+    for (const errors of this.#circuit.takeErrors()) this.#parts.log(errors);
   }
 
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */

@@ -35,3 +35,14 @@ test("a query's processing errors are deduplicated, truncated and free of contro
   assert.match(kept?.reason ?? "", /^\\u001b\[31mx{495}…$/);
   assert(!lines.join("").includes("\u001b"));
 });
+
+test("a problem ends when all its rows are retracted, unless it is of an earlier run", () => {
+  const [{ problems }, { problems: restarted }] = [setUp(), setUp()];
+  const error = { doing: "evaluating a / b", reason: "Division by zero." };
+  for (const rows of [3, -2]) problems.note({ ...error, rows });
+  assert.equal(problems.count, 1);
+  restarted.restore(problems.unacknowledged, () => {});
+  for (const each of [problems, restarted]) each.note({ ...error, rows: -1 });
+  assert.deepEqual([problems.summary, problems.last, problems.unacknowledged], [undefined, [], []]);
+  assert.equal(restarted.unacknowledged.length, 1);
+});

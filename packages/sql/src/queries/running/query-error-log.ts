@@ -43,6 +43,8 @@ export class QueryErrorLog {
   #last: readonly RecordedQueryError[] = [];
   /** By `problemKey`, each with its first reason. The subject is the attempted operation. */
   readonly #problems = new Map<string, Problem>();
+  /** The rows that have each problem. Those of an earlier run are unknown, so only an acknowledgement ends it. */
+  readonly #rows = new Map<string, number>();
   #count = 0;
   #store: ((problems: readonly Problem[]) => void) | undefined;
   #listener: ((warning: string) => void) | undefined;
@@ -86,6 +88,7 @@ export class QueryErrorLog {
   restore(earlier: readonly Problem[], store: (problems: readonly Problem[]) => void): void {
     const hasNew = this.#problems.size > 0;
     for (const problem of earlier) this.#problems.set(problemKey(problem), problem);
+    for (const problem of earlier) this.#rows.set(problemKey(problem), Number.POSITIVE_INFINITY);
     this.#store = store;
     if (hasNew) store(this.unacknowledged);
   }
@@ -95,23 +98,36 @@ export class QueryErrorLog {
     this.#listener = listener;
   }
 
-  readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole }) => {
+  readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1 }) => {
+    const key = problemKey({ code, subject: doing });
+    if (rows < 0) return this.#withdraw(key, doing, -rows);
     const cut = whole.length > reasonLengthMax ? `${whole.slice(0, reasonLengthMax)}…` : whole;
     const reason = escapeControlCharacters(cut);
-    this.#count++;
-    const key = problemKey({ code, subject: doing });
+    this.#count += rows;
+    this.#rows.set(key, (this.#rows.get(key) ?? 0) + rows);
     if (!this.#problems.has(key)) {
       this.#problems.set(key, createProblem(code, doing, `While ${doing}: ${reason}`));
       this.#store?.(this.unacknowledged);
     }
-    this.#keep({ doing, reason });
+    this.#keep({ doing, reason, rows });
     this.#log({ doing, reason });
   };
 
-  #keep({ doing, reason }: ProcessingError): void {
+  /** A view passes through states that never existed, such as a count of 0 before its first rows. Their errors end. */
+  #withdraw(key: string, doing: string, rows: number): void {
+    const before = this.#rows.get(key) ?? 0;
+    if (before === Number.POSITIVE_INFINITY) return;
+    this.#count -= Math.min(before, rows);
+    this.#rows.set(key, Math.max(0, before - rows));
+    if (before > rows) return;
+    this.#last = this.#last.filter((each) => each.doing !== doing);
+    if (this.#problems.delete(key)) this.#store?.(this.unacknowledged);
+  }
+
+  #keep({ doing, reason, rows = 1 }: ProcessingError): void {
     const same = this.#last.find((each) => each.doing === doing && each.reason === reason);
     const others = this.#last.filter((each) => each !== same);
-    const problem = { doing, reason, timeMs: this.#environment.clock.nowMs(), times: (same?.times ?? 0) + 1 };
+    const problem = { doing, reason, timeMs: this.#environment.clock.nowMs(), times: (same?.times ?? 0) + rows };
     this.#last = [...others, problem].slice(-recordedErrorsMax);
   }
 

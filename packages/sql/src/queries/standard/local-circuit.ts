@@ -36,7 +36,6 @@ export class LocalCircuit {
     this.circuit = new Circuit({
       isWhole: true,
       isLate: () => false,
-      report: (doing, reason) => context.log({ doing, reason }),
       // A flush can change all stored rows. With a growing buffer, all flushes together take linear time.
       bufferBytesMax: () => Math.max(bufferBytesMin, this.#accountedBytes / 3),
       openStore: () => {
@@ -66,6 +65,7 @@ export class LocalCircuit {
   }
 
   takeResults(): Change[] {
+    for (const errors of this.circuit.takeErrors()) this.#context.log(errors);
     const results = [...this.#results.values()];
     this.#results.clear();
     this.#resultBytes = 0;

@@ -32,7 +32,7 @@ test("a view's records have its unique key and the statement's spelling, or else
   }
 });
 
-test("an error in one row is reported once and gives NULL, and the row can be retracted", () => {
+test("an error in one row gives NULL and is reported, until the row is retracted", () => {
   const view = viewOf("SELECT sum(a / b) AS n, 100 / count(*) AS share FROM t");
   view.settle();
   for (const b of [0, 2]) send(view, "t", b, { a: 8, b });
@@ -42,9 +42,29 @@ test("an error in one row is reported once and gives NULL, and the row can be re
   view.settle();
   assert.deepEqual(view.rows, ['{"n":4,"share":100}']);
   assert.deepEqual(
-    view.problems.map(({ doing }) => doing),
-    ["evaluating a / b"],
+    view.problems.map(({ doing, rows }) => `${rows} ${doing.replace("evaluating ", "")}`),
+    ["1 100 / count(*)", "1 a / b", "-1 100 / count(*)", "-1 a / b"],
   );
+});
+
+test("a subquery with two rows is reported until one of them is deleted", () => {
+  const view = viewOf("SELECT (SELECT a FROM t) AS a");
+  for (const a of [1, 2]) send(view, "t", a, { a });
+  view.settle();
+  send(view, "t", 1, null);
+  view.settle();
+  assert.deepEqual([view.rows, view.problems.map(({ rows }) => rows)], [['{"a":2}'], [1, -1]]);
+});
+
+test("the fields of a declared STRUCT are written in lower case, unless they were quoted", () => {
+  const view = viewOf(
+    "SELECT * FROM p",
+    "CREATE STREAM p (homes ARRAY<STRUCT<city VARCHAR, `zipCode` INT>>) WITH (KAFKA_TOPIC = 'p', FORMAT = 'JSON');",
+  );
+  const row = { homes: [{ city: "Oslo", zipCode: 1 }] };
+  send(view, "p", 0, row);
+  view.settle();
+  assert.deepEqual(view.rows, [JSON.stringify(row)]);
 });
 
 test("a row beyond the size of a record is reported, and the others are written", () => {

@@ -3,12 +3,19 @@ import type { ChangeOperator, Emit, Work } from "../operators/operator.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
 
-export interface CircuitHost extends Pick<StepContext, "report" | "isLate"> {
+export interface CircuitHost extends Pick<StepContext, "isLate"> {
   readonly openStore: (step: OperatorStep) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
+}
+
+/** `rows` is negative if more rows with an error were retracted than inserted. */
+export interface RowErrors {
+  readonly doing: string;
+  reason: string;
+  rows: number;
 }
 
 export class Circuit {
@@ -20,6 +27,7 @@ export class Circuit {
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
   readonly #operators: ChangeOperator[] = [];
+  readonly #errors = new Map<string, RowErrors>();
 
   constructor(host: CircuitHost) {
     this.#host = host;
@@ -27,11 +35,17 @@ export class Circuit {
 
   /** Adds a step and its inputs. */
   add(step: DataflowStep, emit: Emit): void {
-    const { isWhole, openStore, report, isLate } = this.#host;
+    const { isWhole, openStore, isLate } = this.#host;
     if (step.type === "operator") {
       const store = step.state && openStore(step);
       if (store !== undefined) this.stores.push(store);
-      const operator = step.create({ emit, store: store as OperatorStore, report, isLate, buffer: this.#buffer });
+      const operator = step.create({
+        emit,
+        store: store as OperatorStore,
+        report: this.#report,
+        isLate,
+        buffer: this.#buffer,
+      });
       for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
       if (operator.flush !== undefined) this.#operators.push(operator);
     } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
@@ -56,6 +70,20 @@ export class Circuit {
     }
     this.bufferedBytes = 0;
   }
+
+  /** Returns the errors since the last call, one for each expression. */
+  takeErrors(): RowErrors[] {
+    const errors = [...this.#errors.values()].filter(({ rows }) => rows !== 0);
+    this.#errors.clear();
+    return errors;
+  }
+
+  readonly #report: StepContext["report"] = (doing, reason, weight) => {
+    const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
+    errors.rows += weight;
+    if (weight > 0) errors.reason = reason;
+    this.#errors.set(doing, errors);
+  };
 
   readonly #buffer = (bytes: number): void => {
     this.bufferedBytes += bytes;

@@ -58,7 +58,6 @@ export function namesOf(columns: readonly Column[]): string {
   return columns.map(({ name }) => name).join(", ");
 }
 
-/** An error is reported only for an insertion. Its retraction has the same NULL. */
 export function evaluator(scalar: Scalar, flow: Pick<Flow, "layout">, { report }: ChangeContext): Evaluate {
   const { evaluate } = scalar.compile(indexIn(flow));
   if (scalar.column !== undefined) return evaluate;
@@ -68,10 +67,10 @@ export function evaluator(scalar: Scalar, flow: Pick<Flow, "layout">, { report }
       takeValueLosses();
       const value = evaluate(row);
       const losses = takeValueLosses();
-      if (losses.length > 0 && weight > 0) for (const loss of losses) report(doing, loss);
+      if (losses.length > 0) for (const loss of losses) report(doing, loss, weight);
       return value;
     } catch (error) {
-      if (weight > 0) report(doing, messageOf(error));
+      report(doing, messageOf(error), weight);
       return null;
     }
   };

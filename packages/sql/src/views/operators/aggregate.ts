@@ -103,7 +103,8 @@ export interface AggregateOptions {
   readonly closing: TimeIndex | undefined;
 }
 
-type StoredGroup = readonly [count: number, states: Row, result: Row];
+/** `failed` has the numbers of the calls whose result is NULL because of an error. */
+type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
 
 /** The values of call n follow under the suffix `n:`. */
 const groupSuffix = "g";
@@ -152,8 +153,10 @@ export class AggregateOperator implements ChangeOperator {
       return this.#updateValues(`${prefix}${index}:`, accumulator, state, parts as (readonly CountedValue[])[]);
     });
     const keys = (old?.[2] ?? partials[0] ?? []).slice(0, keyCount);
-    const result = count === 0 && keyCount > 0 ? undefined : keys.concat(this.#resultsOf(prefix, states));
-    store.put(prefix + groupSuffix, result && [count, states, result], old !== undefined);
+    for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1);
+    const failed: number[] = [];
+    const result = count === 0 && keyCount > 0 ? undefined : keys.concat(this.#resultsOf(prefix, states, failed));
+    store.put(prefix + groupSuffix, result && [count, states, result, failed], old !== undefined);
     this.#replace(prefix, old?.[2], result);
   }
 
@@ -183,14 +186,15 @@ export class AggregateOperator implements ChangeOperator {
     return first?.[1][0] ?? null;
   }
 
-  #resultsOf(prefix: string, states: Row): Row {
+  #resultsOf(prefix: string, states: Row, failed: number[]): Row {
     return this.#options.calls.map(({ text, accumulator }, index) => {
       const state = states[index] ?? null;
       try {
         if (accumulator.kind === "list") return accumulator.result(this.#values(`${prefix}${index}:`));
         return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
       } catch (error) {
-        this.#context.report(`evaluating ${text}`, messageOf(error));
+        this.#context.report(`evaluating ${text}`, messageOf(error), 1);
+        failed.push(index);
         return null;
       }
     });

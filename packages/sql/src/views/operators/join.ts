@@ -111,7 +111,7 @@ export class JoinOperator implements ChangeOperator {
       let after = before;
       for (const [index, { row, weight }] of changes.entries()) {
         const joined = side === 0 ? row.concat(stored) : stored.concat(row);
-        if (!conditions.every((condition) => condition(joined, weight) === true)) continue;
+        if (!conditions.every((condition) => condition(joined, weight * storedWeight) === true)) continue;
         if (kind !== "mark") emit(joined, weight * storedWeight);
         (matches[index] as number) += storedWeight;
         after += weight;

@@ -52,6 +52,7 @@ export function latestRowsOperator(
       report(
         `reading ${table}`,
         "A change event omits an unchanged large value that no earlier row has, so it is NULL.",
+        1,
       );
     return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
   }

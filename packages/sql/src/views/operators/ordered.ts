@@ -165,7 +165,7 @@ export class OrderedOperator implements ChangeOperator {
       try {
         return call.isEmitted ? call.function.result(states[index] ?? null) : null;
       } catch (error) {
-        if (weight > 0) this.#context.report(`evaluating ${call.text}`, messageOf(error));
+        this.#context.report(`evaluating ${call.text}`, messageOf(error), weight);
         return null;
       }
     });
