@@ -88,7 +88,7 @@ export class TableRows<Key, Row> {
       if (!by) this.#delete(recordKey as Key);
       return;
     }
-    const key = by ? by(value, recordKey) : (recordKey as Key);
+    const key = (by ? by(value, recordKey) : recordKey) as Key;
     if (key === undefined || (key === null && (by || !hasNullKeyHeader(record)))) return;
     const row = evolve && initial ? evolve(this.map.get(key) ?? initial(), value) : (value as Row);
     if (row === undefined || row instanceof Promise)

@@ -207,7 +207,10 @@ test("a view stops while its author lacks a source, its readers need only its to
   await t.waitFor(
     async () => {
       const result = await anna.query("SELECT n FROM heads;", session, t);
-      assert.deepEqual(result.type === "rows" && (await Array.fromAsync(result.rows)), [{ columns: [0] }]);
+      assert(result.type === "rows");
+      const rows: unknown[] = [];
+      for await (const { columns } of result.rows) rows.push(columns);
+      assert.deepEqual(rows, [[0]]);
     },
     { timeout: 60_000 },
   );
