@@ -222,7 +222,8 @@ export class ConnectionPool {
       else entry.backoff.failed();
       const failure = this.#wasLetIn ? passing(error) : error;
       if (!KafkaError.is(failure)) throw failure;
-      activity?.outages.connectFailed(broker, failure, attemptedMs);
+      // The entry is removed if its producer or consumer has closed, which says nothing about the broker.
+      if ([...this.#entries.values()].includes(entry)) activity?.outages.connectFailed(broker, failure, attemptedMs);
       activity?.connection(broker, "failed", failure);
       throw failure;
     } finally {
