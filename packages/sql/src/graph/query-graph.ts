@@ -55,7 +55,7 @@ export function buildQueryTopology(
       ? {}
       : { watermarks: watermarksSetting(properties), ...(lateRecordsTopic !== undefined && { lateRecordsTopic }) },
   );
-  builder.topology.keepsOriginals = lateRecordsTopic !== undefined;
+  builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
   // A stream and a table over the same topic share one source, and the table needs all records.
   const tableTopics = new Set(
     sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { eventTimeOfOffset } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
 import type { Application, Builder, RunOptions } from "@samsa/streams";
-import { runWithStateStorage, type StateStorage } from "@samsa/streams/internals";
+import { createMemoryStorage, runWithStateStorage, type StateStorage } from "@samsa/streams/internals";
 import { OneNode } from "../client/one-node.ts";
-import { createMemoryStorage } from "@samsa/streams/internals";
 import { readWholeTopic } from "./read-whole.ts";
 
 export const applicationId = "app";
@@ -25,7 +24,10 @@ export class StreamsNode extends OneNode {
   readonly #running = new Map<string, Promise<Application>>();
 
   /** `topics` has the numbers of partitions. */
-  static async with<Result>(topics: Record<string, number>, use: (node: StreamsNode) => Promise<Result>): Promise<Result> {
+  static async with<Result>(
+    topics: Record<string, number>,
+    use: (node: StreamsNode) => Promise<Result>,
+  ): Promise<Result> {
     const node = new StreamsNode(settings);
     await node.start();
     const result = await node.play(async () => {

@@ -22,7 +22,7 @@ export function variantOf(type: SqlType | null): Variant | undefined {
 
 const intervalField = "interval in ms";
 
-export const intervalType: SqlType = {
+const intervalType: SqlType = {
   kind: "STRUCT",
   fields: [intervalField, "months", "days"].map((name) => ({ name, type: bigintType })),
 };

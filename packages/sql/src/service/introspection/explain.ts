@@ -27,7 +27,9 @@ import { toSchemaInfo } from "./schema-info.ts";
 export function explainStatement({ what }: ExplainStatement, context: IntrospectionContext): DescribedQuery {
   const { state, session } = context;
   if (what.type === "query id") {
-    const view = state.catalogue.queries.values().find(({ into, plan }) => into === what.id.name && "relation" in plan);
+    const view = [...state.catalogue.queries.values()].find(
+      ({ into, plan }) => into === what.id.name && "relation" in plan,
+    );
     return describeQuery(view ?? findQuery(what.id, state.catalogue), context);
   }
   if (what.type === "select" || what.type === "standard select") return explainSelect(what, context);
