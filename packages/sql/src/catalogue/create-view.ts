@@ -3,11 +3,11 @@ import { printStatement } from "../parser/print-statement.ts";
 import type { CreateView } from "../parser/statements/views.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../plan/read-source.ts";
-import { planTimestampColumn } from "../plan/row-time.ts";
 import { type DataSource, eventTimeColumnOf, generatedKeyName, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import { varcharType } from "../values/sql-type.ts";
+import { planEventTime } from "../views/binding/event-time.ts";
 import { spelling } from "../views/binding/scope.ts";
 import { buildViewDataflow, storesResult } from "../views/dataflow/build-dataflow.ts";
 import { storeNames } from "../views/dataflow/steps.ts";
@@ -100,7 +100,7 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
     const column = eventTimeColumnOf(source);
     return column === undefined
       ? []
-      : [[source, planTimestampColumn(column, relationOfSource(source, source.name), context)] as const];
+      : [[source, planEventTime(column, relationOfSource(source, source.name), context)] as const];
   });
   return { ...plan, eventTimes: new Map(eventTimes) };
 }

@@ -159,6 +159,16 @@ test("with EMIT FINAL, a row without a match is only written when the time for o
   }
 });
 
+test("a watermark for a text closes its windows, also with a space and an offset in the text", () => {
+  const view = viewOf(
+    "SELECT window_start::text FROM TUMBLE(p, ts, INTERVAL '2' MINUTE) GROUP BY window_start HAVING count(*) = 2 EMIT FINAL",
+    "CREATE STREAM p (ts VARCHAR, WATERMARK FOR ts AS ts) WITH (KAFKA_TOPIC = 'p', FORMAT = 'JSON');",
+  );
+  for (let minute = 0; minute < 6; minute++) send(view, "p", minute, { ts: `2026-05-04 09:0${minute}:00+02` });
+  view.settle();
+  assert.deepEqual(view.rows, ['{"window_start":"2026-05-04 07:00:00"}']);
+});
+
 test("a day in a time zone has 25 hours when summer time ends", () => {
   const view = viewOf(
     "SELECT to_char(window_start, 'DD HH24') AS day, count(*) FROM TUMBLE(s, ts, INTERVAL '1' DAY, 'Europe/Oslo') GROUP BY window_start EMIT FINAL",

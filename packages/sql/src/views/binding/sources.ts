@@ -2,12 +2,12 @@
 import type { Identifier } from "../../parser/tree.ts";
 import type { PlanContext } from "../../plan/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../../plan/read-source.ts";
-import { planTimestampColumn } from "../../plan/row-time.ts";
 import { type DataSource, eventTimeColumnOf, generatedKeyName } from "../../sources/source.ts";
 import { bigintType, type SqlType } from "../../values/sql-type.ts";
 import { extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
+import { planEventTime } from "./event-time.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
 export function bindSource(name: Identifier, { plan, kind, useTable }: BindContext): BoundTable {
@@ -96,7 +96,7 @@ function rowTimeOf(source: DataSource, columnOf: (name: string) => Column, plan:
   if (timestamp === undefined) return undefined;
   const column = columnOf(timestamp.column);
   const only = { source: source.name, name: timestamp.column, type: column.type, isPseudo: false, isKey: false };
-  const { evaluate } = planTimestampColumn(timestamp, { columns: [only] }, plan);
+  const { evaluate } = planEventTime(timestamp, { columns: [only] }, plan);
   const time = computedScalar("rowtime", bigintType, [columnScalar(column)], (row) =>
     row[0] === null ? null : evaluate(row),
   );

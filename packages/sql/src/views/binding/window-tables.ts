@@ -18,6 +18,7 @@ import {
   tupleType,
 } from "../relations/scalar.ts";
 import { ascending } from "../state/sort-keys.ts";
+import { asInstant } from "./event-time.ts";
 import { ExpressionBinder, intervalMsOf } from "./expression-binder.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
@@ -46,13 +47,10 @@ export function bindWindowTable(node: WindowTable, source: BoundTable, context: 
   return { relation, fields: [...kept, ...added] };
 }
 
-/** A BIGINT has milliseconds, as ROWTIME does. The offset in a text counts, as it does for the watermark. */
+/** A BIGINT has milliseconds, as ROWTIME does. */
 function timeOf({ time }: WindowTable, binder: ExpressionBinder): Scalar {
   const given = binder.bind(time);
-  const { at } = time;
-  return ["TIMESTAMP", "BIGINT"].includes(given.type.kind)
-    ? given
-    : binder.bind({ type: "cast", value: time, to: { type: "own", name: { name: "timestamptz", at }, at }, at });
+  return ["TIMESTAMP", "BIGINT"].includes(given.type.kind) ? given : binder.bind(asInstant(time));
 }
 
 function requireTime(time: SqlValue | undefined): number {

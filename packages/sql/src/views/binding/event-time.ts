@@ -1,0 +1,34 @@
+/** The time of a source's row. A text is read as windows read it, or else they would never close. */
+import { compileStandardExpression } from "../../expressions/standard/compile.ts";
+import type { Expression } from "../../parser/expression-tree.ts";
+import type { PlanContext } from "../../plan/plan-context.ts";
+import type { Relation } from "../../plan/relation.ts";
+import { planTimestampColumn } from "../../plan/row-time.ts";
+import { scopeOfRelation } from "../../plan/stage.ts";
+import type { PlannedExpression } from "../../plan/steps.ts";
+import type { TimestampColumn } from "../../sources/source.ts";
+
+/** The offset in a text counts. */
+export function asInstant(value: Expression): Expression {
+  const { at } = value;
+  return { type: "cast", value, to: { type: "own", name: { name: "timestamptz", at }, at }, at };
+}
+
+/** The result is negative for a row without a time. */
+export function planEventTime(
+  timestamp: TimestampColumn,
+  { columns }: Pick<Relation, "columns">,
+  context: PlanContext,
+): PlannedExpression {
+  const planned = planTimestampColumn(timestamp, { columns }, context);
+  const isText = columns.some(({ name, type }) => name === timestamp.column && type.kind === "VARCHAR");
+  if (!isText || timestamp.format !== undefined) return planned;
+  const at = { start: 0, end: 0 };
+  const instant = asInstant({ type: "column", name: { name: timestamp.column, at }, at });
+  const { evaluate } = compileStandardExpression(
+    instant,
+    scopeOfRelation({ kind: "STREAM", keys: [], columns }),
+    context,
+  );
+  return { ...planned, evaluate: (row) => evaluate(row) ?? -1 };
+}
