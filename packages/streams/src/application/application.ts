@@ -171,6 +171,8 @@ export class Application implements AsyncDisposable {
       globalTables: this.#globalTables,
       wake,
       callMsMax,
+      cachingTaskCount: () => this.#instance.tasks.filter(({ task }) => task.hasCache).length,
+      stopsAtBadRecord: !handlesBadRecords && topology.deciders.length === 0,
       unfinishedMax: () => this.#pacing.unfinishedMax,
       requestCommit: (urgency) => this.#instance.requestCommit(urgency),
       refused,

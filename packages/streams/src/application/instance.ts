@@ -346,12 +346,16 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
       return;
     }
     pacing.restart();
-    const unfinished = tasks.reduce((most, { task }) => Math.max(most, task.unfinished), 0);
+    const unfinished = tasks.reduce((most, { task }) => Math.max(most, task.commitBacklog), 0);
     let drainMs = 0;
     let offsets: readonly OffsetWithTopicId[][];
     try {
       if (isExactlyOnce) drainMs = await this.#drainAll(tasks);
-      for (const { task } of tasks) while (!task.prepareCommit()) await this.#drain(task);
+      for (const active of tasks)
+        while (!active.task.prepareCommit()) {
+          const waitedMs = await this.#drainAll([active]);
+          if (isExactlyOnce) drainMs += waitedMs;
+        }
       for (const task of tasks) task.sendChanges();
       offsets = tasks.map((task) => task.offsetsToCommit());
       await output.commit(() => this.#commitNow(offsets.flat()));

@@ -1,6 +1,8 @@
 /** Defines an application: the streams and tables that it reads from topics, and what it makes of them. */
+
 import { KafkaError, type ValueType } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
+import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { DeciderTypes } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
 import { deciderTopicNames } from "../event-sourcing/topics.ts";
@@ -59,6 +61,11 @@ export interface BuilderOptions<Key = unknown, Value = unknown> {
    * default they are only counted and logged.
    */
   readonly lateRecordsTopic?: string;
+  /**
+   * The size of the record cache of an instance. With it, aggregations and stored tables emit one result for each key
+   * and commit, or more if it is full. 0 by default: every update is emitted.
+   */
+  readonly cacheBytes?: number;
 }
 
 /** Defines the topology of an application. Pass it to `run`, or to `test` in unit tests. */
@@ -73,12 +80,14 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
   /** `key` and `value` are the default types for sources and steps that specify none. */
   constructor(options: BuilderOptions<DefaultKey, DefaultValue> = {}) {
     checkCall(functions["new Builder"], [options]);
-    const { optimize = [], watermarks = false, lateRecordsTopic, ...types } = options;
+    const { optimize = [], watermarks = false, lateRecordsTopic, cacheBytes = 0, ...types } = options;
+    checkWholeNumbers({ cacheBytes }, 0);
     this.#mergesRepartitions = optimize.includes("merge-repartitions");
     this.#topology = new TopologyBuilder(types);
     this.#topology.watermarks = resolveWatermarkSettings(watermarks);
     if (lateRecordsTopic === "") throw new KafkaError("BAD_OPTION", "lateRecordsTopic must not be empty");
     this.#topology.lateRecordsTopic = lateRecordsTopic;
+    this.#topology.cacheBytes = cacheBytes;
     this.#topology.hasSingleStoreSelfJoins = optimize.includes("single-store-self-join");
   }
 

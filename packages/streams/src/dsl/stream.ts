@@ -448,6 +448,7 @@ export class Stream<Key, Value> {
     const operator = streamTableJoinOperator({ rows, on, joiner, isLeft, ...(waiting !== undefined && { waiting }) });
     const stores = waiting === undefined ? rows.stores : [...rows.stores, waiting.store];
     this.#topology.addProcessor(name, [parent], operator, ...stores);
+    this.#topology.tableUses.set(name, "lookups");
     if (isLeft) this.#topology.leftJoins.add(name);
     return this.#next({ name, key, value: options.value, hasNewKey: false });
   }

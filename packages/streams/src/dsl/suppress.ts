@@ -55,6 +55,7 @@ export function addSuppression<Key, Value>(
   table.enableSendingOldValues(true);
   topology.addStore(store, defineSuppressBuffer(types), options);
   topology.addProcessor(name, [table.name], suppressOperator({ ...when, store, maxRecords, maxBytes }), store);
+  topology.tableUses.set(name, "forMs" in options ? "updates" : "final-results");
   return {
     ...types,
     name,

@@ -144,6 +144,7 @@ export class Table<Key, Value> {
   toStream(options: Named = {}): Stream<Key, Value> {
     const name = this.#topology.names.step("KTABLE-TOSTREAM-", options.name);
     this.#topology.addProcessor(name, [this.#step.name], tableToStreamOperator());
+    this.#topology.tableUses.set(name, "updates");
     return new Stream(this.#topology, { name, key: this.#step.key, value: this.#step.value, hasNewKey: false });
   }
 

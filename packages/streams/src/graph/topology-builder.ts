@@ -12,6 +12,7 @@ import type {
   DeciderDescription,
   GlobalSourceStep,
   RecordPartitioner,
+  TableUse,
   TimestampExtractor,
   TopicNameExtractor,
   TopicToCreate,
@@ -63,6 +64,8 @@ export class TopologyBuilder implements Topology {
   readonly awaitedTables: Map<string, string> = new Map();
   watermarks: WatermarkSettings | undefined;
   readonly untimedSources: Set<string> = new Set();
+  cacheBytes = 0;
+  readonly tableUses: Map<string, TableUse> = new Map();
   lateRecordsTopic: string | undefined;
   keepsOriginals = false;
   readonly lateListeners: ((reason: string) => void)[] = [];

@@ -85,6 +85,9 @@ export interface DeciderDescription {
   readonly replay: (rows: StoreRows, partition: number) => EventReplay;
 }
 
+/** What a step needs of a table: each of its updates, the row at the time of a record, or the results of closed windows. */
+export type TableUse = "updates" | "lookups" | "final-results";
+
 export interface Topology {
   /** Each step comes after its parents. */
   readonly steps: readonly TopologyStep[];
@@ -115,6 +118,10 @@ export interface Topology {
   readonly watermarks: WatermarkSettings | undefined;
   /** The sources that neither advance a watermark nor hold it back. */
   readonly untimedSources: ReadonlySet<string>;
+  /** The limit of the record cache; 0 if there is none. */
+  readonly cacheBytes: number;
+  /** By the name of the step. Without an entry, a step needs only the latest change of each row. */
+  readonly tableUses: ReadonlyMap<string, TableUse>;
   readonly lateRecordsTopic: string | undefined;
   /** Whether that topic gets input records, because nobody else can read the format of the repartition topics. */
   readonly keepsOriginals: boolean;

@@ -1,6 +1,8 @@
 /** One total for each key, updated by each of its records: count, reduce and aggregate. */
+
 import { requireSynchronous } from "../checks/synchronous.ts";
 import type { RowChange } from "../records/stream-record.ts";
+import { KeyValueCache } from "../stores/cache/key-value-cache.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { OperatorFactory } from "./operator.ts";
 
@@ -40,17 +42,20 @@ export function customAggregator<Key, Value, Total>(
 export function aggregateOperator<Key, Value, Total>(
   aggregation: AggregationDefinition<Key, Value, Total>,
 ): OperatorFactory<Key | null, Value | null> {
-  return ({ forward, skip, store }) => {
+  return ({ forward, skip, store, cache }) => {
     const totals = store<KeyValueStore<Key, Total>>(aggregation.store);
+    const cached = cache(aggregation.store, (context) => new KeyValueCache(totals, context, forward));
     return {
       process(record) {
         const { key, value } = record;
         if (key === null || value === null) return skip("a record without a key or a value cannot be aggregated");
-        const old = totals.get(key);
+        const row = cached?.entryOf(key);
+        const old = row === undefined ? totals.get(key) : row.read();
         const before = old === null ? aggregation.initial() : old.value;
         const total = aggregation.add(before, value, key);
         // A late record does not lower the timestamp of the total.
         const timestamp = old === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
+        if (row !== undefined) return cached?.update(row, total, timestamp, record);
         // Read an object again, because `add` may have changed it in place.
         const previous = typeof before === "object" ? (totals.get(key)?.value ?? aggregation.initial()) : before;
         // A deleted total has no timestamp of its own. The changelog shows when it was deleted.

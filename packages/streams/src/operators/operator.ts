@@ -2,6 +2,7 @@
 
 import type { Clock, Logger, Timer } from "@samsa/env";
 import type { StreamRecord } from "../records/stream-record.ts";
+import type { FlushableCache, TableCacheContext } from "../stores/cache/table-cache.ts";
 
 export interface Operator<Key = unknown, Value = unknown> {
   /** Called before the first record, when the stores are restored. */
@@ -84,6 +85,15 @@ export interface OperatorContext {
   /** Writes the record through a sink of the task that is no child step, so the topology's description stays the same. */
   forwardToSink(step: string, record: StreamRecord): void;
   store<Store>(name: string): Store;
+  /**
+   * Returns the record cache for a store that the step writes; undefined if it must write and forward every update.
+   * @internal
+   */
+  cache<Cache extends FlushableCache>(
+    store: string,
+    create: (context: TableCacheContext) => Cache,
+    forwardsUpdates?: boolean,
+  ): Cache | undefined;
   /** Logs the text, prefixed with `label` or the name of the step. */
   print(text: string, label?: string): void;
   /** Logs that a record is dropped. */

@@ -1,6 +1,6 @@
 /** One total for each session of a key. A session is a window that grows while records arrive. */
 
-import type { RowChange } from "../records/stream-record.ts";
+import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { AggregationDefinition } from "./aggregate.ts";
 import type { OperatorFactory } from "./operator.ts";
@@ -36,15 +36,14 @@ export function sessionAggregateOperator<Key, Value, Total>(
     graceMs: graceMs + gapMs,
     includesEnd: true,
     openFromMs: (closeMs: number) => closeMs,
+    resultOfCached: ({ key, value }: StreamRecord<Windowed<Key>, RowChange<Total>>) => resultOf(key, value),
   };
   const isLate = lateAfter(graceMs);
   return withTimeRule(windowTimeRule(emit, windows, isLate), (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(storeName);
     const output = createWindowResultEmitter(emit, context, windows);
-    /** Sessions are emitted with their end as the timestamp, without the headers of the record. */
-    const emitTotal = (key: Windowed<Key>, change: RowChange<Total>, isNew: boolean): void =>
-      output.update({ key, value: change, timestamp: key.endMs, headers: [] }, isNew);
+    const { cache } = output;
     return {
       ...output.hooks,
       process(record) {
@@ -53,9 +52,10 @@ export function sessionAggregateOperator<Key, Value, Total>(
         const streamTime = output.observe(record);
         if (context.hasWatermarks && isLate(time, streamTime))
           return context.reportLate("it is older than the grace period, so it is not counted");
-        const near = totals
-          .endingBetween(time - gapMs, Number.MAX_SAFE_INTEGER, key)
-          .filter(({ startMs }) => startMs <= time + gapMs);
+        const cached = cache?.entryOf(key);
+        const near =
+          (cached && cache?.sessionsTouching(cached, time - gapMs, time + gapMs)) ??
+          totals.sessionsTouching(key, time - gapMs, time + gapMs);
         const session: Windowed<Key> = {
           key,
           startMs: Math.min(time, ...near.map(({ startMs }) => startMs)),
@@ -65,15 +65,16 @@ export function sessionAggregateOperator<Key, Value, Total>(
           return context.reportLate("its session has closed, so it is not counted");
         let total = initial();
         for (const each of near) {
-          const old = totals.get(each);
+          const old = cache && cached ? cache.rowOf(cached, each.startMs, each.endMs).read() : totals.get(each);
           if (old !== null) total = merge(total, old.value, key);
         }
+        total = add(total, value, key);
+        if (cache && cached) return cache.replaceSessions(cached, near, session, total, record);
         // A session with only this one timestamp keeps its key. All others get a new key.
         if (session.startMs < session.endMs) for (const each of near) remove(each, time);
-        total = add(total, value, key);
         totals.put(session, total, time);
         const isNew = !near.some(({ startMs, endMs }) => startMs === session.startMs && endMs === session.endMs);
-        emitTotal(session, { value: total, old: null }, isNew);
+        output.update(resultOf(session, { value: total, old: null }), isNew);
       },
     };
 
@@ -81,7 +82,12 @@ export function sessionAggregateOperator<Key, Value, Total>(
       // Read the value again, because `merge` may have changed it in place.
       const old = totals.get(session)?.value ?? null;
       totals.put(session, null, time);
-      emitTotal(session, { value: null, old }, false);
+      output.update(resultOf(session, { value: null, old }), false);
     }
   });
+}
+
+/** Sessions are emitted with their end as the timestamp, without the headers of the record. */
+function resultOf<Key, Change>(session: Windowed<Key>, change: Change): StreamRecord<Windowed<Key>, Change> {
+  return { key: session, value: change, timestamp: session.endMs, headers: [] };
 }

@@ -40,7 +40,8 @@ export function windowAggregateOperator<Key, Value, Total>(
   return withTimeRule(beginMs + sizeMs === unlimitedWindowEndMs ? undefined : rule, (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
-    const output = createWindowResultEmitter(emit, context, windows);
+    const output = createWindowResultEmitter(emit, context, { ...windows, resultOfCached: (change) => change });
+    const { cache } = output;
     return {
       ...output.hooks,
       // A record with a null value counts here, unlike in totals without windows. Kafka Streams does the same.
@@ -48,18 +49,25 @@ export function windowAggregateOperator<Key, Value, Total>(
         const { key, value, timestamp: time } = record;
         if (key === null) return skip("a record without a key cannot be aggregated");
         const streamTime = output.observe(record);
+        const cached = cache?.entryOf(key);
         for (let startMs = firstStartOf(time); startMs <= time; startMs += advanceMs) {
-          const window: Windowed<Key> = { key, startMs, endMs: startMs + sizeMs };
-          if (window.endMs <= streamTime - graceMs) {
+          const endMs = startMs + sizeMs;
+          if (endMs <= streamTime - graceMs) {
             context.reportLate("its window has closed, so it is not counted there");
             continue;
           }
-          const old = totals.get(window);
+          const row = cached && cache?.rowOf(cached, startMs, endMs);
+          const window: Windowed<Key> = row?.key ?? { key, startMs, endMs };
+          const old = row === undefined ? totals.get(window) : row.read();
           const before = old === null ? aggregation.initial() : old.value;
           const total = aggregation.add(before, value, key);
           const timestamp = old === null ? time : Math.max(time, old.timestamp);
-          // Read the total again, because `add` may have changed it in place.
-          const previous = totals.get(window)?.value ?? aggregation.initial();
+          if (row !== undefined) {
+            cache?.update(row, total, timestamp, record);
+            continue;
+          }
+          // Read an object again, because `add` may have changed it in place.
+          const previous = typeof before === "object" ? (totals.get(window)?.value ?? aggregation.initial()) : before;
           totals.put(window, total, total === null ? time : timestamp);
           const change: RowChange<Total> = { value: total, old: previous };
           output.update({ ...record, key: window, value: change, timestamp }, old === null);

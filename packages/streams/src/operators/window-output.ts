@@ -1,6 +1,8 @@
 /** Decides when the totals of windows are emitted. */
+
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
+import { WindowCache } from "../stores/cache/window-cache.ts";
 import { isEarlierTimestampedKey, type TimestampedKey } from "../stores/timed-key.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
@@ -11,18 +13,24 @@ import type { TimeRule, WindowClosing } from "./time-rule.ts";
 /** `update` emits a total after each record, `close` only once, when the window closes. */
 export type EmitStrategy = "update" | "close";
 
+type WindowChange<Key, Total> = StreamRecord<Windowed<Key>, RowChange<Total>>;
+
 export interface WindowResultEmitter<Key, Total> {
   /** The methods of the operator that close and expire windows. */
   readonly hooks: Required<Pick<Operator, "start" | "advanceWatermark" | "expireState">>;
+  /** If there is one, updates go to it instead of the store and `update`. */
+  readonly cache: WindowCache<Key, Total> | undefined;
   /** Returns the time by which the record is late. Without watermarks the record may close windows. */
   observe(record: StreamRecord): number;
   /** Called when the total of a window has changed. `isNew` is true if it had none before. */
-  update(record: StreamRecord<Windowed<Key>, RowChange<Total>>, isNew: boolean): void;
+  update(record: WindowChange<Key, Total>, isNew: boolean): void;
 }
 
 export interface WindowEmitterOptions<Key, Total> extends WindowClosing {
   readonly store: string;
   readonly rows: TableValueGetter<Windowed<Key>, Total>;
+  /** Returns the result for a row that leaves the record cache. Without it the step is not cached. */
+  readonly resultOfCached?: (change: WindowChange<Key, Total>) => WindowChange<Key, Total>;
 }
 
 export function windowTimeRule(
@@ -43,21 +51,33 @@ export function createWindowResultEmitter<Key, Total>(
   const observed = new ObservedStreamTime(context, windows.store);
   const store = context.store<WindowStore<Key, Total>>(windows.store);
   if (context.hasWatermarks) store.expireBy(-1);
+  const update = (record: WindowChange<Key, Total>, isNew: boolean): void =>
+    closing === undefined ? context.forward(record) : closing.update(record, isNew);
+  const { resultOfCached } = windows;
+  const cache =
+    resultOfCached &&
+    context.cache(
+      windows.store,
+      (shared) => new WindowCache(store, shared, (change) => update(resultOfCached(change), change.value.old === null)),
+      emit === "update",
+    );
+  const close = (timeMs: number, headers: StreamRecord["headers"]): void => {
+    cache?.flushUntil(timeMs - windows.graceMs);
+    closing?.close(timeMs - windows.graceMs, headers);
+  };
   return {
+    cache,
     hooks: {
       start: () => closing?.start(),
-      advanceWatermark(watermarkMs) {
-        const timeMs = observed.advance(watermarkMs);
-        closing?.close(timeMs - windows.graceMs, []);
-      },
+      advanceWatermark: (watermarkMs) => close(observed.advance(watermarkMs), []),
       expireState: (watermarkMs) => store.expireBy(watermarkMs),
     },
     observe({ timestamp, headers }) {
       const timeMs = observed.observe(timestamp);
-      if (!context.hasWatermarks) closing?.close(timeMs - windows.graceMs, headers);
+      if (!context.hasWatermarks) close(timeMs, headers);
       return timeMs;
     },
-    update: (record, isNew) => (closing === undefined ? context.forward(record) : closing.update(record, isNew)),
+    update,
   };
 }
 

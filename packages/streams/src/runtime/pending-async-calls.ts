@@ -39,6 +39,12 @@ export class PendingAsyncCalls {
     return (this.#detached.get(step) ?? 0) > 0;
   }
 
+  get detachedCount(): number {
+    let count = 0;
+    for (const ofStep of this.#detached.values()) count += ofStep;
+    return count;
+  }
+
   begin(step: string, record: TopicRecord | undefined): void {
     if (record === undefined) this.#detached.set(step, (this.#detached.get(step) ?? 0) + 1);
     this.#count++;

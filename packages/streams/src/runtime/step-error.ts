@@ -7,7 +7,7 @@ export class StepError extends Error {
   override readonly name = "StepError";
   /** The name of the step, as in `builder.describe()`. */
   readonly step: string;
-  /** The input record that led to the error; undefined if a timer did. */
+  /** The input record that led to the error; undefined if a timer or the record cache did. */
   readonly record: TopicRecord | undefined;
   /** @internal */
   readonly label: string;

@@ -1,8 +1,10 @@
 /** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
+
 import { KafkaError } from "@samsa/client";
 import { createRecordOrigin, createTypeHeaderAppender, Deadline } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
+import { isCacheable } from "../graph/cache-plan.ts";
 import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
@@ -14,9 +16,10 @@ import type { TopicRecord } from "../records/topic-record.ts";
 import { inputHeaderOf } from "./input-times.ts";
 import { originalHeadersOf } from "./original-records.ts";
 import { StepError } from "./step-error.ts";
+import { TaskCache, type TaskCacheContext } from "./task-cache.ts";
 import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
 
-export interface TaskTopologyContext extends TaskStoresContext {
+export interface TaskTopologyContext extends TaskStoresContext, TaskCacheContext {
   readonly logger: Logger;
   readonly clock: Clock;
   /** The upper limit for asynchronous calls, whatever a step's own timeout is. */
@@ -27,7 +30,7 @@ export interface TaskTopologyContext extends TaskStoresContext {
   readonly requestCommit: OperatorContext["requestCommit"];
   /** Required with watermarks. */
   readonly timePlan?: TimePlan;
-  /** Called for a result that fails while the watermark advances. Throws if the application must end. */
+  /** Called for a result that fails in a watermark's advance or a cache's flush. Throws if the application must end. */
   readonly handleFailure?: (error: StepError) => void;
   /** Undefined if results need no limit. */
   readonly outputRoom?: OperatorContext["outputRoom"];
@@ -43,6 +46,7 @@ export interface OperatorTaskContext {
   readonly every: OperatorContext["every"];
   readonly hold: (step: string) => ReturnType<OperatorContext["hold"]>;
   readonly defer: (step: string, work: () => void) => void;
+  readonly withoutRecord: (work: () => void) => void;
   readonly bindRecord: OperatorContext["bindRecord"];
   readonly processorTimesMs: OperatorContext["processorTimesMs"];
 }
@@ -53,6 +57,8 @@ type Process = (record: StreamRecord) => void;
 const closeMsMax = 30_000;
 
 export class TaskTopology {
+  /** Undefined if no step uses the record cache. */
+  cache: TaskCache | undefined;
   readonly #topology: Topology;
   readonly #context: TaskTopologyContext;
   readonly #task: OperatorTaskContext;
@@ -151,7 +157,24 @@ export class TaskTopology {
         throw this.#commitFailure;
       }
     }
+    this.cache?.flush();
     this.flush();
+  }
+
+  /** A failed row belongs to no record. If it ends the application, the rows after it are lost, so no commit may follow. */
+  #flushCachedRow(step: string, flush: () => void): void {
+    try {
+      try {
+        this.#task.withoutRecord(() => this.inStep(step, flush));
+      } catch (error) {
+        if (!(error instanceof StepError) || this.#context.handleFailure === undefined) throw error;
+        error.message = `${error.label} failed for a cached result: ${messageOf(error.cause)}`;
+        this.#context.handleFailure(error);
+      }
+    } catch (error) {
+      this.#commitFailure = failure(this.#topology.labels.of(step), "flush its cache", error);
+      throw this.#commitFailure;
+    }
   }
 
   /** Closes all steps, even if one throws. */
@@ -284,6 +307,12 @@ export class TaskTopology {
       task,
       forwardToSink: (sink, record) => this.#processNamed(sink)(record),
       store: (name) => this.#stores.get(name),
+      cache: (store, create, forwardsUpdates = true) => {
+        const { cacheBytes } = this.#topology;
+        if (cacheBytes === 0 || !isCacheable(this.#topology, step, store, forwardsUpdates)) return undefined;
+        this.cache ??= new TaskCache(cacheBytes, this.#context);
+        return this.cache.open(step, store, create, (flush) => this.#flushCachedRow(step, flush));
+      },
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
       skip: (reason) => logger.warn(`${this.#topology.labels.of(step)} skips a record: ${reason}`),
       reportLate: (reason) => task.reportLate(this.#topology.labels.of(step), reason),
@@ -388,6 +417,7 @@ export class TaskTopology {
   /** An error from a child step is already a `StepError` and is not changed. */
   #errorIn(step: string, error: unknown): Error {
     const label = this.#topology.labels.of(step);
+    if (this.#commitFailure !== undefined && error === this.#commitFailure) return this.#commitFailure;
     if (error instanceof OperatorStartError) return failure(label, "start", error.cause);
     return error instanceof StepError ? error : new StepError(step, this.#task.record, error, "", label);
   }
@@ -408,7 +438,11 @@ function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
   throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);
 }
 
-function failure(step: string, what: "start" | "advance" | "commit" | "close", error: unknown): Error {
+function failure(
+  step: string,
+  what: "start" | "advance" | "commit" | "flush its cache" | "close",
+  error: unknown,
+): Error {
   const reason = messageOf(error);
   return new Error(`${step} cannot ${what}: ${reason}`, { cause: error });
 }

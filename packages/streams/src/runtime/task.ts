@@ -3,8 +3,8 @@
  * through `send`.
  *
  * Invariants: everything happens inside of its calls, so the same records have the same results; when `processNext`
- * returns, all results of its record were sent, except for those of asynchronous steps; every error of a step leaves
- * the task as a StepError.
+ * returns, all results of its record were sent, except for those of asynchronous steps and the record cache; every
+ * error of a step leaves the task as a StepError.
  */
 import assert from "node:assert";
 import { KafkaError } from "@samsa/client";
@@ -86,6 +86,7 @@ export class StreamTask {
       every: (timer) => this.#setTimer(timer),
       hold: (step) => this.#hold(step, this.#record),
       defer: (step, work) => this.#hold(step, undefined)(work),
+      withoutRecord: (work) => this.#withoutRecord(work),
       bindRecord: () => this.#bindRecord(),
       processorTimesMs: this.processorTimesMs,
     });
@@ -178,7 +179,21 @@ export class StreamTask {
   /** False while asynchronous steps have reached their limit. */
   get takesRecords(): boolean {
     if (!this.#takesMore || this.#draining > 0 || this.#steps.areFull) return false;
-    return this.#pendingWork.isEmpty || this.unfinished < (this.#context.unfinishedMax?.() ?? Number.POSITIVE_INFINITY);
+    return this.#pendingWork.isEmpty || this.commitBacklog < this.#unfinishedMax;
+  }
+
+  get #unfinishedMax(): number {
+    return this.#context.unfinishedMax?.() ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** The number of records and cached results whose asynchronous steps a commit may have to wait for. */
+  get commitBacklog(): number {
+    const { cache } = this.#steps;
+    return this.unfinished + (cache === undefined ? 0 : cache.rowCount + this.#pendingWork.detachedCount);
+  }
+
+  get hasCache(): boolean {
+    return this.#steps.cache !== undefined;
   }
 
   /** From now on, only the records that wait for asynchronous steps are processed. */
@@ -217,7 +232,13 @@ export class StreamTask {
       this.#progress.hold(record);
       throw this.#failed(error);
     }
+    this.#limitCache();
     return true;
+  }
+
+  #limitCache(): void {
+    const { cache } = this.#steps;
+    if (cache !== undefined && (cache.isFull || cache.rowCount >= this.#unfinishedMax)) cache.flush();
   }
 
   /** A method of its own, because a closure in `processNext` would cost an allocation for each record. */
@@ -254,17 +275,23 @@ export class StreamTask {
   /** Lets the steps forward what they have buffered. If it returns false, await `drained` and call it again. */
   prepareCommit(): boolean {
     if (this.#state !== "running") return true;
+    if (this.#failure !== undefined && this.#steps.cache?.isDamagedBy(this.#failure.step)) throw this.#failure;
     this.#record = undefined;
     this.#advanceWatermark();
     if (this.watermarks?.isAdvancing) return false;
     const { count } = this.#pendingWork;
     this.#steps.beforeCommit();
-    return this.#pendingWork.count === count;
+    return this.#pendingWork.count === count && !this.#hasCachedResults;
   }
 
   /** Whether processed records may have results that only `prepareCommit` sends. */
   get hasUnsentResults(): boolean {
-    return this.#steps.buffersUntilCommit || this.watermarks?.isAdvancing === true;
+    return this.#steps.buffersUntilCommit || this.#hasCachedResults || this.watermarks?.isAdvancing === true;
+  }
+
+  /** Their records count as done, even while a flushed result is in an asynchronous step. */
+  get #hasCachedResults(): boolean {
+    return this.commitBacklog > this.unfinished;
   }
 
   #advanceWatermark(): void {
@@ -365,7 +392,18 @@ export class StreamTask {
       throw this.#failed(error);
     }
     if (ended.record !== undefined) this.#progress.release(ended.record);
+    this.#limitCache();
     return true;
+  }
+
+  #withoutRecord(work: () => void): void {
+    const current = this.#record;
+    this.#record = undefined;
+    try {
+      work();
+    } finally {
+      this.#record = current;
+    }
   }
 
   #bindRecord(): (work: () => void) => void {

@@ -44,6 +44,16 @@ export class KeyValueStore<Key, Value> {
     return this.#bytes.toStored(stored);
   }
 
+  /** @internal */
+  getEncoded(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
+    return this.#context.rows.get(key);
+  }
+
+  /** @internal */
+  get serde(): StoreSerde<Key, Value> {
+    return this.#bytes;
+  }
+
   /** Yields the rows ordered by the bytes of their keys: all rows, or those between two keys, both included. */
   *range({
     from,

@@ -31,6 +31,12 @@ export interface WindowStoreOptions<Key, Value> extends RecordTypes<Windowed<Key
 const windowBytes = 12;
 const sessionBytes = 16;
 
+/**
+ * A search for sessions ends after this many later ones. One would do, but a crash without transactions can leave a
+ * merged session inside of its successor.
+ */
+export const laterSessionsMax = 4;
+
 /** Limits the start times of windows. Both limits are inclusive. */
 export interface WindowTimes {
   readonly fromMs?: number;
@@ -64,6 +70,21 @@ export class WindowStore<Key, Value> {
       .between(this.keyBytes(first), this.keyBytes(last))
       .map(([bytes]) => this.#bytes.toKey(bytes))
       .filter(({ endMs }) => endMs >= fromMs && endMs <= toMs && !this.#isExpired(endMs));
+  }
+
+  /**
+   * Returns the sessions of a key that have a time between the two, both included, the earliest first.
+   * @internal
+   */
+  sessionsTouching(key: Key, fromMs: number, toMs: number): Windowed<Key>[] {
+    const firstEndMs = Math.max(0, fromMs, this.#latestEndMs - this.#types.retentionMs + 1);
+    const first = this.keyBytes({ key, startMs: 0, endMs: firstEndMs });
+    const last = this.keyBytes({ key, startMs: Number.MAX_SAFE_INTEGER, endMs: Number.MAX_SAFE_INTEGER });
+    for (let countMax = laterSessionsMax + 2; ; countMax *= 2) {
+      const sessions = this.#context.rows.between(first, last, countMax).map(([bytes]) => this.#bytes.toKey(bytes));
+      const touching = sessions.filter(({ startMs }) => startMs <= toMs);
+      if (sessions.length < countMax || sessions.length - touching.length >= laterSessionsMax) return touching;
+    }
   }
 
   /** Yields the windows of all keys. */
@@ -102,10 +123,18 @@ export class WindowStore<Key, Value> {
 
   /** Returns the value with its timestamp, or null if the window has none. */
   get(window: Windowed<Key>): ValueAndTimestamp<Value> | null {
-    if (this.#isExpired(window.endMs)) return null;
-    const row = this.#context.rows.get(this.keyBytes(window));
-    if (row === undefined) return null;
-    return this.#bytes.toStored(row);
+    const row = this.getEncoded(window);
+    return row === undefined ? null : this.#bytes.toStored(row);
+  }
+
+  /** @internal */
+  getEncoded(window: Windowed<Key>): ValueAndTimestamp<Buffer> | undefined {
+    return this.#isExpired(window.endMs) ? undefined : this.#context.rows.get(this.keyBytes(window));
+  }
+
+  /** @internal */
+  get serde(): StoreSerde<Windowed<Key>, Value> {
+    return this.#bytes;
   }
 
   /** Sets the value of the window. Null deletes it. */
@@ -116,10 +145,19 @@ export class WindowStore<Key, Value> {
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(window, this);
     writeChange(key, bytes, timestamp);
-    if (!this.#followsWatermark) this.#latestEndMs = Math.max(this.#latestEndMs, endMs);
-    this.#sweep();
-    if (!this.#isExpired(endMs)) rows.set(key, bytes === null ? null : { value: bytes, timestamp });
+    this.advanceTo(endMs);
+    if (bytes === null) rows.set(key, null);
+    else if (!this.#isExpired(endMs)) rows.set(key, { value: bytes, timestamp });
     notify?.();
+  }
+
+  /**
+   * Expires windows because one with this end has changed.
+   * @internal
+   */
+  advanceTo(endMs: number): void {
+    if (!this.#followsWatermark && endMs > this.#latestEndMs) this.#latestEndMs = endMs;
+    this.#sweep();
   }
 
   /**

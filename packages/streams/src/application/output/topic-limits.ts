@@ -59,7 +59,7 @@ export class TopicLimits {
     this.#expiresMs = clock.monotonicMs() + (isDenied ? keptMs.denied : keptMs.known);
   }
 
-  refusalOf({ topic, timestamp }: OutgoingRecord, bytes: number): KafkaError | undefined {
+  refusalOf({ topic, timestamp }: Pick<OutgoingRecord, "topic" | "timestamp">, bytes: number): KafkaError | undefined {
     const limits = this.#limits.get(topic);
     if (limits === undefined) return undefined;
     const { bytesMax, aheadMsMax } = limits;

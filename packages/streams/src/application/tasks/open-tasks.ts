@@ -52,6 +52,8 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   /** The upper limit for asynchronous calls, because a transaction cannot last longer. */
   readonly callMsMax: number;
   readonly unfinishedMax: () => number;
+  readonly cachingTaskCount: () => number;
+  readonly stopsAtBadRecord: boolean;
 }
 
 export interface RestoreProgress {
@@ -271,6 +273,9 @@ export class TaskOpener {
       clock: kafka.cluster.world.clock,
       callMsMax,
       unfinishedMax: this.#options.unfinishedMax,
+      cachingTaskCount: this.#options.cachingTaskCount,
+      stopsAtBadRecord: this.#options.stopsAtBadRecord,
+      limits: this.#options.limits,
       aheadMsMax,
       timePlan: this.#options.timePlan,
       handleFailure: this.#options.handleFailure,

@@ -1,6 +1,7 @@
 /** Converts the records of a topic or stream to rows of a table. */
 
 import type { RowChange } from "../../records/stream-record.ts";
+import { KeyValueCache } from "../../stores/cache/key-value-cache.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
 import type { VersionedStore } from "../../stores/versioned-store.ts";
 import type { OperatorFactory } from "../operator.ts";
@@ -9,12 +10,14 @@ import type { OperatorFactory } from "../operator.ts";
 export function tableSourceOperator<Key, Value>(
   storeName: string | undefined,
 ): OperatorFactory<Key | null, Value | null> {
-  return ({ forward, skip, store }) => {
+  return ({ forward, skip, store, cache }) => {
     const rows = storeName === undefined ? undefined : store<KeyValueStore<Key, Value>>(storeName);
+    const cached = rows && cache(storeName as string, (context) => new KeyValueCache(rows, context, forward));
     return {
       process(record) {
         const { key, value } = record;
         if (key === null) return skip("a record without a key cannot be a row of a table");
+        if (cached !== undefined) return cached.update(cached.entryOf(key), value, record.timestamp, record);
         const old = rows?.get(key)?.value ?? null;
         rows?.put(key, value, record.timestamp);
         const change: RowChange<Value> = { value, old };
