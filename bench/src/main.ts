@@ -168,11 +168,16 @@ switch (name) {
     await runLookupsBench(Number(words[0]) || undefined);
     break;
   }
-  case "streams":
   case "sql": {
+    const { runSqlBench } = await import("./sql.ts");
+    useTemporaryDirectory();
+    await runSqlBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
+  case "streams": {
     const { runStreamsBench } = await import("./streams.ts");
     useTemporaryDirectory();
-    await runStreamsBench(name, words.includes("quick") ? "quick" : "full");
+    await runStreamsBench(words.includes("quick") ? "quick" : "full");
     break;
   }
   case "connect": {

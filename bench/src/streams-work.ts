@@ -1,28 +1,50 @@
 /**
- * Measures the CPU per record of an application: streams-work.ts count|map BOOTSTRAP FROM TO RECORDS DIRECTORY. It does
- * the same as StreamsCost.java, which explains what is counted.
+ * Runs a program several times in one process: streams-work.ts PROGRAM BOOTSTRAP NAME RECORDS DIRECTORY RUNS CACHE_BYTES.
+ * StreamsAuctions.java does the same, and explains what is counted.
  */
-import { Builder, bytes, run, text } from "@samsa/streams";
+import { Builder, hopping, json, run, type Stream, text } from "@samsa/streams";
 
-const [work = "", brokers = "", from = "", to = "", records = "", stateDirectory = ""] = process.argv.slice(2);
-const warmShare = 4;
+type Events = Stream<string, Readonly<Record<string, unknown>>>;
+
+const programs = {
+  count: (read) =>
+    read("bid")
+      .groupByKey()
+      .count()
+      .toStream()
+      .mapValues((count) => String(count)),
+  hopping: (read) =>
+    read("bid")
+      .groupByKey()
+      .window(hopping({ sizeMs: 10_000, advanceMs: 2000, graceMs: 0 }))
+      .count()
+      .toStream()
+      .map((count, { key, startMs }) => [`${key}@${startMs}`, String(count)]),
+  join: (read) =>
+    read("bid").join(read("auction"), ({ price }, { seller }) => `${price} ${seller}`, {
+      withinMs: 10_000,
+      graceMs: 0,
+    }),
+} satisfies Record<string, (read: (topic: string) => Events) => Stream<string, string>>;
+
+const [program, brokers = "", name, records, stateDirectory = "", runs, cacheBytes] = process.argv.slice(2);
 const recordCount = Number(records);
-const done = Promise.withResolvers<void>();
-let seen = 0;
-let warm = process.cpuUsage();
-let used = warm;
 
-const builder = new Builder();
-const counted = builder.stream(from, { key: text, value: bytes }).peek(() => {
-  seen++;
-  if (seen === Math.floor(recordCount / warmShare)) warm = process.cpuUsage();
-  if (seen !== recordCount) return;
-  used = process.cpuUsage(warm);
-  done.resolve();
-});
-if (work === "map") counted.mapValues((value) => value, { value: bytes }).to(to);
-else counted.groupByKey().count({ store: "counts" }).toStream().to(to);
-
-await using _application = await run(builder, { applicationId: `samsa-${to}`, brokers, stateDirectory });
-await done.promise;
-console.log(JSON.stringify({ cpuSeconds: (used.user + used.system) / 1e6 }));
+for (let number = 0; number < Number(runs); number++) {
+  const done = Promise.withResolvers<void>();
+  let seen = 0;
+  let start = process.cpuUsage();
+  const builder = new Builder({ key: text, value: json<Record<string, unknown>>(), cacheBytes: Number(cacheBytes) });
+  const read = (topic: string): Events =>
+    builder.stream(topic).peek(() => {
+      if (++seen === 1) start = process.cpuUsage();
+      if (seen === recordCount) done.resolve();
+    });
+  const applicationId = `${name}-${number}`;
+  programs[program as keyof typeof programs](read).to(applicationId, { key: text, value: text });
+  const application = await run(builder, { applicationId, brokers, stateDirectory });
+  await done.promise;
+  await application.close();
+  const { user, system } = process.cpuUsage(start);
+  console.log(`cpu-us ${user + system}`);
+}

@@ -1,120 +1,126 @@
 /**
- * `npm run bench -- streams` and `-- sql`: the CPU of an application per record over 100,000 keys, compared with Kafka
- * Streams, both with the same Apache Kafka.
+ * `npm run bench -- streams`: the CPU of an application for a record, with and without its record cache, beside Kafka
+ * Streams with its defaults. All use the same node, and the results of each measured run are checked.
  */
+import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { Kafka } from "@samsa/client";
+import { Kafka, text } from "@samsa/client";
 import { install, paths } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
-import { createBenchTopic, measureOnOneBroker } from "./broker-turn.ts";
+import { startNode } from "samsa";
 import { median } from "./report.ts";
+import { type Expectation, increment, type Program, writeInput } from "./streams-input.ts";
 
-interface Comparison {
-  /** Samsa's program; the Java one is StreamsCost. */
-  readonly program: string;
-  /** The title of each workload, by its name in both programs. */
-  readonly works: Readonly<Record<string, string>>;
-  readonly valueFor: (number: number) => string;
-  /** The required fraction of Kafka Streams' result. */
-  readonly neededShare: number;
+const titles: Record<Program, string> = { count: "count", hopping: "hopping count", join: "join of streams" };
+const sizes = { full: { rounds: 3, events: 500_000 }, quick: { rounds: 1, events: 200_000 } } as const;
+/** The cache has the default size of Kafka Streams' own. The JVM needs longer to warm up. */
+const sides = [
+  { name: "uncached", cacheBytes: 0, warmRuns: 1 },
+  { name: "cached", cacheBytes: 10 * 1024 * 1024, warmRuns: 1 },
+  { name: "kafka-streams", cacheBytes: undefined, warmRuns: 2 },
+] as const;
+const timeoutMs = 600_000;
+
+interface Testbed {
+  readonly kafka: Kafka;
+  readonly brokers: string;
+  readonly directory: string;
+  readonly classPath: string;
+  readonly rounds: number;
 }
 
-export const comparisons = {
-  streams: {
-    program: "streams-work.ts",
-    works: { count: "counted, the store on disk, every update written", map: "mapped" },
-    valueFor: () => "v".repeat(100),
-    neededShare: 0.8,
-  },
-  sql: {
-    program: "sql-work.ts",
-    works: { "count-json": "`COUNT(*) … GROUP BY` over JSON, every update written" },
-    valueFor: (number) =>
-      JSON.stringify({ CITY: `city ${number % 1000}`, CENTS: number, STATUS: "open", NOTE: "n".repeat(40) }),
-    neededShare: 1,
-  },
-} as const satisfies Record<string, Comparison>;
-
-const sides = ["samsa", "kafka-streams"] as const;
-type Side = (typeof sides)[number];
-
-const sizes = {
-  full: { rounds: 3, records: 4_000_000 },
-  quick: { rounds: 1, records: 1_000_000 },
-} as const;
-const keys = 100_000;
-const input = "records";
-const runMsMax = 900_000;
-
-export async function runStreamsBench(what: keyof typeof comparisons, name: keyof typeof sizes): Promise<void> {
-  const comparison: Comparison = comparisons[what];
-  const { rounds, records } = sizes[name];
-  install(["kafka", "java-clients"]);
-  const measured = new Map<string, number[]>();
-  await measureOnOneBroker("apache-kafka", async (broker) => {
-    const { bootstrap } = broker.setup;
-    await createBenchTopic(broker, input);
-    await fill(bootstrap, records, comparison);
-    for (let round = 1; round <= rounds; round++) {
-      for (const work of Object.keys(comparison.works)) {
-        for (const side of round % 2 === 1 ? sides : sides.toReversed()) {
-          const output = `${work}-${side}-${round}`;
-          await createBenchTopic(broker, output);
-          const each =
-            ((await cpuOf(side, comparison, [work, bootstrap, input, output, String(records)])) * 1e6) / records;
-          const key = `${side} ${work}`;
-          measured.set(key, [...(measured.get(key) ?? []), each]);
-          console.log(`round ${round}: ${side} ${work}: ${each.toFixed(2)} CPU-µs a record`);
-        }
-      }
-    }
-  });
-  report(measured, comparison);
-  console.log(
-    `\n${name} run, ${rounds} rounds of ${records} records, ${cpus()[0]?.model ?? "?"}, Node ${process.version}`,
-  );
-}
-
-async function fill(brokers: string, records: number, { valueFor }: Comparison): Promise<void> {
-  await using kafka = new Kafka({ brokers });
-  const producer = kafka.producer();
-  // The step has no common divisor with the number of keys: consecutive keys are far apart, and all occur equally
-  // often.
-  for (let number = 0; number < records; number++) {
-    const sent = producer.send(input, { key: `key-${(number * 61_803) % keys}`, value: valueFor(number) });
-    if (number % 10_000 === 0) await sent;
-  }
-  await producer.flush();
-}
-
-/** Measures the CPU time of three quarters of the records, scaled to all of them. */
-async function cpuOf(side: Side, { program }: Comparison, what: readonly string[]): Promise<number> {
+export async function runStreamsBench(size: keyof typeof sizes): Promise<void> {
+  const { rounds, events } = sizes[size];
+  install(["kafka"]);
   const directory = mkdtempSync(join(tmpdir(), "samsa-bench-streams-"));
-  const classPath = `${join(paths.kafkaLibs, "*")}:${paths.javaClients}`;
-  const args = [...what, directory];
+  const classPath = `${join(paths.kafkaLibs, "*")}:${directory}`;
+  const node = await startNode({
+    properties: {
+      "group.initial.rebalance.delay.ms": "0",
+      "group.streams.initial.rebalance.delay.ms": "0",
+      "group.streams.assignment.interval.ms": "0",
+    },
+  });
   try {
-    const { stdout } =
-      side === "samsa"
-        ? await run(process.execPath, [join(import.meta.dirname, program), ...args], { timeoutMs: runMsMax })
-        : await run("java", ["-Xmx1g", "-cp", classPath, "StreamsCost", ...args], { timeoutMs: runMsMax });
-    const [line = ""] = stdout.toString().match(/\{.*\}/) ?? [];
-    return JSON.parse(line).cpuSeconds / 0.75;
+    await run("javac", [
+      "-proc:none",
+      "-cp",
+      classPath,
+      "-d",
+      directory,
+      join(import.meta.dirname, "../clients/StreamsAuctions.java"),
+    ]);
+    const brokers = node.bootstrapServers;
+    await using kafka = new Kafka({ brokers });
+    const expectations = await writeInput(kafka, events);
+    const rows: string[] = [];
+    for (const program of Object.keys(titles) as Program[]) {
+      const costs: number[] = [];
+      for (const side of sides)
+        costs.push(
+          await measure({ kafka, brokers, directory, classPath, rounds }, program, side, expectations[program]),
+        );
+      rows.push(reportRow(program, costs));
+    }
+    console.log("\n| CPU-µs a record | Samsa | with the cache | Kafka Streams | |\n|---|--:|--:|--:|---|");
+    console.log(rows.join("\n"));
+    console.log(
+      `\n${size} run, ${rounds} rounds of ${events} events, ${cpus()[0]?.model ?? "?"}, Node ${process.version}`,
+    );
   } finally {
+    await node.stop();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function report(measured: ReadonlyMap<string, readonly number[]>, { works, neededShare }: Comparison): void {
-  const of = (side: Side, work: string): number => median(measured.get(`${side} ${work}`) ?? []);
-  console.log("\n| CPU-µs a record | Samsa | Kafka Streams | |\n|---|---|---|---|");
-  for (const [work, title] of Object.entries(works)) {
-    const share = of("samsa", work) / of("kafka-streams", work);
-    const isReached = share <= neededShare;
-    if (!isReached) process.exitCode = 1;
-    const verdict = `${share.toFixed(2)} × (needed ${neededShare}): ${isReached ? "reached" : "missed"}`;
-    const figures = sides.map((side) => of(side, work).toFixed(1)).join(" | ");
-    console.log(`| ${title} | ${figures} | ${verdict} |`);
+/** Returns the median of the CPU-µs for a record. */
+async function measure(
+  { kafka, brokers, directory, classPath, rounds }: Testbed,
+  program: Program,
+  { name, cacheBytes, warmRuns }: (typeof sides)[number],
+  expected: Expectation,
+): Promise<number> {
+  const prefix = `${program}-${name}`;
+  const outputs = Array.from({ length: warmRuns + rounds }, (_, number) => `${prefix}-${number}`);
+  await kafka.admin().topics.create(outputs.map((topic) => ({ name: topic, partitions: 1 })));
+  const words = [program, brokers, prefix, expected.records, directory, outputs.length].map(String);
+  const { stdout } =
+    cacheBytes === undefined
+      ? await run("java", ["-Xmx1g", "-cp", classPath, "StreamsAuctions", ...words], { timeoutMs })
+      : await run(process.execPath, [join(import.meta.dirname, "streams-work.ts"), ...words, String(cacheBytes)], {
+          timeoutMs,
+        });
+  const costs = Array.from(stdout.toString().matchAll(/^cpu-us (\d+)/gm), ([, us]) => Number(us) / expected.records);
+  assert.equal(costs.length, outputs.length);
+  const written: number[] = [];
+  for (const topic of outputs.slice(warmRuns)) written.push(await checkResults(kafka, topic, program, expected));
+  const figures = costs.map((cost, number) => (number < warmRuns ? `(${cost.toFixed(1)})` : cost.toFixed(1)));
+  console.log(`${prefix}: ${figures.join(" ")} CPU-µs a record, ${median(written)} results`);
+  return median(costs.slice(warmRuns));
+}
+
+/** Returns the number of records. */
+async function checkResults(kafka: Kafka, topic: string, program: Program, { results }: Expectation): Promise<number> {
+  const found = new Map<string, number>();
+  let count = 0;
+  await using consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end", key: text, value: text });
+  for await (const { key, value } of consumer) {
+    count++;
+    if (program === "join") increment(found, `${key} ${value}`);
+    else found.set(key, Number(value));
   }
+  for (const [key, number] of results)
+    if (found.get(key) !== number) assert.fail(`${topic} has ${found.get(key)} for ${key}, not ${number}`);
+  assert.equal(found.size, results.size, `${topic} has surplus results`);
+  return count;
+}
+
+function reportRow(program: Program, costs: readonly number[]): string {
+  const [, cached = 0, theirs = 0] = costs;
+  const isReached = cached <= theirs;
+  if (!isReached) process.exitCode = 1;
+  const verdict = `${(cached / theirs).toFixed(2)} × (needed 1): ${isReached ? "reached" : "missed"}`;
+  return `| ${titles[program]} | ${costs.map((cost) => cost.toFixed(1)).join(" | ")} | ${verdict} |`;
 }

@@ -1,0 +1,105 @@
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.JoinWindows;
+import org.apache.kafka.streams.kstream.KStream;
+import org.apache.kafka.streams.kstream.Produced;
+import org.apache.kafka.streams.kstream.StreamJoined;
+import org.apache.kafka.streams.kstream.TimeWindows;
+
+/**
+ * Runs a program several times with default settings: StreamsAuctions PROGRAM BOOTSTRAP NAME RECORDS DIRECTORY RUNS. Each
+ * run prints the CPU time of the process from its first record until it has closed, so with all that it had cached.
+ */
+public class StreamsAuctions {
+    public record Bid(long auction, long bidder, long price, String channel, String url, String ts, String extra) {}
+
+    public record Auction(long id, String item, long reserve, long seller, long category, String ts, String expires, String extra) {}
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final Serde<String> TEXT = Serdes.String();
+    private static final Duration SIZE = Duration.ofSeconds(10);
+
+    private final StreamsBuilder builder = new StreamsBuilder();
+    private final CountDownLatch done = new CountDownLatch(1);
+    private final long records;
+    private long seen;
+    private long startMicros;
+
+    private StreamsAuctions(long records) {
+        this.records = records;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        for (int number = 0; number < Integer.parseInt(arguments[5]); number++) {
+            String id = arguments[2] + "-" + number;
+            Properties settings = new Properties();
+            settings.put("application.id", id);
+            settings.put("bootstrap.servers", arguments[1]);
+            settings.put("state.dir", arguments[4]);
+            StreamsAuctions run = new StreamsAuctions(Long.parseLong(arguments[3]));
+            run.results(arguments[0]).to(id, Produced.with(TEXT, TEXT));
+            try (KafkaStreams application = new KafkaStreams(run.builder.build(), settings)) {
+                application.start();
+                run.done.await();
+            }
+            System.out.println("cpu-us " + (cpuMicros() - run.startMicros));
+        }
+    }
+
+    private KStream<String, String> results(String program) {
+        KStream<String, Bid> bids = read("bid", Bid.class);
+        return switch (program) {
+            case "count" -> bids.groupByKey().count().toStream().mapValues(count -> count.toString());
+            case "hopping" -> bids.groupByKey()
+                .windowedBy(TimeWindows.ofSizeWithNoGrace(SIZE).advanceBy(Duration.ofSeconds(2)))
+                .count()
+                .toStream()
+                .map((key, count) -> KeyValue.pair(key.key() + "@" + key.window().start(), count.toString()));
+            case "join" -> bids.join(
+                read("auction", Auction.class),
+                (bid, auction) -> bid.price() + " " + auction.seller(),
+                JoinWindows.ofTimeDifferenceWithNoGrace(SIZE),
+                StreamJoined.with(TEXT, json(Bid.class), json(Auction.class)));
+            default -> throw new IllegalArgumentException(program);
+        };
+    }
+
+    private <T> KStream<String, T> read(String topic, Class<T> type) {
+        return builder.stream(topic, Consumed.with(TEXT, json(type))).peek((key, value) -> {
+            if (++seen == 1) startMicros = cpuMicros();
+            if (seen == records) done.countDown();
+        });
+    }
+
+    private static <T> Serde<T> json(Class<T> type) {
+        return Serdes.serdeFrom(
+            (topic, value) -> {
+                try {
+                    return MAPPER.writeValueAsBytes(value);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            },
+            (topic, bytes) -> {
+                try {
+                    return MAPPER.readValue(bytes, type);
+                } catch (IOException failure) {
+                    throw new UncheckedIOException(failure);
+                }
+            });
+    }
+
+    private static long cpuMicros() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1000;
+    }
+}
