@@ -16,7 +16,7 @@ export interface ClusterCommand {
 
 export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
   status: {
-    description: "show the brokers and their sidecar servers, with addresses and states",
+    description: "show the brokers and their servers, with addresses and states",
     load: () => import("./servers/status.ts"),
   },
   health: {

@@ -50,7 +50,7 @@ export async function buildCommandLine(
   terminal: Terminal = processTerminal,
 ): Promise<Command> {
   const program = new Command("samsa")
-    .description("The Kafka platform in TypeScript: broker, controller and tools in one process.")
+    .description("The Kafka platform in TypeScript: a broker, its servers, and tools for any cluster.")
     .version(samsaVersion)
     .showHelpAfterError("(add --help after the command for its options)")
     .configureOutput({ outputError: (text, write) => write(inOneSentence(text)) });
