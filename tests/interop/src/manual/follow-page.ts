@@ -28,6 +28,7 @@ let node: Daemon | undefined;
 function installSamsa(): void {
   for (const folder of ["bin", "node_modules"]) mkdirSync(folder);
   symlinkSync(root, "node_modules/samsa");
+  symlinkSync(join(root, "node_modules/zod"), "node_modules/zod");
   const samsa = `exec node "${root}/packages/samsa/src/main.ts" "$@"`;
   writeFileSync("bin/npx", `#!/bin/sh -e\ntest "$1" = samsa\nshift\n${samsa}\n`, { mode: 0o755 });
   writeFileSync("exports", "");

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
+import { guidesWithPrograms } from "./programs.ts";
 import { stepsOf } from "./steps.ts";
 
 const root = join(import.meta.dirname, "../../../..");
@@ -38,28 +39,15 @@ test("the index has a sentence for each guide", () => {
 
 test("each guide has tested steps, unless it is listed here", () => {
   const examplesInOtherTests = [
-    "client",
+    ...guidesWithPrograms,
     "client-in-pages",
-    "consumers",
     "event-sourcing",
-    "event-time",
     "moving",
-    "streams",
     "streams-examples",
-    "streams-processors",
     "testing",
-    "topic-tables",
   ];
   const needOtherSystems = ["compose", "docker", "platforms", "production", "apache-kafka", "copies"];
-  const withoutSteps = [
-    "capacity",
-    "concepts",
-    "glossary",
-    "health",
-    "other-clients",
-    "server-access",
-    "streams-running",
-  ];
+  const withoutSteps = ["capacity", "concepts", "glossary", "health", "other-clients", "server-access"];
   const runAsDrills = ["standby"];
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))

@@ -1,7 +1,4 @@
-/**
- * Compiles and runs the applications of docs/develop/streams-examples.md: word count, customer join, account. The
- * examples of the manual are compiled.
- */
+/** Compiles and runs the applications of the manual that need input or a signal. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,9 +21,8 @@ before(async () => {
     properties: { "group.streams.initial.rebalance.delay.ms": "0", "group.streams.assignment.interval.ms": "0" },
   });
   kafka = new Kafka({ brokers: node.bootstrapServers });
-  const { bootstrapServers } = node;
-  const page = "docs/develop/streams-examples.md";
-  files.push(...(await compileExamples({ page, entry: "streams", bootstrapServers, directory })));
+  const programs = await compileExamples(["docs/develop/streams-examples.md"], node.bootstrapServers, directory);
+  files.push(...programs.map(({ path }) => path));
   assert.equal(files.length, 3);
 });
 
@@ -42,25 +38,6 @@ function start(file: string | undefined): Daemon {
   started.push(application);
   return application;
 }
-
-test("the examples of the streams manual compile as one program", async () => {
-  const page = {
-    page: ["docs/develop/streams.md", "docs/develop/streams-processors.md"],
-    entry: "streams",
-    isOneProgram: true,
-  } as const;
-  const own = join(directory, "manual");
-  const [manual] = await compileExamples({ ...page, bootstrapServers: node.bootstrapServers, directory: own });
-  assert(manual !== undefined);
-});
-
-test("the program of the guide on event time prints what its comments say", async () => {
-  const place = { bootstrapServers: node.bootstrapServers, directory: join(directory, "time") };
-  const page = "docs/develop/event-time.md";
-  const files = await compileExamples({ ...place, page, entry: "streams", isOneProgram: true });
-  const { stdout } = await run(process.execPath, files, { cwd: directory, timeoutMs: 30_000 });
-  assert.equal(stdout.toString(), "Oslo, minute 0: 2\n1\nOslo, minute 1: 1\n");
-});
 
 test("the word count example of the streams manual works", async () => {
   const application = start(files[0]);
@@ -99,11 +76,11 @@ test("the account example of the streams manual works", async () => {
 
 test("the program of the event sourcing guide reads its own write, hands a job over and ends at Ctrl-C", async () => {
   await using own = await startNode();
-  const place = { bootstrapServers: own.bootstrapServers, directory: join(directory, "guide") };
-  const page = "docs/develop/event-sourcing.md";
-  const [file] = await compileExamples({ ...place, page, entry: "streams", isOneProgram: true });
-  const application = start(file);
-  await application.printed(/NOT_COVERED\n600\n/, 120_000);
+  const pages = ["docs/develop/event-sourcing.md"];
+  const [program] = await compileExamples(pages, own.bootstrapServers, join(directory, "guide"));
+  assert(program?.output);
+  const application = start(program.path);
+  await application.printed(new RegExp(program.output), 120_000);
   await using client = new Kafka({ brokers: own.bootstrapServers });
   await client.admin().groups.caughtUp("notify");
   assert.equal((await client.queue("notices").counts()).pending, 1);
