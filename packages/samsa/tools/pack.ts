@@ -19,6 +19,7 @@ import { root } from "./bundling.mjs";
 import { buildExecutable } from "./executable.ts";
 import { lmdbLinuxPackages, writeLmdbBuilds } from "./lmdb-builds.ts";
 import { stageAndPackNpmPackage } from "./pack-staged.ts";
+import { writePackedDocuments } from "./packed-documents.ts";
 import { buildReadable } from "./stack-traces.mjs";
 
 const { values, positionals } = parseArgs({ options: { executable: { type: "boolean" } }, allowPositionals: true });
@@ -35,8 +36,9 @@ const { scripts, workspaces, devDependencies, overrides, ...samsa } = JSON.parse
 
 const { optionalDependencies: native } = samsa;
 const withBuilds = { ...samsa, optionalDependencies: without(native, (name) => lmdbLinuxPackages.includes(name)) };
-stageAndPackNpmPackage(withBuilds, destination, (staged) => {
+stageAndPackNpmPackage({ ...withBuilds, files: [...samsa.files, "llms.txt"] }, destination, (staged) => {
   for (const name of ["bin", ...documentFiles()]) cpSync(join(root, name), join(staged, name), { recursive: true });
+  writePackedDocuments(staged, samsa.description);
   cpSync(dist, join(staged, "dist"), { recursive: true });
   writeLmdbBuilds(join(staged, "dist/lmdb"));
 });
@@ -58,14 +60,30 @@ const client = {
   optionalDependencies,
 };
 
+const clientGuides = [
+  "producing",
+  "consumers",
+  "concurrency",
+  "retries",
+  "commits",
+  "duplicates",
+  "transactions",
+  "no-records",
+  "share-groups",
+  "typed-events",
+  "client-in-pages",
+  "moving",
+  "other-clients",
+];
 const clientPages: ReadonlyMap<string, string> = new Map([
   ["develop/client.md", "README.md"],
+  ...clientGuides.map((name) => [`develop/${name}.md`, `${name}.md`] as const),
+  ["pictures/groups.svg", "groups.svg"],
+  ["pictures/commit.svg", "commit.svg"],
   ["reference/api/client.md", "api.md"],
-  ["develop/consumers.md", "consumers.md"],
-  ["develop/client-in-pages.md", "client-in-pages.md"],
-  ["develop/moving.md", "moving.md"],
+  ["reference/client.md", "client-details.md"],
+  ["reference/consumers.md", "consumer-details.md"],
   ["reference/kafkajs.md", "kafkajs.md"],
-  ["develop/other-clients.md", "other-clients.md"],
   ["reference/client-calls.md", "client-calls.md"],
   ["reference/client-monitoring.md", "client-monitoring.md"],
 ]);
@@ -76,7 +94,7 @@ stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "
   for (const [page, name] of clientPages) {
     // Links to pages that the package lacks become text.
     const text = readFileSync(join(root, "docs", page), "utf8").replaceAll(
-      /\[([^[\]]+)\]\(([\w./-]+\.md)([^)]*)\)/g,
+      /\[([^[\]]+)\]\(([\w./-]+\.(?:md|svg))([^)]*)\)/g,
       (_, label, path, anchor) => {
         const target = clientPages.get(posix.join(page, "..", path));
         return target === undefined ? label : `[${label}](${target}${anchor})`;

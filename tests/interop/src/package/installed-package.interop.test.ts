@@ -257,6 +257,13 @@ test("the package works when it is installed from the tarball of npm run pack", 
     assert(links.length > 10);
     for (const path of [...links, "examples/orders/service.ts"]) assert(existsSync(join(installed, path)), path);
   });
+  await context.test("the packed README begins with the package, and llms.txt lists pages that it has", () => {
+    const read = (path: string): string => readFileSync(join(project, "node_modules/samsa", path), "utf8");
+    assert.equal(/```sh\n(\w+ \w+)/.exec(read("README.md"))?.[1], "npm install");
+    const pages = read("llms.txt").match(/(?<=\]\()[^)]+/g) ?? [];
+    assert(pages.length > 100);
+    for (const path of pages) assert.match(read(path), /^# /, path);
+  });
   await context.test("the CycloneDX file lists each library whose licence is bundled", () => {
     const read = (name: string) => readFileSync(join(project, "node_modules/samsa/dist", name), "utf8");
     const { components } = JSON.parse(read("sbom.cdx.json")) as { components: { purl: string }[] };
