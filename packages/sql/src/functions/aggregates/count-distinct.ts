@@ -16,6 +16,9 @@ const hashSize = 8;
 const hashesMax = 256;
 const registerBits = 12;
 const registerCount = 2 ** registerBits;
+const weights = Float64Array.from({ length: 256 }, (_, zeros) => 2 ** -zeros);
+/** The registers that were estimated last. */
+const last = { registers: Buffer.alloc(registerCount), estimate: 0 };
 
 function hashOf(value: SqlValue): Buffer {
   return hash("sha1", rowValueType.encode([value]), "buffer").subarray(0, hashSize);
@@ -28,7 +31,11 @@ function withValue(state: Uint8Array, value: SqlValue): Uint8Array {
   return isCounted ? state : withHash(state, hashOf(sorted));
 }
 
-const hasHash = (state: Uint8Array, one: Buffer): boolean => hashesOf(state).some((other) => other.equals(one));
+function hasHash(state: Uint8Array, one: Buffer): boolean {
+  for (let at = 0; at < state.length; at += hashSize)
+    if (state[at] === one[0] && one.compare(state, at, at + hashSize) === 0) return true;
+  return false;
+}
 
 /** Hashes and registers differ in length. */
 function withHash(state: Uint8Array, one: Buffer): Uint8Array {
@@ -55,6 +62,8 @@ function hashesOf(state: Uint8Array): Buffer[] {
 }
 
 function merged(one: Uint8Array, other: Uint8Array): Uint8Array {
+  // A session is merged into an empty state for each of its rows.
+  if (one.length === 0) return other;
   if (other.length !== registerCount) return hashesOf(other).reduce<Uint8Array>(withHash, one);
   if (one.length !== registerCount) return merged(other, one);
   return one.map((zeros, index) => Math.max(zeros, other[index] ?? 0));
@@ -62,9 +71,23 @@ function merged(one: Uint8Array, other: Uint8Array): Uint8Array {
 
 function countOf(state: Uint8Array): number {
   if (state.length !== registerCount) return state.length / hashSize;
-  const sum = state.reduce((total, zeros) => total + 2 ** -zeros, 0);
+  // Most rows change no register.
+  if (!last.registers.equals(state)) {
+    last.registers.set(state);
+    last.estimate = estimateOf(last.registers);
+  }
+  return last.estimate;
+}
+
+function estimateOf(registers: Buffer): number {
+  let sum = 0;
+  let empty = 0;
+  for (let index = 0; index < registerCount; index++) {
+    const zeros = registers[index] as number;
+    sum += weights[zeros] as number;
+    empty += Number(zeros === 0);
+  }
   const estimate = ((0.7213 / (1 + 1.079 / registerCount)) * registerCount ** 2) / sum;
-  const empty = state.filter((zeros) => zeros === 0).length;
   // For small estimates, linear counting of the empty registers is more accurate.
   const isSmall = estimate <= 2.5 * registerCount && empty > 0;
   return Math.round(isSmall ? registerCount * Math.log(registerCount / empty) : estimate);
