@@ -47,6 +47,7 @@ export class Writer {
 
   /** Returns everything written as one buffer (copied if there are several parts). */
   toBuffer(): Buffer {
+    if (this.#parts.length === 0 && this.#position === this.#buffer.length) return this.#buffer;
     const parts = this.parts();
     const only = parts.length === 1 ? parts[0] : undefined;
     return only ?? Buffer.concat(parts, this.#partsBytes);

@@ -2,6 +2,7 @@
 export { decodeChange, encodeChange, type SerializedChange } from "./change.ts";
 export { decodeGraceBufferKey, encodeGraceBufferKey, type GraceBufferKey } from "./grace-buffer-key.ts";
 export {
+  concatJoinBufferValues,
   decodeJoinBufferKey,
   decodeJoinBufferValues,
   encodeJoinBufferKey,
@@ -17,6 +18,7 @@ export {
   type OffsetMetadata,
   unknownTimeMs,
 } from "./offset-metadata.ts";
+export { readTimeBeforeEnd } from "./reading.ts";
 export { decodeSessionKey, encodeSessionKey, type SessionKey } from "./session-key.ts";
 export {
   decodeSubscription,

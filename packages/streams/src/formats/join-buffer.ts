@@ -21,6 +21,7 @@ export interface JoinBufferValue {
 }
 
 const keyBytesMin = 9;
+const listHeaderBytes = 5;
 const valueBytesMin = 5;
 /** Kafka's list format for values of different lengths, each prefixed with its length. */
 const variableSize = 1;
@@ -52,6 +53,13 @@ export function encodeJoinBufferValues(values: readonly JoinBufferValue[]): Buff
     writer.raw(value);
   }
   return writer.toBuffer();
+}
+
+/** Joins two encoded lists without decoding their values. Each begins with its format and its length. */
+export function concatJoinBufferValues(one: Buffer, other: Buffer): Buffer {
+  const both = Buffer.concat([one, other.subarray(listHeaderBytes)]);
+  both.writeInt32BE(one.readInt32BE(1) + other.readInt32BE(1), 1);
+  return both;
 }
 
 export function decodeJoinBufferValues(bytes: Buffer): JoinBufferValue[] {

@@ -8,6 +8,11 @@ export function readInt64(reader: Reader, field: string): number {
   return value;
 }
 
+/** Reads the time that begins this many bytes before the end of a key, without any allocation. */
+export function readTimeBeforeEnd(key: Buffer, bytes: number): number {
+  return key.readInt32BE(key.length - bytes) * 2 ** 32 + key.readUInt32BE(key.length - bytes + 4);
+}
+
 /** Reads a part without a length. It ends `bytesBehind` bytes before the end. */
 export function readBytesBeforeSuffix(bytesBehind: number, reader: Reader, field: string): Buffer {
   const length = reader.remaining - bytesBehind;

@@ -20,8 +20,11 @@ export class TaskInputQueues {
   readonly #waiting = new PriorityQueue<Queue>((one, other) => timeOf(one) < timeOf(other));
 
   add(record: TopicRecord): void {
-    const queue = this.#queues.get(record.topic) ?? { records: [], next: 0 };
-    this.#queues.set(record.topic, queue);
+    let queue = this.#queues.get(record.topic);
+    if (queue === undefined) {
+      queue = { records: [], next: 0 };
+      this.#queues.set(record.topic, queue);
+    }
     queue.records.push(record);
     if (queue.records.length === 1) this.#waiting.add(queue);
   }

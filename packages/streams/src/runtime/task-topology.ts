@@ -449,6 +449,7 @@ function failure(
 
 function toAll(steps: ReadonlyMap<string, Process>): Process {
   const processes = [...steps.values()];
+  if (processes.length === 1) return processes[0] as Process;
   return (record) => {
     for (const process of processes) process(record);
   };

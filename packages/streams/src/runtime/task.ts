@@ -62,6 +62,8 @@ export class StreamTask {
   /** The current record. */
   #record: TopicRecord | undefined;
   #streamTimeMs = -1;
+  /** Timestamps up to this one are not too far ahead, so they need no look at the clock. */
+  #plausibleMs = -1;
   #state: "new" | "running" | "closed" = "new";
   /** The number of callers that wait for `drained`. */
   #draining = 0;
@@ -357,7 +359,13 @@ export class StreamTask {
   }
 
   /** Warns about timestamps in the future, because a single one can close all windows. */
-  #moveTimeTo({ topic, partition, offset, timestamp, inputTimeMs }: TopicRecord): void {
+  #moveTimeTo(record: TopicRecord): void {
+    const { timestamp } = record;
+    if (timestamp > this.#plausibleMs) this.#warnIfAhead(record);
+    this.#streamTimeMs = timestamp;
+  }
+
+  #warnIfAhead({ topic, partition, offset, timestamp, inputTimeMs }: TopicRecord): void {
     const closesWindows = this.watermarks === undefined || inputTimeMs === timestamp;
     const { clock, aheadMsMax, logger } = this.#context;
     const latestMs = aheadMsMax === undefined ? timestamp : clock.nowMs() + aheadMsMax;
@@ -365,7 +373,7 @@ export class StreamTask {
       logger.warn(
         `The record at offset ${offset} of ${topic}-${partition} is ${timestamp - clock.nowMs()} ms ahead of the clock: it closes windows, so current records are too late for them`,
       );
-    this.#streamTimeMs = timestamp;
+    this.#plausibleMs = latestMs;
   }
 
   #timedProcess(source: string, process: (record: TopicRecord) => void): (record: TopicRecord) => void {

@@ -2,8 +2,10 @@
  * Rows on disk with their changes in memory. Only committed rows are written to disk. A commit seals the changes, and
  * they are written together, so that a row that has changed many times is written once.
  */
+
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyPrefixLengthFunction, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
+import { DiskKeyBounds } from "./disk-key-bounds.ts";
 import type { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import { SortedKeyIndex } from "./key-order.ts";
@@ -28,6 +30,13 @@ export interface RowsBeingFlushed {
   readonly clears: number;
   /** True if the store was cleared, so that its rows on disk are invalid. */
   readonly clearsDisk: boolean;
+  readonly expiry: Expiry | undefined;
+}
+
+/** The arguments of `removeWhere`. */
+export interface Expiry {
+  readonly isGone: (key: Buffer) => boolean;
+  readonly readsRows: boolean;
 }
 
 export class DiskStoreRows implements StoreRows {
@@ -46,12 +55,16 @@ export class DiskStoreRows implements StoreRows {
   #isSealedOnDisk = true;
   #clears = 0;
   #clearsOnDisk = 0;
-  /** Returns whether a row has expired. Expired rows are removed from disk later. */
-  isGone: ((key: Buffer) => boolean) | undefined;
+  /** Undefined while the disk has keys that were not seen since the start. */
+  #bounds: DiskKeyBounds | undefined;
+  /** Rows expire on disk only after a commit, because the records after it may be processed again. */
+  #uncommittedExpiry: Expiry | undefined;
+  #expiry: Expiry | undefined;
 
   constructor(disk: LmdbStoreTable, groupBytes: KeyPrefixLengthFunction, { hash, pace }: DiskStoreRowsContext) {
     this.disk = disk;
     this.#groupBytes = groupBytes;
+    this.#bounds = disk.count === 0 ? new DiskKeyBounds(groupBytes) : undefined;
     this.#hash = hash;
     this.#pace = pace;
     this.#changes = new RowHashTable(hash);
@@ -81,6 +94,8 @@ export class DiskStoreRows implements StoreRows {
   }
 
   between(first: Buffer, last: Buffer, countMax: number = Number.POSITIVE_INFINITY): StoreRow[] {
+    if (this.#isSealedOnDisk && this.#diskLacks(first))
+      return this.#order.firstInGroup(first, last, countMax).map((id) => this.#row(id)[0] as StoreRow);
     const rows: StoreRow[] = [];
     for (const row of this.#inGroup(first, last, false)) {
       rows.push(row);
@@ -98,24 +113,29 @@ export class DiskStoreRows implements StoreRows {
       (order) => order.range(range),
       range,
       () => true,
+      !this.#isDiskVoid,
     );
   }
 
-  removeWhere(isGone: (key: Buffer) => boolean): void {
-    this.isGone = isGone;
+  removeWhere(isGone: (key: Buffer) => boolean, readsRows = false): void {
+    this.#uncommittedExpiry = { isGone, readsRows };
   }
 
   commit(): void {
     this.#changes.commit();
+    this.#expiry = this.#uncommittedExpiry ?? this.#expiry;
+    this.#uncommittedExpiry = undefined;
   }
 
   revert(): void {
     this.#changes.revert();
+    this.#uncommittedExpiry = undefined;
     this.#order.forget();
   }
 
   clear(): void {
     this.#clears++;
+    this.#expiry = undefined;
     this.#changes = new RowHashTable(this.#hash);
     this.#order = new SortedKeyIndex(this.#changes, this.#groupBytes);
     this.#dropSealed();
@@ -124,12 +144,34 @@ export class DiskStoreRows implements StoreRows {
   /** Seals the changes for writing. They must be committed, and those sealed before must be on disk. */
   seal(): RowsBeingFlushed {
     const table = this.#changes;
+    const expiry = this.#expiry;
+    this.#expiry = undefined;
     this.#sealed = table;
     this.#sealedOrder = this.#order;
     this.#isSealedOnDisk = false;
     this.#changes = new RowHashTable(this.#hash);
     this.#order = new SortedKeyIndex(this.#changes, this.#groupBytes);
-    return { table, count: table.count, clears: this.#clears, clearsDisk: this.#isDiskVoid };
+    return { table, count: table.count, clears: this.#clears, clearsDisk: this.#isDiskVoid, expiry };
+  }
+
+  /** Writes a sealed entry in a transaction, and returns its size. Rows that came and went in memory cost no write. */
+  writeEntry({ table, expiry }: RowsBeingFlushed, entry: number): number {
+    const key = table.keyOf(entry);
+    const timeAndValue = expiry?.readsRows === false && expiry.isGone(key) ? null : table.timeAndValueOf(entry);
+    if (timeAndValue !== null) this.#bounds?.add(key);
+    if (timeAndValue !== null || !this.#bounds?.excludes(key)) this.disk.set(key, timeAndValue);
+    return key.length + (timeAndValue?.length ?? 0);
+  }
+
+  /** Removes expired rows from the disk in a transaction. Yields the size of each row that it has read. */
+  *removeExpired({ isGone }: Expiry): Generator<number, void, undefined> {
+    const bounds = new DiskKeyBounds(this.#groupBytes);
+    for (const [key, { value }] of this.disk.range({})) {
+      if (isGone(key)) this.disk.set(key, null);
+      else bounds.add(key);
+      yield key.length + value.length;
+    }
+    this.#bounds = bounds;
   }
 
   /** Called when the sealed changes are on disk. */
@@ -142,10 +184,16 @@ export class DiskStoreRows implements StoreRows {
     return this.#clears !== this.#clearsOnDisk;
   }
 
+  /** True if the disk has neither this key nor a later one of its group. */
+  #diskLacks(key: Buffer): boolean {
+    return this.#isDiskVoid || this.#bounds?.excludes(key) === true;
+  }
+
   #below(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
+    const isLacking = this.#diskLacks(key);
+    if (isLacking && this.#isSealedOnDisk) return undefined;
     const sealed = this.#sealed.get(key);
-    if (sealed !== undefined) return sealed ?? undefined;
-    if (this.#isDiskVoid) return undefined;
+    if (sealed !== undefined || isLacking) return sealed ?? undefined;
     const row = this.disk.get(key);
     if (this.#isSealedOnDisk) {
       if (this.#sealed.bytes > readBytesMax) this.#dropSealed();
@@ -165,7 +213,7 @@ export class DiskStoreRows implements StoreRows {
     const isInGroup = (key: Buffer): boolean =>
       this.#groupBytes(key) === groupBytes && key.compare(first, 0, groupBytes, 0, groupBytes) === 0;
     const range = { from: first, to: last, isReversed };
-    return this.#merged((order) => order.inGroup(first, range), range, isInGroup);
+    return this.#merged((order) => order.inGroup(first, range), range, isInGroup, !this.#diskLacks(first));
   }
 
   /** `keysOf` returns the keys whose rows in memory may differ from those on disk. It may omit deleted ones. */
@@ -173,11 +221,12 @@ export class DiskStoreRows implements StoreRows {
     keysOf: (order: SortedKeyIndex) => Iterable<string>,
     range: KeyRange,
     isMeant: (key: Buffer) => boolean,
+    readsDisk: boolean,
   ): Generator<StoreRow, void, undefined> {
     const changed = keysOf(this.#order);
     const keys = (this.#isSealedOnDisk ? changed : union(changed, keysOf(this.#sealedOrder), range))[Symbol.iterator]();
     let next = keys.next();
-    if (!this.#isDiskVoid) {
+    if (readsDisk) {
       for (const row of this.disk.range(range)) {
         if (!isMeant(row[0])) continue;
         const id = row[0].toString("latin1");

@@ -44,6 +44,11 @@ const copiedPart = 4;
 const positionsKey = Buffer.from("positions");
 const changelogIdsKey = Buffer.from("changelog ids");
 
+interface SealedStore {
+  readonly rows: DiskStoreRows;
+  readonly changes: RowsBeingFlushed;
+}
+
 export class DiskTaskState implements TaskState {
   readonly #options: DiskTaskStateOptions;
   readonly #about: Database<Buffer, Buffer>;
@@ -196,7 +201,7 @@ export class DiskTaskState implements TaskState {
         for (const { rows, changes } of sealed) rows.arrived(changes);
         logger.debug(`Changes of ${directory} are on disk`);
         // Closing does not wait for expired rows to be removed. That happens after the next start.
-        if (this.#closing === undefined) await pace.run(() => this.#removeGone());
+        if (this.#closing === undefined) await pace.run(() => this.#removeGone(sealed));
       } catch (error) {
         this.#failure = await reasonOf(error);
       } finally {
@@ -207,21 +212,14 @@ export class DiskTaskState implements TaskState {
     return this.#merge;
   }
 
-  async #write(
-    sealed: readonly { readonly rows: DiskStoreRows; readonly changes: RowsBeingFlushed }[],
-    positions: Buffer,
-    changelogIds: Buffer,
-  ): Promise<void> {
+  async #write(sealed: readonly SealedStore[], positions: Buffer, changelogIds: Buffer): Promise<void> {
     const turn = this.#options.pace.startTurns();
     await writeInTransaction(this.#options.environment, async () => {
       for (const { rows, changes } of sealed) {
-        const { table, count, clearsDisk } = changes;
+        const { count, clearsDisk } = changes;
         if (clearsDisk) rows.disk.clear();
         for (let entry = 0; entry < count; entry++) {
-          const timeAndValue = table.timeAndValueOf(entry);
-          const key = table.keyOf(entry);
-          rows.disk.set(key, timeAndValue);
-          const pause = turn(key.length + (timeAndValue?.length ?? 0));
+          const pause = turn(rows.writeEntry(changes, entry));
           if (pause !== undefined) await pause;
         }
       }
@@ -230,17 +228,15 @@ export class DiskTaskState implements TaskState {
     });
   }
 
-  async #removeGone(): Promise<void> {
-    for (const rows of this.#stores.values()) {
-      const { isGone } = rows;
-      rows.isGone = undefined;
-      if (isGone === undefined) continue;
+  async #removeGone(sealed: readonly SealedStore[]): Promise<void> {
+    for (const { rows, changes } of sealed) {
+      const { expiry } = changes;
+      if (expiry === undefined) continue;
       const turn = this.#options.pace.startTurns();
       await writeInTransaction(this.#options.environment, async () => {
-        for (const [key, { value }] of rows.disk.range({})) {
+        for (const bytes of rows.removeExpired(expiry)) {
           if (this.#closing !== undefined) return;
-          if (isGone(key)) rows.disk.set(key, null);
-          const pause = turn(key.length + value.length);
+          const pause = turn(bytes);
           if (pause !== undefined) await pause;
         }
       });

@@ -25,9 +25,18 @@ export class SortedKeyIndex {
 
   /** Returns the keys in the group of the key `group`, without deleted ones: a busy group has mostly those. */
   inGroup(group: Buffer, range: KeyRange): Iterable<string> {
+    return this.#groupOf(group)?.range(textsOf(range)) ?? [];
+  }
+
+  /** Like `inGroup`, for at most `countMax` keys in ascending order. */
+  firstInGroup(first: Buffer, last: Buffer, countMax: number): string[] {
+    return this.#groupOf(first)?.between(first.toString("latin1"), last.toString("latin1"), countMax) ?? [];
+  }
+
+  #groupOf(key: Buffer): SortedKeys | undefined {
     for (; this.#grouped < this.#table.count; this.#grouped++)
       if (!this.#table.isDeletion(this.#grouped)) this.#updateGroup(this.#grouped);
-    return this.#groups.get(group.toString("latin1", 0, this.#groupBytes(group)))?.range(textsOf(range)) ?? [];
+    return this.#groups.get(key.toString("latin1", 0, this.#groupBytes(key)));
   }
 
   /** Returns the keys of all groups. */
@@ -54,10 +63,13 @@ export class SortedKeyIndex {
     const key = this.#table.keyOf(entry);
     const id = key.toString("latin1");
     const name = id.slice(0, this.#groupBytes(key));
-    const keys = this.#groups.get(name) ?? new SortedKeys();
+    let keys = this.#groups.get(name);
+    if (keys === undefined) {
+      keys = new SortedKeys();
+      this.#groups.set(name, keys);
+    }
     if (this.#table.isDeletion(entry)) keys.delete(id);
     else keys.add(id);
-    this.#groups.set(name, keys);
   }
 }
 

@@ -30,8 +30,8 @@ export interface StoreRows {
   lastBetween(first: Buffer, last: Buffer): StoreRow | undefined;
   /** Yields the rows of all groups, ordered by their bytes. Only for queries from outside. */
   range(range?: KeyRange): Iterable<StoreRow>;
-  /** Scans all rows. */
-  removeWhere(isGone: (key: Buffer) => boolean): void;
+  /** Scans all rows, on disk only after the next commit. Without `readsRows`, the result must depend on the key alone. */
+  removeWhere(isGone: (key: Buffer) => boolean, readsRows?: boolean): void;
 }
 
 /** Returns the length of a key's group in bytes. */

@@ -79,7 +79,7 @@ export class VersionedStore<Key, Value> {
   #sweep(timestamp: number): void {
     if (timestamp < this.#sweptMs + this.#historyMs) return;
     this.#sweptMs = timestamp;
-    this.#context.rows.removeWhere(this.#rows.isGone);
+    this.#context.rows.removeWhere(this.#rows.isGone, true);
   }
 
   #keyBytes(key: Key): Buffer {

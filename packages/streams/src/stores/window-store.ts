@@ -4,7 +4,9 @@
  * Invariant: a window is stored as long as it ends less than the retention time before the latest end, or before
  * the watermark.
  */
+
 import type { ValueType } from "@samsa/client";
+import { readTimeBeforeEnd } from "../formats/index.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { KeyRange } from "./rows.ts";
@@ -179,7 +181,11 @@ export class WindowStore<Key, Value> {
   #sweep(): void {
     if (this.#latestEndMs < this.#sweptMs + this.#types.retentionMs) return;
     this.#sweptMs = this.#latestEndMs;
-    this.#context.rows.removeWhere((key) => this.#isExpired(this.#bytes.toKey(key).endMs));
+    const { sizeMs, retentionMs } = this.#types;
+    const bytes = sizeMs === undefined ? sessionBytes : windowBytes;
+    // The first time in a key is the start of a window, or the end of a session.
+    const lastMs = this.#latestEndMs - retentionMs - (sizeMs ?? 0);
+    this.#context.rows.removeWhere((key) => readTimeBeforeEnd(key, bytes) <= lastMs);
   }
 
   /** Returns the bytes of the key as they are in the changelog. */

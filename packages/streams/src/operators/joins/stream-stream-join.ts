@@ -146,7 +146,8 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     this.#observed?.advance(watermarkMs);
     const openFromMs = watermarkMs - this.#side.windows.graceMs - this.#side.waitMs;
     if (unmatched.earliestMs >= openFromMs) return;
-    for (const { timestamp, side, read } of unmatched.all()) {
+    // The disk still has the records that were emitted since its last merge.
+    for (const { timestamp, side, read } of unmatched.all(unmatched.earliestMs)) {
       unmatched.earliestMs = timestamp;
       if (timestamp >= openFromMs) return;
       const { key, values } = read();

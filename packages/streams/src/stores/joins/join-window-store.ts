@@ -6,7 +6,7 @@
  * passes it.
  */
 import type { ValueType } from "@samsa/client";
-import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
+import { decodeWindowStoreKey, encodeWindowStoreKey, readTimeBeforeEnd } from "../../formats/index.ts";
 import { withKeyWindow } from "../../records/key-windows.ts";
 import { serializeWithoutWrappingError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
@@ -96,7 +96,8 @@ export class JoinWindowStore<Key, Value> {
     const timeMs = this.#keptFromMs ?? this.latestMs;
     if (timeMs < this.#sweptMs + this.#types.retentionMs) return;
     this.#sweptMs = timeMs;
-    this.#context.rows.removeWhere((key) => decodeWindowStoreKey(key).startMs < this.#firstKeptMs);
+    const firstMs = this.#firstKeptMs;
+    this.#context.rows.removeWhere((key) => readTimeBeforeEnd(key, bytesBehindKey) < firstMs);
   }
 }
 

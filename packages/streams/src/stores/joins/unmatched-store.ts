@@ -4,6 +4,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import {
+  concatJoinBufferValues,
   decodeJoinBufferKey,
   decodeJoinBufferValues,
   encodeJoinBufferKey,
@@ -49,8 +50,8 @@ export class UnmatchedRecordStore<Key, Value> {
   }
 
   /** Yields the records, the oldest first. They are read in growing chunks, because most callers stop early. */
-  *all(): Generator<UnmatchedRecord<Key, Value>, void, undefined> {
-    let first = encodeJoinBufferKey({ timestamp: 0, side: "right", key: Buffer.alloc(0) });
+  *all(fromMs = 0): Generator<UnmatchedRecord<Key, Value>, void, undefined> {
+    let first = encodeJoinBufferKey({ timestamp: Math.max(0, fromMs), side: "right", key: Buffer.alloc(0) });
     const last = encodeJoinBufferKey({ timestamp: Number.MAX_SAFE_INTEGER, side: "right", key: Buffer.alloc(0) });
     for (let countMax = firstPartRows; ; countMax *= 2) {
       const part = this.#context.rows.between(first, last, countMax);
@@ -68,8 +69,8 @@ export class UnmatchedRecordStore<Key, Value> {
     const { rows, writeChange } = this.#context;
     const key = this.#bytes.ofKey(at);
     const there = rows.get(key);
-    const before = there === undefined ? [] : this.#bytes.toValue(there.value);
-    const values = this.#bytes.ofValue([...before, { side: at.side, value }]);
+    const added = this.#bytes.ofValue([{ side: at.side, value }]);
+    const values = there === undefined ? added : concatJoinBufferValues(there.value, added);
     rows.set(key, { value: values, timestamp: at.timestamp });
     writeChange(key, values, at.timestamp);
   }

@@ -46,6 +46,19 @@ export class SortedKeys {
     if (block.length === 0 && this.#blocks.length > 1) this.#blocks.splice(at, 1);
   }
 
+  /** Returns at most `countMax` keys from `first` to `last`, both included. */
+  between(first: string, last: string, countMax: number): string[] {
+    const keys: string[] = [];
+    for (let at = this.#blockOf(first); at < this.#blocks.length; at++) {
+      const block = this.#blocks[at] as string[];
+      for (let index = lowerBound(first, block); index < block.length; index++) {
+        const id = block[index] as string;
+        if (id > last || keys.push(id) === countMax) return keys;
+      }
+    }
+    return keys;
+  }
+
   /** Keys may be added or removed during the iteration. A removed key may still be returned. */
   *range({ from = "", to, isReversed = false }: Latin1KeyRange = {}): Generator<string, void, undefined> {
     let [first, end] = [from, to === undefined ? undefined : keyBehind(to)];

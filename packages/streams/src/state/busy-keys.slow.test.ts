@@ -1,0 +1,148 @@
+/** The work for a record does not grow with the history of its key, in memory or on disk. Expired rows cost no write. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { json, text } from "@samsa/client";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { assertGrowth } from "@samsa/env/simulated";
+import { type FixtureInput, TaskFixture } from "../../tools/task-fixture.ts";
+import { Builder, type BuilderOptions, type Stream, session, tumbling } from "../index.ts";
+import { openDiskStorage } from "./disk-storage.ts";
+import { LmdbStoreTable } from "./disk-table.ts";
+import { RowHashTable } from "./row-table.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "samsa-busy-"));
+const storage = await openDiskStorage({ ...createRealWorld({ logger: silentLogger }), directory, changedBytesMax: 0 });
+after(async () => {
+  await storage.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+type Numbers = Stream<string, number>;
+const numbers = json<number>();
+const work = { lookups: 0, decodings: 0 };
+let taskCount = 0;
+
+// Each row that a scan passes is looked up in memory. A mock would keep all calls.
+const { get } = RowHashTable.prototype;
+RowHashTable.prototype.get = function (key) {
+  work.lookups++;
+  return get.call(this, key);
+};
+after(() => Object.assign(RowHashTable.prototype, { get }));
+
+async function start(build: (a: Numbers, b: Numbers) => unknown, options: BuilderOptions<string, number> = {}) {
+  const decode = (bytes: Buffer): number => {
+    work.decodings++;
+    return numbers.decode(bytes);
+  };
+  const builder = new Builder({ key: text, value: { ...numbers, decode }, ...options });
+  build(builder.stream("a"), builder.stream("b"));
+  const state = await storage.openTask(`0_${taskCount++}`);
+  const fixture = new TaskFixture(builder.topology, { openRows: (name, store) => state.openRows(name, store) });
+  const merge = async (): Promise<void> => {
+    fixture.commit();
+    state.commit(new Map());
+    await state.room();
+  };
+  return { fixture, state, merge };
+}
+
+interface Workload {
+  readonly build: (a: Numbers, b: Numbers, size: number) => unknown;
+  readonly inputs: (index: number, size: number) => FixtureInput[];
+  readonly options?: BuilderOptions<string, number>;
+}
+
+const sessions = (a: Numbers) =>
+  a
+    .groupByKey()
+    .window(session({ gapMs: 5, graceMs: 1e6 }))
+    .count();
+const longSession: Workload = { build: sessions, inputs: (index) => [["a", "k", 1, index]] };
+const earlierSessions: Workload = { build: sessions, inputs: (index, size) => [["a", "k", 1, 10 * (size - index)]] };
+const workloads: Record<string, Workload> = {
+  "one long session": longSession,
+  "one long cached session": { ...longSession, options: { cacheBytes: 1e7 } },
+  "sessions that arrive backwards": earlierSessions,
+  "cached sessions that arrive backwards": { ...earlierSessions, options: { cacheBytes: 1e7 } },
+  "a join of streams with one key": {
+    build: (a, b) => a.join(b, (one) => one, { withinMs: 2, graceMs: 1e6 }),
+    inputs: (index) => [[index % 2 === 0 ? "a" : "b", "k", 1, index]],
+  },
+  "unmatched records that expire by a watermark": {
+    build: (a, b, size) => a.leftJoin(b, (one) => one, { withinMs: size / 2, graceMs: 0 }),
+    inputs: (index) => [
+      ["a", "k", 1, index],
+      ["b", "other", 1, index],
+    ],
+    options: { watermarks: true },
+  },
+  "unmatched records with one timestamp": {
+    build: (a, b) => a.leftJoin(b, (one) => one, { withinMs: 2, graceMs: 0 }),
+    inputs: () => [["a", "k", 1, 0]],
+  },
+  "a foreign key whose rows come and go": {
+    build: (a, b) => a.toTable().join(b.toTable(), (one) => one, { on: () => "k" }),
+    inputs: (index) => [
+      ["a", `${index}`, 1],
+      ["b", "k", index],
+      ["a", `${index}`, null],
+    ],
+  },
+};
+
+for (const [name, { build, inputs, options }] of Object.entries(workloads))
+  test(`the work is linear in the number of records for ${name}`, async () => {
+    const count = async (size: number): Promise<typeof work> => {
+      const { fixture, state, merge } = await start((a, b) => build(a, b, size), options);
+      Object.assign(work, { lookups: 0, decodings: 0 });
+      for (let index = 0; index < size; index++) {
+        for (const input of inputs(index, size)) fixture.send(...input);
+        if (index === size / 2) await merge();
+      }
+      await state.close();
+      return { ...work };
+    };
+    await assertGrowth(80, count, { lookups: "linear", decodings: "linear" });
+  });
+
+const windows = (a: Numbers) =>
+  a
+    .groupByKey()
+    .window(tumbling({ sizeMs: 10, graceMs: 0 }))
+    .count()
+    .toStream()
+    .to("out", { value: numbers });
+
+test("new windows are not looked up on disk, and those that have expired in memory are not written", async (t) => {
+  const reads = t.mock.method(LmdbStoreTable.prototype, "get");
+  const writes = t.mock.method(LmdbStoreTable.prototype, "set");
+  const { fixture, state, merge } = await start(windows);
+  for (let index = 0; index < 100; index++) {
+    fixture.send("a", "k", 1, 10 * index);
+    if (index % 50 === 49) await merge();
+  }
+  await state.close();
+  assert.deepEqual([reads.mock.callCount(), writes.mock.callCount()], [0, 3]);
+});
+
+test("a window stays on disk if only an aborted record has expired it", async () => {
+  const { fixture, state, merge } = await start(windows);
+  fixture.send("a", "k", 1, 100);
+  await merge();
+  fixture.send("a", "other", 1, 100);
+  const merging = merge();
+  fixture.send("a", "k", 1, 101);
+  fixture.send("a", "k", 1, 500);
+  await merging;
+  state.abort();
+  fixture.crash();
+  assert.deepEqual(
+    fixture.lines("out").map((line) => line.at(-1)),
+    ["1", "1", "2", "1"],
+  );
+  await state.close();
+});
