@@ -22,6 +22,7 @@
  *   npm run bench -- handlers COMMIT  each kind of consumer with an empty handler, beside another commit; [quick]
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
+ *   npm run bench -- nexmark          materialized views beside Apache Flink; [--short], and see README.md
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
  *   npm run bench -- lookups          the memory of a SQL server with a large table; [ROWS]
  *   npm run bench -- search           records a second that the console searches; [quick]
@@ -58,6 +59,12 @@ switch (name) {
     const { runAgainstBench } = await import("./against/against.ts");
     useTemporaryDirectory();
     await runAgainstBench(words);
+    break;
+  }
+  case "nexmark": {
+    const { runNexmarkBench } = await import("./nexmark/nexmark.ts");
+    useTemporaryDirectory();
+    await runNexmarkBench(words);
     break;
   }
   case "zones": {
@@ -231,7 +238,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are steady, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are steady, nexmark [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

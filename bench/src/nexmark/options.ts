@@ -1,0 +1,53 @@
+/** The words after `npm run bench -- nexmark`. */
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { nexmarkQueries } from "@samsa/interop-tests/nexmark-queries";
+import { type EngineName, engineNames } from "./engine.ts";
+
+export interface NexmarkOptions {
+  readonly queries: readonly string[];
+  readonly hasLatency: boolean;
+  readonly engines: readonly EngineName[];
+  readonly events: number;
+  readonly rounds: number;
+  readonly isJson: boolean;
+  /** The path of the results without its extension. Only a whole benchmark has one by default. */
+  readonly out: string | undefined;
+}
+
+const allQueries = [...Object.keys(nexmarkQueries), "latency"];
+/** One for each kind of operator. */
+const shortQueries = "q0,q3,q4,q5,q17,q18,latency";
+
+export const nexmarkUsage = `nexmark takes: --short, --queries q1,q5,latency, --engines ${engineNames.join()}, --events N, --rounds N, --json, --out PATH`;
+
+/** Throws if a word is invalid. */
+export function parseNexmarkOptions(args: readonly string[]): NexmarkOptions {
+  const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
+  const options = { queries: text, engines: text, events: text, rounds: text, out: text, short: flag, json: flag };
+  const { values } = parseArgs({ args: args.map((word) => (word === "quick" ? "--short" : word)), options });
+  const queries = choose(allQueries, values.queries ?? (values.short ? shortQueries : undefined));
+  const engines = choose(engineNames, values.engines);
+  const isWhole = args.every((word) => word === "--json");
+  return {
+    queries: queries.filter((name) => name !== "latency"),
+    hasLatency: queries.includes("latency") && engines.includes("samsa"),
+    engines,
+    events: parseCount("events", values.events ?? "200000", 1000),
+    rounds: parseCount("rounds", values.rounds ?? (values.short ? "1" : "3"), 1),
+    isJson: values.json ?? false,
+    out: values.out ?? (isWhole ? join(import.meta.dirname, "../../results/nexmark") : undefined),
+  };
+}
+
+function choose<Name extends string>(all: readonly Name[], list: string = all.join()): Name[] {
+  const names = list.split(",");
+  const unknown = names.find((name) => !all.some((each) => each === name));
+  if (unknown !== undefined) throw new Error(`"${unknown}" is none of ${all.join(", ")}`);
+  return all.filter((name) => names.includes(name));
+}
+
+function parseCount(name: string, text: string, least: number): number {
+  if (!/^\d+$/.test(text) || Number(text) < least) throw new Error(`--${name} needs a whole number from ${least} on`);
+  return Number(text);
+}
