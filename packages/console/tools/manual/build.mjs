@@ -91,14 +91,22 @@ function searchTextsOf(pages, chapters) {
   return pages
     .filter(({ source }) => source !== indexSource)
     .flatMap(({ source, sections }) =>
-      sections.map(({ depth, id, heading, text }) => ({
-        path: sitePathOf(source),
-        anchor: depth === 1 ? "" : id,
-        title: sections[0]?.heading ?? "",
-        heading,
-        summary: depth === 1 ? (entries.get(source)?.summary.replaceAll("`", "") ?? "") : "",
-        text,
-      })),
+      sections.flatMap(({ depth, id, heading, text, symptoms }) => {
+        const place = {
+          path: sitePathOf(source),
+          anchor: depth === 1 ? "" : id,
+          title: sections[0]?.heading ?? "",
+          heading,
+        };
+        const summary = depth === 1 ? (entries.get(source)?.summary.replaceAll("`", "") ?? "") : "";
+        // Each row answers a question of its own.
+        const rows = symptoms.map(([symptom = "", ...answer]) => ({
+          ...place,
+          summary: symptom,
+          text: answer.join(" "),
+        }));
+        return [{ ...place, summary, text }, ...rows];
+      }),
     );
 }
 

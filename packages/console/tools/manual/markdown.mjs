@@ -11,8 +11,8 @@ import { Marked } from "marked";
 const highlighter = createRequire(import.meta.url)("highlight.js");
 
 /**
- * A heading with the text up to the next one.
- * @typedef {{ depth: number, id: string, heading: string, html: string, text: string }} Section
+ * A heading with the text up to the next one. `symptoms` has the cells of each row of its troubleshooting tables.
+ * @typedef {{ depth: number, id: string, heading: string, html: string, text: string, symptoms: string[][] }} Section
  */
 
 /** @type {Readonly<Record<string, string>>} */
@@ -55,8 +55,26 @@ export function renderSections(markdown, resolve) {
     const id = slugger.slug(heading);
     const linked = title.includes("<a ") ? title : `<a href="#${id}">${title}</a>`;
     const body = marked.parser(tokens);
-    return { depth, id, heading, html: `<h${depth} id="${id}">${linked}</h${depth}>\n${body}`, text: textOf(body) };
+    const symptoms = tokens
+      .flatMap(symptomRowsOf)
+      .map((cells) => cells.map((cell) => textOf(marked.parseInline(cell.text, { async: false }))));
+    return {
+      depth,
+      id,
+      heading,
+      html: `<h${depth} id="${id}">${linked}</h${depth}>\n${body}`,
+      text: textOf(body),
+      symptoms,
+    };
   });
+}
+
+/**
+ * @param {import("marked").Token} token
+ * @returns {import("marked").Tokens.TableCell[][]}
+ */
+function symptomRowsOf(token) {
+  return token.type === "table" && /^(symptom|message)/.test(token.header[0].text) ? token.rows : [];
 }
 
 /**
