@@ -8,7 +8,7 @@ import { json, text } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { assertGrowth } from "@samsa/env/simulated";
 import { type FixtureInput, TaskFixture } from "../../tools/task-fixture.ts";
-import { Builder, type BuilderOptions, type Stream, session, tumbling } from "../index.ts";
+import { Builder, type BuilderOptions, type Stream, session, tumbling, type WindowStore } from "../index.ts";
 import { openDiskStorage } from "./disk-storage.ts";
 import { LmdbStoreTable } from "./disk-table.ts";
 import { RowHashTable } from "./row-table.ts";
@@ -113,7 +113,7 @@ const windows = (a: Numbers) =>
   a
     .groupByKey()
     .window(tumbling({ sizeMs: 10, graceMs: 0 }))
-    .count()
+    .count({ store: "counts" })
     .toStream()
     .to("out", { value: numbers });
 
@@ -144,5 +144,17 @@ test("a window stays on disk if only an aborted record has expired it", async ()
     fixture.lines("out").map((line) => line.at(-1)),
     ["1", "1", "2", "1"],
   );
+  await state.close();
+});
+
+test("all open windows are found on disk after a scan has removed the expired ones, also with long keys", async () => {
+  const keys = Array.from({ length: 600 }, (_, index) => String(index).padStart(index % 100 === 0 ? 2000 : 0));
+  const { fixture, state, merge } = await start(windows);
+  for (const timeMs of [100, 200, 201]) {
+    for (const key of keys) fixture.send("a", key, 1, timeMs);
+    await merge();
+  }
+  assert.equal(fixture.lines("out").filter((line) => line.endsWith("=2")).length, keys.length);
+  assert.equal([...(fixture.task.store("counts") as WindowStore<string, number>).windows()].length, keys.length);
   await state.close();
 });

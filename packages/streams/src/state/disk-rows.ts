@@ -13,6 +13,8 @@ import { RowHashTable } from "./row-table.ts";
 
 /** The memory that a store may use to cache rows from disk. */
 const readBytesMax = 8 * 1024 * 1024;
+/** The scan of a key takes about as long as a write of this many more bytes. */
+const scannedKeyBytes = 64;
 
 /** The parts that all stores share. */
 export interface DiskStoreRowsContext {
@@ -163,13 +165,13 @@ export class DiskStoreRows implements StoreRows {
     return key.length + (timeAndValue?.length ?? 0);
   }
 
-  /** Removes expired rows from the disk in a transaction. Yields the size of each row that it has read. */
+  /** Removes expired rows from the disk in a transaction. Yields the work for each row, in bytes. */
   *removeExpired({ isGone }: Expiry): Generator<number, void, undefined> {
     const bounds = new DiskKeyBounds(this.#groupBytes);
-    for (const [key, { value }] of this.disk.range({})) {
+    for (const key of this.disk.keys()) {
       if (isGone(key)) this.disk.set(key, null);
       else bounds.add(key);
-      yield key.length + value.length;
+      yield key.length + scannedKeyBytes;
     }
     this.#bounds = bounds;
   }

@@ -71,6 +71,25 @@ export class LmdbStoreTable {
     if (alike !== undefined) yield* sorted(alike.rows, isReversed);
   }
 
+  /** Yields all keys, without reading and checking their rows. */
+  *keys(): Generator<Buffer, void, undefined> {
+    for (
+      let start: Buffer | undefined = diskKeyLowerBound(undefined), exclusiveStart = false;
+      start !== undefined;
+      exclusiveStart = true
+    ) {
+      const options = { start, exclusiveStart, limit: pageRowsMax };
+      const page: Buffer[] = this.#read(() => [...this.#database.getKeys(options)]);
+      for (const key of page) yield isTooLongForDiskKey(key) ? this.#longKeyOf(key) : key.subarray(1);
+      start = page[pageRowsMax - 1];
+    }
+  }
+
+  #longKeyOf(onDisk: Buffer): Buffer {
+    const bytes = this.#read(() => this.#database.getBinary(onDisk)) ?? Buffer.alloc(0);
+    return splitLongKeyFromValue(this.#checked(onDisk, bytes)).key;
+  }
+
   /** Must be called in a transaction, like all writes. If `timeAndValue` is null, the row is deleted. */
   set(key: Buffer, timeAndValue: Buffer | null): void {
     const onDisk = toDiskKey(key);
