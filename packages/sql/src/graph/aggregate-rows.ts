@@ -65,7 +65,7 @@ function ofStream(
   { stream }: RowStream,
   key: KeyFormatAndColumns,
   { initial, add, merge }: GroupAggregator,
-  { log, nameOf }: TopologyContext,
+  { log, nameOf, builder, cacheBytes = 0 }: TopologyContext,
 ): StoredTotals {
   const { keyOf, valuesOf } = grouping(step, key, log);
   const doing = `grouping by ${step.groupBy.map(({ text }) => text).join(", ")}`;
@@ -99,6 +99,8 @@ function ofStream(
     return grouped
       .window(session({ gapMs: window.gapMs, graceMs }), how)
       .aggregate(initial, add, merge, options) as unknown as StoredTotals;
+  // Nobody sees these updates. The other tables of such a query are joined with a stream, so they stay uncached.
+  if (isFinal) builder.topologyBuilder.cacheBytes = cacheBytes;
   const { sizeMs, advanceMs } = window;
   return grouped
     .window(hopping({ sizeMs, advanceMs, graceMs }), how)

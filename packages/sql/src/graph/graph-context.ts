@@ -26,6 +26,8 @@ export interface TopologyContext {
   readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
   /** Called when a table takes an unchanged large value from its previous row. */
   readonly onUnchangedValue?: ((topic: string) => void) | undefined;
+  /** The record cache for windows with EMIT FINAL. Push queries have none, because they commit after each row. */
+  readonly cacheBytes?: number;
   /** See `PersistentQuery`. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;

@@ -40,6 +40,9 @@ export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
 }
 
+/** Of each query. */
+const cacheBytes = 4 * 1024 * 1024;
+
 export function buildQueryTopology(
   query: PersistentQuery,
   target: DataSource,
@@ -73,6 +76,7 @@ export function buildQueryTopology(
     firstOffsets,
     hashedTopics,
     partitionSamples,
+    cacheBytes,
     ...listeners,
     earlierSources: query.earlierSources,
     lateRowsHint: () => lateRowsHintOf(builder),
