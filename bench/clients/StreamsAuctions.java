@@ -1,6 +1,8 @@
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
@@ -17,8 +19,8 @@ import org.apache.kafka.streams.kstream.StreamJoined;
 import org.apache.kafka.streams.kstream.TimeWindows;
 
 /**
- * Runs a program several times with default settings: StreamsAuctions PROGRAM BOOTSTRAP NAME RECORDS DIRECTORY RUNS. Each
- * run prints the CPU time of the process from its first record until it has closed, so with all that it had cached.
+ * Runs jobs with default settings: StreamsAuctions BOOTSTRAP DIRECTORY PROGRAM,OUTPUT,RECORDS... Each prints the CPU time
+ * of the process from its first record until it has closed, so with all that it had cached.
  */
 public class StreamsAuctions {
     public record Bid(long auction, long bidder, long price, String channel, String url, String ts, String extra) {}
@@ -27,6 +29,7 @@ public class StreamsAuctions {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Serde<String> TEXT = Serdes.String();
+    private static final long MICROS_PER_TICK = 10_000;
     private static final Duration SIZE = Duration.ofSeconds(10);
 
     private final StreamsBuilder builder = new StreamsBuilder();
@@ -40,14 +43,15 @@ public class StreamsAuctions {
     }
 
     public static void main(String[] arguments) throws Exception {
-        for (int number = 0; number < Integer.parseInt(arguments[5]); number++) {
-            String id = arguments[2] + "-" + number;
+        for (int number = 2; number < arguments.length; number++) {
+            String[] job = arguments[number].split(",");
+            String id = job[1];
             Properties settings = new Properties();
             settings.put("application.id", id);
-            settings.put("bootstrap.servers", arguments[1]);
-            settings.put("state.dir", arguments[4]);
-            StreamsAuctions run = new StreamsAuctions(Long.parseLong(arguments[3]));
-            run.results(arguments[0]).to(id, Produced.with(TEXT, TEXT));
+            settings.put("bootstrap.servers", arguments[0]);
+            settings.put("state.dir", arguments[1]);
+            StreamsAuctions run = new StreamsAuctions(Long.parseLong(job[2]));
+            run.results(job[0]).to(id, Produced.with(TEXT, TEXT));
             try (KafkaStreams application = new KafkaStreams(run.builder.build(), settings)) {
                 application.start();
                 run.done.await();
@@ -99,7 +103,19 @@ public class StreamsAuctions {
             });
     }
 
+    /** Leaves out the JIT compiler, which is still busy after a short warm-up. */
     private static long cpuMicros() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1000;
+        long micros = ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1000;
+        for (File thread : new File("/proc/self/task").listFiles()) {
+            try {
+                String status = Files.readString(thread.toPath().resolve("stat"));
+                if (!status.contains("CompilerThre")) continue;
+                String[] fields = status.substring(status.lastIndexOf(')') + 2).split(" ");
+                micros -= (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
+            } catch (IOException ended) {
+                // Only other threads end.
+            }
+        }
+        return micros;
     }
 }

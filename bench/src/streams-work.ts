@@ -1,5 +1,5 @@
 /**
- * Runs a program several times in one process: streams-work.ts PROGRAM BOOTSTRAP NAME RECORDS DIRECTORY RUNS CACHE_BYTES.
+ * Runs jobs in one process: streams-work.ts CACHE_BYTES BOOTSTRAP DIRECTORY PROGRAM,OUTPUT,RECORDS…
  * StreamsAuctions.java does the same, and explains what is counted.
  */
 import { Builder, hopping, json, run, type Stream, text } from "@samsa/streams";
@@ -27,10 +27,11 @@ const programs = {
     }),
 } satisfies Record<string, (read: (topic: string) => Events) => Stream<string, string>>;
 
-const [program, brokers = "", name, records, stateDirectory = "", runs, cacheBytes] = process.argv.slice(2);
-const recordCount = Number(records);
+const [cacheBytes, brokers = "", stateDirectory = "", ...jobs] = process.argv.slice(2);
 
-for (let number = 0; number < Number(runs); number++) {
+for (const job of jobs) {
+  const [program, applicationId = "", records] = job.split(",");
+  const recordCount = Number(records);
   const done = Promise.withResolvers<void>();
   let seen = 0;
   let start = process.cpuUsage();
@@ -40,7 +41,6 @@ for (let number = 0; number < Number(runs); number++) {
       if (++seen === 1) start = process.cpuUsage();
       if (seen === recordCount) done.resolve();
     });
-  const applicationId = `${name}-${number}`;
   programs[program as keyof typeof programs](read).to(applicationId, { key: text, value: text });
   const application = await run(builder, { applicationId, brokers, stateDirectory });
   await done.promise;

@@ -14,14 +14,17 @@ import { median } from "./report.ts";
 import { type Expectation, increment, type Program, writeInput } from "./streams-input.ts";
 
 const titles: Record<Program, string> = { count: "count", hopping: "hopping count", join: "join of streams" };
-const sizes = { full: { rounds: 3, events: 500_000 }, quick: { rounds: 1, events: 200_000 } } as const;
+const programs = Object.keys(titles) as Program[];
+const sizes = { full: { rounds: 3, events: 200_000 }, quick: { rounds: 1, events: 100_000 } } as const;
 /** The cache has the default size of Kafka Streams' own. The JVM needs longer to warm up. */
 const sides = [
-  { name: "uncached", cacheBytes: 0, warmRuns: 1 },
-  { name: "cached", cacheBytes: 10 * 1024 * 1024, warmRuns: 1 },
-  { name: "kafka-streams", cacheBytes: undefined, warmRuns: 2 },
+  { name: "uncached", cacheBytes: 0, warmRounds: 1 },
+  { name: "cached", cacheBytes: 10 * 1024 * 1024, warmRounds: 1 },
+  { name: "kafka-streams", cacheBytes: undefined, warmRounds: 3 },
 ] as const;
-const timeoutMs = 600_000;
+const timeoutMs = 900_000;
+/** The time of a compiler thread that has ended could not be subtracted. */
+const javaOptions = ["-Xmx1g", "-XX:-UseDynamicNumberOfCompilerThreads"];
 
 interface Testbed {
   readonly kafka: Kafka;
@@ -29,6 +32,7 @@ interface Testbed {
   readonly directory: string;
   readonly classPath: string;
   readonly rounds: number;
+  readonly expectations: Record<Program, Expectation>;
 }
 
 export async function runStreamsBench(size: keyof typeof sizes): Promise<void> {
@@ -55,15 +59,15 @@ export async function runStreamsBench(size: keyof typeof sizes): Promise<void> {
     const brokers = node.bootstrapServers;
     await using kafka = new Kafka({ brokers });
     const expectations = await writeInput(kafka, events);
-    const rows: string[] = [];
-    for (const program of Object.keys(titles) as Program[]) {
-      const costs: number[] = [];
-      for (const side of sides)
-        costs.push(
-          await measure({ kafka, brokers, directory, classPath, rounds }, program, side, expectations[program]),
-        );
-      rows.push(reportRow(program, costs));
-    }
+    const costs: number[][] = [];
+    for (const side of sides)
+      costs.push(await measure({ kafka, brokers, directory, classPath, rounds, expectations }, side));
+    const rows = programs.map((program, index) =>
+      reportRow(
+        program,
+        costs.map((ofSide) => ofSide[index] as number),
+      ),
+    );
     console.log("\n| CPU-µs a record | Samsa | with the cache | Kafka Streams | |\n|---|--:|--:|--:|---|");
     console.log(rows.join("\n"));
     console.log(
@@ -75,30 +79,40 @@ export async function runStreamsBench(size: keyof typeof sizes): Promise<void> {
   }
 }
 
-/** Returns the median of the CPU-µs for a record. */
+/** Returns the median of the CPU-µs for a record, for each program. Rounds of the warm-up are printed in brackets. */
 async function measure(
-  { kafka, brokers, directory, classPath, rounds }: Testbed,
-  program: Program,
-  { name, cacheBytes, warmRuns }: (typeof sides)[number],
-  expected: Expectation,
-): Promise<number> {
-  const prefix = `${program}-${name}`;
-  const outputs = Array.from({ length: warmRuns + rounds }, (_, number) => `${prefix}-${number}`);
-  await kafka.admin().topics.create(outputs.map((topic) => ({ name: topic, partitions: 1 })));
-  const words = [program, brokers, prefix, expected.records, directory, outputs.length].map(String);
+  { kafka, brokers, directory, classPath, rounds, expectations }: Testbed,
+  { name, cacheBytes, warmRounds }: (typeof sides)[number],
+): Promise<number[]> {
+  const jobs = Array.from({ length: warmRounds + rounds }, (_, round) =>
+    programs.map((program) => ({
+      program,
+      topic: `${program}-${name}-${round}`,
+      records: expectations[program].records,
+    })),
+  ).flat();
+  await kafka.admin().topics.create(jobs.map(({ topic }) => ({ name: topic, partitions: 1 })));
+  const words = [brokers, directory, ...jobs.map(({ program, topic, records }) => `${program},${topic},${records}`)];
   const { stdout } =
     cacheBytes === undefined
-      ? await run("java", ["-Xmx1g", "-cp", classPath, "StreamsAuctions", ...words], { timeoutMs })
-      : await run(process.execPath, [join(import.meta.dirname, "streams-work.ts"), ...words, String(cacheBytes)], {
+      ? await run("java", [...javaOptions, "-cp", classPath, "StreamsAuctions", ...words], { timeoutMs })
+      : await run(process.execPath, [join(import.meta.dirname, "streams-work.ts"), String(cacheBytes), ...words], {
           timeoutMs,
         });
-  const costs = Array.from(stdout.toString().matchAll(/^cpu-us (\d+)/gm), ([, us]) => Number(us) / expected.records);
-  assert.equal(costs.length, outputs.length);
-  const written: number[] = [];
-  for (const topic of outputs.slice(warmRuns)) written.push(await checkResults(kafka, topic, program, expected));
-  const figures = costs.map((cost, number) => (number < warmRuns ? `(${cost.toFixed(1)})` : cost.toFixed(1)));
-  console.log(`${prefix}: ${figures.join(" ")} CPU-µs a record, ${median(written)} results`);
-  return median(costs.slice(warmRuns));
+  const usedUs = Array.from(stdout.toString().matchAll(/^cpu-us (\d+)/gm), ([, us]) => Number(us));
+  assert.equal(usedUs.length, jobs.length);
+  const medians: number[] = [];
+  for (const program of programs) {
+    const own = jobs.filter((job) => job.program === program);
+    const costs = own.map((job) => (usedUs[jobs.indexOf(job)] as number) / job.records);
+    const written: number[] = [];
+    for (const { topic } of own.slice(warmRounds))
+      written.push(await checkResults(kafka, topic, program, expectations[program]));
+    const figures = costs.map((cost, round) => (round < warmRounds ? `(${cost.toFixed(1)})` : cost.toFixed(1)));
+    console.log(`${name} ${program}: ${figures.join(" ")} CPU-µs a record, ${median(written)} results`);
+    medians.push(median(costs.slice(warmRounds)));
+  }
+  return medians;
 }
 
 /** Returns the number of records. */
