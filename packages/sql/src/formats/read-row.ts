@@ -1,134 +1,128 @@
 /** Reads the bytes of a row, whose format is in row-bytes.ts. Throws an Error if they are corrupt. */
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { rowBytesTypeTags, rowBytesVersion } from "./row-bytes-form.ts";
+import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 
 /** Nesting depth of values. Types in statements cannot be nested deeper. */
 const depthMax = 250;
 
-const nothing: Buffer = Buffer.alloc(0);
-let bytes = nothing;
-let at = 0;
-
 export function decodeRowBytes(source: Buffer): Row {
-  bytes = source;
+  const reader = new ValueReader(source);
+  const row = reader.values(reader.count(), 0);
+  if (!reader.isAtEnd)
+    throw new Error(`the row has unexpected bytes after its end, at byte ${reader.at} of ${source.length}`);
+  return row;
+}
+
+/** Reads the values that follow the version. */
+export class ValueReader {
+  readonly bytes: Buffer;
   at = 0;
-  try {
-    const found = nextByte();
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes;
+    const found = this.#byte();
     if (found !== rowBytesVersion)
       throw new Error(`the row has version ${found}, but only version ${rowBytesVersion} is supported`);
-    const row = readValues(readCount(), 0);
-    if (at !== source.length)
-      throw new Error(`the row has unexpected bytes after its end, at byte ${at} of ${source.length}`);
-    return row;
-  } finally {
-    // Releases the memory of the row.
-    bytes = nothing;
   }
-}
 
-function nextByte(): number {
-  const byte = bytes[at++];
-  if (byte === undefined) throw truncatedError();
-  return byte;
-}
-
-/** Skips `length` bytes and returns where they begin. */
-function skip(length: number): number {
-  const start = at;
-  at += length;
-  if (at > bytes.length) throw truncatedError();
-  return start;
-}
-
-function truncatedError(): Error {
-  return new Error("the row is truncated in the middle of a value");
-}
-
-/** Every value has at least one byte, so a count above the number of remaining bytes is invalid. */
-function readCount(): number {
-  let count = 0;
-  for (let factor = 1; ; factor *= 128) {
-    const byte = nextByte();
-    count += (byte & 127) * factor;
-    if (count > bytes.length) throw new Error("the row has a count or length beyond its end");
-    if (byte < 128) return count;
-    if (factor > 2 ** 32) throw new Error("the row has an unterminated count");
+  get isAtEnd(): boolean {
+    return this.at === this.bytes.length;
   }
-}
 
-function readValues(count: number, depth: number): SqlValue[] {
-  const values: SqlValue[] = [];
-  for (let index = 0; index < count; index++) values.push(readValue(depth));
-  return values;
-}
-
-function readValue(depth: number): SqlValue {
-  const tag = nextByte();
-  if (tag >= rowBytesTypeTags.shortText) return readText(tag - rowBytesTypeTags.shortText);
-  if (tag >= rowBytesTypeTags.smallNumber) return tag - rowBytesTypeTags.smallNumber;
-  switch (tag) {
-    case rowBytesTypeTags.null:
-      return null;
-    case rowBytesTypeTags.false:
-      return false;
-    case rowBytesTypeTags.true:
-      return true;
-    case rowBytesTypeTags.float64:
-      return bytes.readDoubleBE(skip(8));
-    case rowBytesTypeTags.int16:
-      return bytes.readInt16BE(skip(2));
-    case rowBytesTypeTags.int32:
-      return bytes.readInt32BE(skip(4));
-    case rowBytesTypeTags.int48:
-      return bytes.readInt16BE(skip(2)) * 2 ** 32 + bytes.readUInt32BE(skip(4));
-    case rowBytesTypeTags.text:
-      return readText(readCount());
-    default:
-      return readRareValue(tag, depth);
+  /** Skips `length` bytes and returns where they begin. */
+  skip(length: number): number {
+    const start = this.at;
+    this.at += length;
+    if (this.at > this.bytes.length) throw new Error("the row is truncated in the middle of a value");
+    return start;
   }
-}
 
-function readRareValue(tag: number, depth: number): SqlValue {
-  if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
-  const count = readCount();
-  switch (tag) {
-    case rowBytesTypeTags.bigint:
-      return readBigint(count);
-    case rowBytesTypeTags.negativeBigint:
-      return -1n - readBigint(count);
-    case rowBytesTypeTags.utf16Text:
-      return bytes.toString("utf16le", skip(count), at);
-    case rowBytesTypeTags.bytes:
-      return bytes.subarray(skip(count), at);
-    case rowBytesTypeTags.array:
-      return readValues(count, depth + 1);
-    case rowBytesTypeTags.map: {
-      const map = new Map<SqlValue, SqlValue>();
-      for (let index = 0; index < count; index++) map.set(readValue(depth + 1), readValue(depth + 1));
-      return map;
+  /** Every value has at least one byte, so a count above the number of remaining bytes is invalid. */
+  count(): number {
+    let count = 0;
+    for (let factor = 1; ; factor *= 128) {
+      const byte = this.#byte();
+      count += (byte & 127) * factor;
+      if (count > this.bytes.length) throw new Error("the row has a count or length beyond its end");
+      if (byte < 128) return count;
+      if (factor > 2 ** 32) throw new Error("the row has an unterminated count");
     }
-    default:
-      throw new Error(`the row has a value of the unknown type ${tag}`);
   }
-}
 
-function readBigint(length: number): bigint {
-  return length === 0 ? 0n : BigInt(`0x${bytes.toString("hex", skip(length), at)}`);
-}
+  values(count: number, depth: number): SqlValue[] {
+    const values = new Array<SqlValue>(count);
+    for (let index = 0; index < count; index++) values[index] = this.value(depth);
+    return values;
+  }
 
-/** Shorter texts are built character by character, because a call of Buffer costs more. */
-const copiedLengthMax = 12;
-
-function readText(length: number): string {
-  const start = skip(length);
-  if (length <= copiedLengthMax) {
-    let text = "";
-    for (let index = start; index < at; index++) {
-      const code = bytes[index] ?? 128;
-      if (code > 127) return bytes.toString("utf8", start, at);
-      text += String.fromCharCode(code);
+  value(depth = 0): SqlValue {
+    const tag = this.#byte();
+    if (tag >= tags.shortText) return this.#text(tag - tags.shortText);
+    if (tag >= tags.smallNumber) return tag - tags.smallNumber;
+    switch (tag) {
+      case tags.int16:
+        return this.#int16();
+      case tags.int32:
+        return this.#int32();
+      case tags.int48:
+        return this.#int16() * 2 ** 32 + (this.#int32() >>> 0);
+      case tags.null:
+        return null;
+      case tags.false:
+        return false;
+      case tags.true:
+        return true;
+      case tags.float64:
+        return this.bytes.readDoubleBE(this.skip(8));
+      case tags.text:
+        return this.#text(this.count());
+      default:
+        return this.#countedValue(tag, depth);
     }
-    return text;
   }
-  return bytes.toString("utf8", start, at);
+
+  #countedValue(tag: number, depth: number): SqlValue {
+    if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
+    const count = this.count();
+    switch (tag) {
+      case tags.array:
+        return this.values(count, depth + 1);
+      case tags.bigint:
+        return this.#bigint(count);
+      case tags.negativeBigint:
+        return -1n - this.#bigint(count);
+      case tags.utf16Text:
+        return this.bytes.toString("utf16le", this.skip(count), this.at);
+      case tags.bytes:
+        return this.bytes.subarray(this.skip(count), this.at);
+      case tags.map: {
+        const map = new Map<SqlValue, SqlValue>();
+        for (let index = 0; index < count; index++) map.set(this.value(depth + 1), this.value(depth + 1));
+        return map;
+      }
+      default:
+        throw new Error(`the row has a value of the unknown type ${tag}`);
+    }
+  }
+
+  #byte(): number {
+    return this.bytes[this.skip(1)] as number;
+  }
+
+  #int16(): number {
+    const at = this.skip(2);
+    return (((this.bytes[at] as number) << 24) >> 16) | (this.bytes[at + 1] as number);
+  }
+
+  #int32(): number {
+    return (this.#int16() << 16) | (this.#int16() & 0xffff);
+  }
+
+  #bigint(length: number): bigint {
+    return length === 0 ? 0n : BigInt(`0x${this.bytes.toString("hex", this.skip(length), this.at)}`);
+  }
+
+  #text(length: number): string {
+    return this.bytes.utf8Slice(this.skip(length), this.at);
+  }
 }

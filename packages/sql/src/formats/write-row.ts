@@ -1,53 +1,31 @@
 /** Writes the bytes of a row; row-bytes.ts describes the format. */
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { rowBytesTypeTags, rowBytesVersion } from "./row-bytes-form.ts";
+import { ByteWriter } from "./byte-writer.ts";
+import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 
-/** Rows are slices of this buffer, one after the other. A new buffer replaces it when it is full. */
-let buffer = Buffer.alloc(0);
-/** The start of the current row, and the end of what is written of it. */
-let start = 0;
-let end = 0;
-
-const bufferSize = 64 * 1024;
+const shared = new ByteWriter();
 
 const int16Max = 2 ** 15;
-const int32Max = 2 ** 31;
 const int48Max = 2 ** 47;
 
 export function encodeRowBytes(row: Row): Uint8Array {
   // Overwrites the beginning of a row that failed.
-  end = start;
-  reserve(16);
-  buffer[end++] = rowBytesVersion;
-  writeCount(row.length);
-  for (let index = 0; index < row.length; index++) writeValue(row[index] ?? null);
-  const written = buffer.subarray(start, end);
-  start = end;
-  return written;
+  shared.truncate(0);
+  shared.byte(rowBytesVersion);
+  shared.count(row.length);
+  for (let index = 0; index < row.length; index++) writeValue(shared, row[index] ?? null);
+  return shared.take();
 }
 
-/** Makes room for `length` more bytes of the row. */
-function reserve(length: number): void {
-  if (end + length <= buffer.length) return;
-  const written = end - start;
-  const next = Buffer.allocUnsafeSlow(Math.max(bufferSize, 2 * written + length));
-  buffer.copy(next, 0, start, end);
-  buffer = next;
-  start = 0;
-  end = written;
-}
-
-function writeValue(value: SqlValue): void {
-  // Enough for the type byte and a count or a number.
-  reserve(16);
-  if (typeof value === "string") writeText(value);
-  else if (typeof value === "number") writeNumber(value);
-  else if (value === null) buffer[end++] = rowBytesTypeTags.null;
-  else if (typeof value === "boolean") buffer[end++] = value ? rowBytesTypeTags.true : rowBytesTypeTags.false;
-  else if (typeof value === "bigint") writeBigint(value);
-  else if (Array.isArray(value)) writeArray(value);
-  else if (value instanceof Map) writeMap(value);
-  else writeBytes(rowBytesTypeTags.bytes, requireBytes(value as Uint8Array));
+export function writeValue(out: ByteWriter, value: SqlValue): void {
+  if (typeof value === "number") writeNumber(out, value);
+  else if (typeof value === "string") writeText(out, value);
+  else if (value === null) out.byte(tags.null);
+  else if (Array.isArray(value)) writeArray(out, value);
+  else if (typeof value === "boolean") out.byte(value ? tags.true : tags.false);
+  else if (typeof value === "bigint") writeBigint(out, value);
+  else if (value instanceof Map) writeMap(out, value);
+  else writeBytes(out, tags.bytes, requireBytes(value as Uint8Array));
 }
 
 /** Only the state of a user-defined function is unchecked. Other typed arrays can be stored if their items are bytes. */
@@ -60,97 +38,74 @@ function requireBytes(value: Uint8Array): Uint8Array {
   );
 }
 
-function writeArray(items: readonly SqlValue[]): void {
-  buffer[end++] = rowBytesTypeTags.array;
-  writeCount(items.length);
-  for (const item of items) writeValue(item);
+function writeArray(out: ByteWriter, items: Row): void {
+  out.byte(tags.array);
+  out.count(items.length);
+  for (let index = 0; index < items.length; index++) writeValue(out, items[index] as SqlValue);
 }
 
-function writeMap(map: ReadonlyMap<SqlValue, SqlValue>): void {
-  buffer[end++] = rowBytesTypeTags.map;
-  writeCount(map.size);
+function writeMap(out: ByteWriter, map: ReadonlyMap<SqlValue, SqlValue>): void {
+  out.byte(tags.map);
+  out.count(map.size);
   for (const [key, value] of map) {
-    writeValue(key);
-    writeValue(value);
+    writeValue(out, key);
+    writeValue(out, value);
   }
 }
 
-function writeCount(count: number): void {
-  while (count > 127) {
-    buffer[end++] = (count & 127) | 128;
-    count >>>= 7;
-  }
-  buffer[end++] = count;
-}
-
-function writeNumber(value: number): void {
+function writeNumber(out: ByteWriter, value: number): void {
+  out.reserve(9);
+  const { buffer, end } = out;
+  const low = value | 0;
   if (!Number.isInteger(value) || Object.is(value, -0) || value >= int48Max || value < -int48Max) {
-    buffer[end++] = rowBytesTypeTags.float64;
+    buffer[end] = tags.float64;
     // NaN has many bit patterns; one is written.
-    end = buffer.writeDoubleBE(Number.isNaN(value) ? Number.NaN : value, end);
-  } else if (value >= 0 && value < 64) {
-    buffer[end++] = rowBytesTypeTags.smallNumber + value;
-  } else if (value >= -int16Max && value < int16Max) {
-    buffer[end++] = rowBytesTypeTags.int16;
-    end = buffer.writeInt16BE(value, end);
-  } else if (value >= -int32Max && value < int32Max) {
-    buffer[end++] = rowBytesTypeTags.int32;
-    end = buffer.writeInt32BE(value, end);
+    out.end = buffer.writeDoubleBE(Number.isNaN(value) ? Number.NaN : value, end + 1);
+  } else if (low !== value) {
+    buffer[end] = tags.int48;
+    out.end = put16(buffer, put16(buffer, put16(buffer, end + 1, Math.floor(value / 2 ** 32)), low >> 16), low);
+  } else if (low >= 0 && low < 64) {
+    buffer[out.end++] = tags.smallNumber + low;
+  } else if (low >= -int16Max && low < int16Max) {
+    buffer[end] = tags.int16;
+    out.end = put16(buffer, end + 1, low);
   } else {
-    buffer[end++] = rowBytesTypeTags.int48;
-    end = buffer.writeIntBE(value, end, 6);
+    buffer[end] = tags.int32;
+    out.end = put16(buffer, put16(buffer, end + 1, low >> 16), low);
   }
 }
 
-function writeBigint(value: bigint): void {
+function put16(buffer: Buffer, at: number, bits: number): number {
+  buffer[at] = bits >> 8;
+  buffer[at + 1] = bits;
+  return at + 2;
+}
+
+function writeBigint(out: ByteWriter, value: bigint): void {
   const isNegative = value < 0n;
   const digits = (isNegative ? -1n - value : value).toString(16);
-  writeBytes(
-    isNegative ? rowBytesTypeTags.negativeBigint : rowBytesTypeTags.bigint,
-    Buffer.from(digits.padStart(digits.length + (digits.length & 1), "0"), "hex"),
-  );
+  const bytes = Buffer.from(digits.padStart(digits.length + (digits.length & 1), "0"), "hex");
+  writeBytes(out, isNegative ? tags.negativeBigint : tags.bigint, bytes);
 }
 
-/** Shorter texts are copied character by character, because a call of Buffer costs more. */
-const copiedLengthMax = 24;
-
-function writeText(text: string): void {
-  if (text.length <= copiedLengthMax && writeAscii(text)) return;
-  if (text.isWellFormed()) writeUtf8(text);
-  else writeBytes(rowBytesTypeTags.utf16Text, Buffer.from(text, "utf16le"));
+/** Most texts are ASCII, so their length is known in advance. Others are written again. */
+function writeText(out: ByteWriter, text: string): void {
+  const before = out.length;
+  const length = writeUtf8(out, text, text.length);
+  if (length === text.length) return;
+  out.truncate(before);
+  if (text.isWellFormed()) writeUtf8(out, text, length);
+  else writeBytes(out, tags.utf16Text, Buffer.from(text, "utf16le"));
 }
 
-/** Writes nothing and returns false if a character is not ASCII. */
-function writeAscii(text: string): boolean {
-  reserve(text.length + 1);
-  const target = buffer;
-  let at = end;
-  target[at++] = rowBytesTypeTags.shortText + text.length;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    if (code > 127) return false;
-    target[at++] = code;
-  }
-  end = at;
-  return true;
+function writeUtf8(out: ByteWriter, text: string, length: number): number {
+  out.byte(length < 128 ? tags.shortText + length : tags.text);
+  if (length >= 128) out.count(length);
+  return out.utf8(text);
 }
 
-function writeUtf8(text: string): void {
-  const length = Buffer.byteLength(text);
-  reserve(length + 16);
-  if (length < 128) {
-    buffer[end++] = rowBytesTypeTags.shortText + length;
-  } else {
-    buffer[end++] = rowBytesTypeTags.text;
-    writeCount(length);
-  }
-  end += buffer.write(text, end, length, "utf8");
-}
-
-function writeBytes(tag: number, bytes: Uint8Array): void {
-  reserve(bytes.length + 16);
-  buffer[end++] = tag;
-  writeCount(bytes.length);
-  buffer.set(bytes, end);
-  end += bytes.length;
+function writeBytes(out: ByteWriter, tag: number, bytes: Uint8Array): void {
+  out.byte(tag);
+  out.count(bytes.length);
+  out.bytes(bytes);
 }

@@ -1,5 +1,5 @@
 /** Estimates the memory of values. */
-import type { SqlValue } from "./sql-value.ts";
+import type { Row, SqlValue } from "./sql-value.ts";
 
 /** The approximate memory of an entry in a map, and of an object without its fields. */
 export const entryBytes = 64;
@@ -9,8 +9,9 @@ export function estimateBytes(value: SqlValue): number {
   if (typeof value === "string") return 2 * slotBytes + value.length;
   if (typeof value !== "object" || value === null) return slotBytes;
   if (ArrayBuffer.isView(value)) return 2 * entryBytes + value.byteLength;
-  let bytes = entryBytes;
   // The items of a map are pairs.
-  for (const item of value) bytes += estimateBytes(item as SqlValue);
+  const items = (Array.isArray(value) ? value : [...value]) as Row;
+  let bytes = entryBytes;
+  for (let index = 0; index < items.length; index++) bytes += estimateBytes(items[index] ?? null);
   return bytes;
 }
