@@ -1,6 +1,7 @@
 /** The fast path for common rows returns the same as the general one, and leaves everything else to it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseIsoTimestamp } from "@samsa/values";
 import fc from "fast-check";
 import type { SqlValue } from "../values/sql-value.ts";
 import { fastJsonRowReader } from "./fast-json-reader.ts";
@@ -14,7 +15,18 @@ assert(readPlain !== undefined);
 
 const numbers = ["0", "-0", "01", "1.", "-", "1e3", "1.10", "12345.67", "123456.78", "2147483648", "-7", "12"];
 const longNumbers = ["9007199254740993", "0.30000000000000004", "1234567890123456.5", "-1766293650000"];
-const texts = ['"x"', '"Åse 😀"', '"a longer text"', '""', '"a\\"b"', '"12"', '"a\nb"'];
+const texts = [
+  '"a longer text with é"',
+  '"a longer text\\t"',
+  '"a longer\ttext"',
+  '"x"',
+  '"Åse 😀"',
+  '"a longer text"',
+  '""',
+  '"a\\"b"',
+  '"12"',
+  '"a\nb"',
+];
 const words = ["true", "false", "null", "nul"];
 const pick = (...lists: string[][]) => fc.constantFrom(...lists.flat());
 const named = (names: string[], value: fc.Arbitrary<string>) => fc.tuple(fc.constantFrom(...names), value);
@@ -62,4 +74,23 @@ test("a typical JSON row is parsed by the fast path", () => {
   const values: SqlValue[] = [];
   assert(readPlain(Buffer.from(json), values, 0));
   assert.deepEqual(values, ["x", -5, 1766293650000, 0.30000000000000004, 110n, true, 5]);
+});
+
+test("the JSON fast path reads a time as the general parser does, whichever character is changed", () => {
+  for (const time of ["2024-02-29T23:59:59.1234Z", "0000-12-31 00:00:00", "1969-04-30T14:06:05.5+02:00"])
+    for (let at = 0; at <= time.length; at++)
+      for (const other of ["", ..."01346:-./TZ é"])
+        for (const text of [time.slice(0, at) + other + time.slice(at + 1), time.slice(0, at) + other]) {
+          const values: SqlValue[] = [];
+          const found: unknown = readPlain(Buffer.from(`{"t":"${text}"}`), values, 0) ? values[6] : undefined;
+          assert.equal(found, parseIsoTimestamp(text, 3), text);
+        }
+});
+
+test("an unused text is not decoded, and an invalid value of an unused column is still an error", () => {
+  const format = jsonFormat(columns, true, { unused: new Set([0, 6]) });
+  const values: SqlValue[] = [];
+  format.decode(Buffer.from('{"s":"x","i":1}'), values, 0);
+  assert.deepEqual(values.slice(0, 2), [null, 1]);
+  assert.throws(() => format.decode(Buffer.from('{"t":"soon"}'), values, 0), /TIMESTAMP/);
 });

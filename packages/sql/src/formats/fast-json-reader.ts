@@ -1,23 +1,31 @@
 /**
- * Fast path for common JSON rows, in less than half the time of `JSON.parse`: objects of short numbers, texts, true,
- * false and null, straight from their bytes. All other JSON, and all errors, are left to json-readers.ts.
+ * Fast path for common JSON rows, in less than half the time of `JSON.parse`: objects of short numbers, texts, times,
+ * true, false and null, straight from their bytes. All other JSON, and all errors, are left to json-readers.ts.
  */
 
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isTimeOfDay } from "../values/time-text.ts";
+import { readIsoTimestamp } from "./fast-timestamp-reader.ts";
 import type { FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn } from "./row-format.ts";
 
 /** Returns false if the row needs the general path; the contents of `row` are undefined then. */
 export type FastJsonRowReader = (bytes: Buffer, row: SqlValue[], from: number) => boolean;
 
-/** A field name at this position of the last row, including its closing quote. */
+/** The field at this position of the last row. */
 interface KnownField {
-  readonly name: Buffer;
-  readonly text: string;
+  /** All bytes between the previous value and its own, such as `,"name":`. */
+  readonly before: Pattern;
+  readonly name: string;
   /** Undefined if no column has that name. */
-  readonly index: number | undefined;
+  readonly column: { readonly index: number; readonly type: SqlType; readonly isUsed: boolean } | undefined;
+}
+
+/** At least four bytes, as words. The last word ends with them, so it may overlap the one before. */
+interface Pattern {
+  readonly length: number;
+  readonly words: Int32Array;
 }
 
 /** Fields that a row may have on the fast path. */
@@ -25,48 +33,49 @@ const fieldsMax = 1_000;
 
 const otherKinds: readonly SqlType["kind"][] = ["ARRAY", "MAP", "STRUCT", "BYTES"];
 
-/** Returns undefined if the fast path does not support the columns. */
+/** Returns undefined if the fast path does not support the columns. The `unused` ones are checked, but may stay NULL. */
 export function fastJsonRowReader(
   columns: readonly FormatColumn[],
   detectRenames?: FieldRenameDetector,
+  unused?: ReadonlySet<number>,
 ): FastJsonRowReader | undefined {
-  const indexes = new Map(columns.map(({ name }, index) => [name.toUpperCase(), index]));
-  const types = columns.map(({ type }) => type);
-  if (indexes.size < columns.length || types.some(({ kind }) => otherKinds.includes(kind))) return undefined;
+  const byName = new Map(
+    columns.map(({ name, type }, index) => [name.toUpperCase(), { index, type, isUsed: !unused?.has(index) }]),
+  );
+  if (byName.size < columns.length || columns.some(({ type }) => otherKinds.includes(type.kind))) return undefined;
   const lastFields: KnownField[] = [];
   /** The number of fields of the last row; 0 if `lastFields` has changed since. */
   let lastCount = 0;
   const fieldAt = (position: number): KnownField | undefined => {
     const last = lastFields[position];
-    if (last !== undefined && skipBytes(last.name)) return last;
-    const name = readName();
-    if (name === undefined || position >= fieldsMax) return undefined;
-    const text = name.toString("utf8", 0, name.length - 1);
-    const field = { name: Buffer.from(name), text, index: indexes.get(text.toUpperCase()) };
+    if (last !== undefined && skipPattern(last.before)) return last;
+    const start = at;
+    const name = position < fieldsMax && skip(position === 0 ? openBrace : comma) ? readName() : undefined;
+    if (name === undefined) {
+      at = start;
+      return undefined;
+    }
     lastCount = 0;
-    lastFields[position] = field;
-    return field;
+    lastFields[position] = { before: patternOf(bytes, start, at), name, column: byName.get(name.toUpperCase()) };
+    return lastFields[position];
   };
   return (source, row, from) => {
     begin(source);
-    if (!skip(openBrace)) return false;
-    const end = from + types.length;
+    const end = from + columns.length;
     for (let index = from; index < end; index++) row[index] = unread;
     let position = 0;
-    for (; position === 0 || skip(comma); position++) {
-      const field = skip(quote) ? fieldAt(position) : undefined;
-      if (field === undefined || !skip(colon)) return false;
-      const { index } = field;
-      const value = readValue(index === undefined ? undefined : types[index]);
+    for (let field = fieldAt(0); field !== undefined; field = fieldAt(++position)) {
+      const { column } = field;
+      const value = readValue(column);
       if (value === undefined) return false;
-      if (index === undefined) continue;
+      if (column === undefined) continue;
       // Duplicate names are left to the general path, which decides which one wins.
-      if (row[from + index] !== unread) return false;
-      row[from + index] = value;
+      if (row[from + column.index] !== unread) return false;
+      row[from + column.index] = value;
     }
     for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
-    if (!skip(closeBrace) || !isAtEnd()) return false;
-    if (position !== lastCount) detectRenames?.(lastFields.slice(0, position).map(({ text }) => text));
+    if (position === 0 || !skip(closeBrace) || !isAtEnd()) return false;
+    if (position !== lastCount) detectRenames?.(lastFields.slice(0, position).map(({ name }) => name));
     lastCount = position;
     return true;
   };
@@ -87,13 +96,20 @@ const backslash = 0x5c;
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
 
-const nothing: Buffer = Buffer.alloc(0);
-let bytes = nothing;
+let bytes: Buffer = Buffer.alloc(0);
 let at = 0;
+/** The memory that `bytes` is a part of, from `base` on. The records of a batch share it. */
+let memory = bytes.buffer;
+let view = new DataView(memory);
+let base = 0;
 
 function begin(source: Buffer): void {
   bytes = source;
   at = 0;
+  base = source.byteOffset;
+  if (source.buffer === memory) return;
+  memory = source.buffer;
+  view = new DataView(memory);
 }
 
 function skipSpace(): void {
@@ -101,7 +117,7 @@ function skipSpace(): void {
 }
 
 function isAtEnd(): boolean {
-  skipSpace();
+  if (at < bytes.length) skipSpace();
   return at === bytes.length;
 }
 
@@ -115,66 +131,79 @@ function skip(byte: number): boolean {
   return true;
 }
 
+function patternOf(source: Buffer, start = 0, end: number = source.length): Pattern {
+  const words = new Int32Array(Math.ceil((end - start) / 4));
+  for (let index = 0; index < words.length; index++)
+    words[index] = source.readInt32LE(Math.min(start + 4 * index, end - 4));
+  return { length: end - start, words };
+}
+
 /** Skips these bytes if they are next. */
-function skipBytes(expected: Buffer): boolean {
-  const source = bytes;
-  const start = at;
-  for (let index = 0; index < expected.length; index++) if (source[start + index] !== expected[index]) return false;
-  at = start + expected.length;
+function skipPattern({ length, words }: Pattern): boolean {
+  if (at + length > bytes.length) return false;
+  const source = view;
+  const start = base + at;
+  for (let index = 0; index < words.length; index++)
+    if (source.getInt32(start + Math.min(4 * index, length - 4), true) !== words[index]) return false;
+  at += length;
   return true;
 }
 
-/** A field name with its closing quote. */
-function readName(): Buffer | undefined {
-  const end = bytes.indexOf(quote, at) + 1;
-  const name = bytes.subarray(at, end);
-  at = end;
-  return end === 0 || name.includes(backslash) ? undefined : name;
+/** Reads a field name and its colon. */
+function readName(): string | undefined {
+  const end = skip(quote) ? bytes.indexOf(quote, at) : -1;
+  if (end < 0) return undefined;
+  const name = bytes.utf8Slice(at, end);
+  at = end + 1;
+  return name.includes("\\") || !skip(colon) ? undefined : name;
 }
 
-/** Skips the value if `type` is undefined. Returns undefined if the value needs the general path. */
-function readValue(type: SqlType | undefined): SqlValue | undefined {
+/** Skips the value if it has no column. Returns undefined if the value needs the general path. */
+function readValue(column: KnownField["column"]): SqlValue | undefined {
   if (bytes[at] === space) skipSpace();
   const first = bytes[at];
-  if (first === quote) return readText(type);
-  if (first === minus || isDigit(first)) return readNumber(type);
-  for (const { word, value } of words) {
-    if (first !== word[0] || !skipBytes(word)) continue;
-    return value === null || type === undefined || type.kind === "BOOLEAN" ? value : undefined;
+  if (first === quote) return readText(column);
+  if (first === minus || isDigit(first)) return readNumber(column?.type);
+  for (const { pattern, value } of literals) {
+    if (!skipPattern(pattern)) continue;
+    return value === null || column === undefined || column.type.kind === "BOOLEAN" ? value : undefined;
   }
   return undefined;
 }
 
-const words = [
-  { word: Buffer.from("null"), value: null },
-  { word: Buffer.from("true"), value: true },
-  { word: Buffer.from("false"), value: false },
-];
+const literals = [null, true, false].map((value) => ({ pattern: patternOf(Buffer.from(String(value))), value }));
 
-/** Shorter texts are built character by character, because a call of Buffer costs more. */
-const copiedLengthMax = 10;
-
-function readText(type: SqlType | undefined): string | null | undefined {
+function readText(column: KnownField["column"]): SqlValue | undefined {
   const source = bytes;
   const start = at + 1;
-  let end = start;
+  let end = afterPlainWords(start);
   let bits = 0;
   for (let byte = source[end]; byte !== quote; byte = source[++end]) {
-    if (byte === undefined || byte === backslash || byte < 0x20) return undefined;
+    if (byte === undefined || byte === backslash || byte < space) return undefined;
     bits |= byte;
   }
   at = end + 1;
-  if (type === undefined) return null;
-  if (type.kind !== "VARCHAR") return undefined;
-  if (bits > 127) {
-    const decoded = source.toString("utf8", start, end);
-    // The general path reports invalid UTF-8.
-    return decoded.includes("\ufffd") ? undefined : decoded;
+  if (column === undefined) return null;
+  const { kind } = column.type;
+  if (kind !== "VARCHAR") return kind === "TIMESTAMP" ? readIsoTimestamp(source, start, end) : undefined;
+  if (bits < 128) return column.isUsed ? source.latin1Slice(start, end) : null;
+  const decoded = source.utf8Slice(start, end);
+  // The general path reports invalid UTF-8.
+  return decoded.includes("\ufffd") ? undefined : decoded;
+}
+
+/** Skips four bytes at a time while they are ASCII, but no quote, backslash or control character. */
+function afterPlainWords(start: number): number {
+  const source = view;
+  const last = base + bytes.length - 4;
+  let position = base + start;
+  for (; position <= last; position += 4) {
+    const word = source.getInt32(position, true);
+    // Each subtraction sets the highest bit of a byte that was smaller.
+    const borrows = (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101);
+    if (((word | borrows) & 0x80808080) !== 0) break;
   }
-  if (end - start > copiedLengthMax) return source.toString("latin1", start, end);
-  let text = "";
-  for (let position = start; position < end; position++) text += String.fromCharCode(source[position] ?? 0);
-  return text;
+  return position - base;
 }
 
 function isDigit(byte: number | undefined): byte is number {

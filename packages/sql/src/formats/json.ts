@@ -30,7 +30,7 @@ export function jsonFormat(
     isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || mayLoseFractionAsDouble(text);
   if (single !== undefined) return bareValue(single, needsDigits, options);
   const detectRenames = withPayloadReport(createFieldRenameDetector(columns, "", options), columns, options);
-  const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);
+  const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames, given.unused);
   const read = jsonFieldsReader(columns, "", options, detectRenames);
   const write = jsonFieldsWriter(columns);
   return {

@@ -32,6 +32,8 @@ export interface FormatReadOptions {
   readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */
   readonly check?: FieldMismatchOptions | undefined;
+  /** The positions of the columns that nobody reads. An invalid value is an error there too. */
+  readonly unused?: ReadonlySet<number> | undefined;
 }
 
 /** Formats whose schemas are in a registry. */

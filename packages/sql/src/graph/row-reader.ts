@@ -44,7 +44,8 @@ export interface RowReader {
   readonly width: number;
 }
 
-export function createRowReader(source: DataSource): RowReader {
+/** Columns whose positions are not among the `used` ones may be NULL. */
+export function createRowReader(source: DataSource, used?: readonly number[]): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const notes: ChangeEventMetadata = {
     operation: undefined,
@@ -57,7 +58,8 @@ export function createRowReader(source: DataSource): RowReader {
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
   const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
-  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes, keysAt));
+  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes, { keysAt, used }));
+  const emptyRow: readonly SqlValue[] = Array.from({ length: width }, () => null);
   // Kafka Connect's JsonConverter writes a deletion as `null` if the record has a schema.
   const isDeletedByNull =
     source.kind === "TABLE" &&
@@ -74,7 +76,7 @@ export function createRowReader(source: DataSource): RowReader {
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
-      const row = new Array<SqlValue>(width).fill(null);
+      const row = emptyRow.slice();
       if (key !== null)
         decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
       if (value !== undefined && !notes.isTombstone)
@@ -86,7 +88,8 @@ export function createRowReader(source: DataSource): RowReader {
       return row;
     },
     complete(row, { timestamp, headers, partition, offset }) {
-      for (const [index, { role }] of headerColumns.entries()) row[headersAt + index] = headerValue(headers, role);
+      let at = headersAt;
+      for (const { role } of headerColumns) row[at++] = headerValue(headers, role);
       row[timeAt] = timestamp;
       row[timeAt + 1] = partition ?? null;
       row[timeAt + 2] = offset ?? null;
@@ -144,7 +147,7 @@ function decodersOf(
   source: DataSource,
   types: RecordTypes | undefined,
   notes: ChangeEventMetadata,
-  keysAt: number,
+  { keysAt, used }: { readonly keysAt: number; readonly used: readonly number[] | undefined },
 ): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
   const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
@@ -177,6 +180,7 @@ function decodersOf(
     report,
     firstMeanings,
     check: { part: "value", ignored },
+    unused: used && new Set([...values.keys()].filter((index) => !used.includes(index))),
   };
   return {
     key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,

@@ -8,7 +8,7 @@ import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
 import type { FormatColumn } from "../formats/row-format.ts";
 import { type FieldMeanings, isTypeChangeWarning } from "../formats/typed/changed-types.ts";
 import type { ReadStep } from "../plan/steps.ts";
-import { columnsWithRole, type DataSource } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
 import type { SerializedKey } from "./flow.ts";
@@ -68,6 +68,17 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
     : "the change event omits this unchanged large value, and no earlier row has it.";
 }
 
+interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
+  /** The positions of the columns that are read; all by default. */
+  readonly used?: readonly number[];
+}
+
+/** The position of the value column with the time of a row; none if another column or the record has it. */
+export function timeColumnsOf(source: DataSource): number[] {
+  const name = eventTimeColumnOf(source)?.column;
+  return columnsWithRole(source, "value").flatMap((column, index) => (column.name === name ? [index] : []));
+}
+
 export class SourceChangeDecoder {
   /** The row of the last change. That of a deletion has the key columns. */
   lastRow: Row = [];
@@ -85,13 +96,13 @@ export class SourceChangeDecoder {
   readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
   /** With `hasRawKeys`, keys are not normalized. */
-  constructor({ source, time }: Pick<ReadStep, "source" | "time">, log: ProcessingLog, hasRawKeys = false) {
+  constructor({ source, time, used }: DecodedSource, log: ProcessingLog, hasRawKeys = false) {
     this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
     this.#source = source;
     this.#time = time;
     this.#log = log;
-    this.#reader = createRowReader(source);
-    this.#timeReader = time === undefined ? this.#reader : createRowReader(source);
+    this.#reader = createRowReader(source, used);
+    this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
     this.#columns = columnsWithRole(source, "value");
     this.#keyCount = columnsWithRole(source, "key").length;
     if (hasIrreproducibleKeyBytes(source))
@@ -132,11 +143,11 @@ export class SourceChangeDecoder {
     origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
     previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
-    const { key, value, timestamp, headers } = record;
+    const { key, value, headers } = record;
     try {
       const row = this.#reader.read(key, value ?? undefined, headers);
       this.lastRow = row;
-      this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+      this.complete(row, record, origin);
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
       this.#reportLosses();
@@ -152,6 +163,15 @@ export class SourceChangeDecoder {
       });
       return undefined;
     }
+  }
+
+  /** Sets the columns for the timestamp, headers, partition and offset. */
+  complete(
+    row: SqlValue[],
+    { timestamp, headers }: SourceRecord,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+  ): void {
+    this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
   }
 
   #ofDatabase(
