@@ -1,9 +1,9 @@
 /** Caches the result for the last argument, since patterns rarely change from row to row. */
 
-export function memoizeLast<Result>(prepare: (text: string) => Result): (text: string) => Result {
-  let last: { readonly text: string; readonly result: Result } | undefined;
-  return (text) => {
-    if (last?.text !== text) last = { text, result: prepare(text) };
+export function memoizeLast<Result, Given = string>(prepare: (given: Given) => Result): (given: Given) => Result {
+  let last: { readonly given: Given; readonly result: Result } | undefined;
+  return (given) => {
+    if (last === undefined || last.given !== given) last = { given, result: prepare(given) };
     return last.result;
   };
 }

@@ -1,5 +1,6 @@
 /** `to_char`, `to_timestamp` and `to_date`, with the usual parts of PostgreSQL's templates. The others are refused. */
 import { formatDecimal } from "@samsa/values";
+import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { rescaleDecimal } from "../../../values/decimals.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../values/time-patterns/names.ts";
@@ -91,6 +92,24 @@ function keywordWriter(
   };
 }
 
+function timeWriter(template: string, type: "timestamp" | "time" | "interval"): (value: never) => string {
+  const parts = readTemplate(template);
+  const writers = parts.map((part) =>
+    typeof part === "string" ? part : keywordWriter(part, fieldReader(part.unit, type)),
+  );
+  const write = (value: never): string => {
+    let result = "";
+    for (const writer of writers) result += typeof writer === "string" ? writer : writer(value);
+    return result;
+  };
+  const units = parts.flatMap((part) => (typeof part === "string" ? [] : [part.unit]));
+  if (type !== "timestamp" || units.some((unit) => unit.endsWith("second"))) return write;
+  // Most rows of a stream have the day or the minute of the row before them.
+  const stepMs = units.includes("hour") || units.includes("minute") ? 60_000 : dayMs;
+  const ofStep = memoizeLast((step: number) => write((step * stepMs) as never));
+  return (ms: number) => ofStep(Math.floor(ms / stepMs));
+}
+
 const readableKeys = /^(?:YY|M|DD$|DAY|DY|HH|[AP]M|SS|US)/;
 
 function timeParser(template: string): (text: string) => number {
@@ -160,16 +179,10 @@ function numberWriter(template: string, scale: number): (digits: bigint) => stri
 export const formattingFunctions: readonly Overload[] = [
   ...(["timestamp", "time", "interval"] as const).map((type) =>
     prepared("to_char", `${type} text`, (time, template) => {
-      const writersOf = preparing(template, (text) =>
-        readTemplate(text).map((part) =>
-          typeof part === "string" ? part : keywordWriter(part, fieldReader(part.unit, type)),
-        ),
+      const writerOf = preparing(template, (text) => timeWriter(text, type));
+      return strict(types.text, [time, template], (value: never, text: string) =>
+        text === "" ? null : writerOf(text)(value),
       );
-      return strict(types.text, [time, template], (value: never, text: string) => {
-        let result = "";
-        for (const writer of writersOf(text)) result += typeof writer === "string" ? writer : writer(value);
-        return text === "" ? null : result;
-      });
     }),
   ),
   ...["bigint", "numeric", "double"].map((type) =>
