@@ -286,12 +286,14 @@ export class RecordAccumulator {
   #batchFor(queue: PartitionQueue, bytesMax: number, sentMs: number | undefined, own?: BatchSettings): ProducerBatch {
     const { settings } = this.#options;
     const batchBytesMax = Math.min(settings.batchBytes, queue.batchBytesMax);
-    if (queue.open !== undefined && queue.open.writer.sizeInBytes + bytesMax > batchBytesMax) queue.closeOpen();
+    const isFull = queue.open !== undefined && queue.open.writer.sizeInBytes + bytesMax > batchBytesMax;
+    if (isFull) queue.closeOpen();
     queue.open ??= new ProducerBatch({
       topic: queue.topic,
       partition: queue.partition,
       createdMs: sentMs ?? this.#nowMs,
-      initialBytes: Math.min(settings.batchBytes, Math.max(1024, bytesMax * 2)),
+      // A batch after a full one usually fills too, and growing would copy it.
+      initialBytes: isFull ? batchBytesMax : Math.min(settings.batchBytes, Math.max(1024, bytesMax * 2)),
       settings: own,
     });
     return queue.open;
