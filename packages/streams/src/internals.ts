@@ -1,7 +1,10 @@
 /** For simulations, which run an application on storage that outlives it, and for SQL. */
+
+export type { InternalRunOptions } from "./application/options.ts";
 export { runWithStateStorage } from "./application/run.ts";
 export { delayJoinUntilTableCatchesUp } from "./dsl/await-table.ts";
 export { addLateRecordListener } from "./dsl/late-records.ts";
+export type { TimestampExtractor } from "./graph/topology.ts";
 export type { Operator, OperatorContext } from "./operators/operator.ts";
 export type { StreamRecord } from "./records/stream-record.ts";
 export { InMemoryStoreRows } from "./stores/memory/memory-rows.ts";

@@ -20,6 +20,11 @@ export interface TopicRecord extends RecordBytes {
    */
   readonly inputTimeMs?: number;
   /**
+   * What the timestamp extractor has kept of the record, so that it is not decoded again.
+   * @internal
+   */
+  readonly decoded?: unknown;
+  /**
    * Where a late record of a repartition topic was first read.
    * @internal
    */

@@ -49,7 +49,7 @@ export class InputTimes {
       inputTimeMs = timestamp;
       this.#timesMs.set(topic, timestamp);
     }
-    return { topic, partition, offset, timestamp, key, value, headers, inputTimeMs };
+    return { topic, partition, offset, timestamp, key, value, headers, inputTimeMs, decoded: record.decoded };
   }
 
   /** A record whose event time could not be read leaves the time as it is. Its error is found by its identity. */

@@ -33,7 +33,7 @@ export class RecordTimestampExtractor {
     try {
       const ofKey = createRecordOrigin(types.key as never, "key", record);
       const ofValue = createRecordOrigin(types.value as never, "value", record);
-      const content = {
+      const content: Parameters<TimestampExtractor>[0] = {
         key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
         value:
           value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue),
@@ -44,7 +44,9 @@ export class RecordTimestampExtractor {
       // The task skips records with a negative time or without any. Null keeps the record's own.
       const timestamp = given >= 0 ? floorTimestamp(given ?? record.timestamp) : given;
       if (timestamp > this.#partitionTimeMs) this.#partitionTimeMs = timestamp;
-      return { ...record, timestamp };
+      const { decoded } = content;
+      if (decoded === undefined) return { ...record, timestamp };
+      return { topic, partition: record.partition, offset: record.offset, timestamp, key, value, headers, decoded };
     } catch (error) {
       this.#failures.set(record, error);
       return record;
