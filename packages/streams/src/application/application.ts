@@ -107,7 +107,7 @@ export class Application implements AsyncDisposable {
   /** @internal */
   constructor(parts: ApplicationDependencies) {
     const { kafka, logger, topology, graph, settings, storage, processId } = parts;
-    const { applicationId, commitIntervalMs, transactionTimeoutMs, rebalanceTimeoutMs } = settings;
+    const { applicationId, transactionTimeoutMs, rebalanceTimeoutMs } = settings;
     this.#parts = parts;
     const failed = (error: unknown): void => this.#fail(error);
     const wake = (): void => this.#instance.wake();
@@ -155,7 +155,7 @@ export class Application implements AsyncDisposable {
     const refused = new RejectedOutputRecords();
     const callMsMax = isExactlyOnce ? transactionTimeoutMs : Number.POSITIVE_INFINITY;
     const { clock } = kafka.cluster.world;
-    this.#pacing = new CommitPacing({ clock, commitIntervalMs, transactionTimeoutMs: callMsMax });
+    this.#pacing = new CommitPacing({ ...settings, clock, transactionTimeoutMs: callMsMax });
     const timePlan = new TimePlan(topology, applicationId);
     const opener = new TaskOpener({
       timePlan,

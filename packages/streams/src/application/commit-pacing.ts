@@ -10,6 +10,7 @@ const failuresMin = 3;
 export interface CommitPacingOptions {
   readonly clock: Clock;
   readonly commitIntervalMs: number;
+  readonly backlogCommitIntervalMs?: number | undefined;
   /** Infinite without transactions. */
   readonly transactionTimeoutMs: number;
 }
@@ -24,6 +25,8 @@ export class CommitPacing {
   #lastFailure = "";
   /** The most records of a task that may wait for asynchronous steps. */
   unfinishedMax: number = Number.POSITIVE_INFINITY;
+  /** Whether more records are waiting, here or on the brokers. */
+  hasBacklog = false;
 
   constructor(options: CommitPacingOptions) {
     this.#options = options;
@@ -31,7 +34,8 @@ export class CommitPacing {
 
   get dueInMs(): number {
     if (this.#requested === "now") return 0;
-    const { clock, commitIntervalMs } = this.#options;
+    const { clock, commitIntervalMs: usualMs, backlogCommitIntervalMs = usualMs } = this.#options;
+    const commitIntervalMs = this.hasBacklog ? backlogCommitIntervalMs : usualMs;
     const soonMs = this.#requested === "soon" ? Math.max(1, workPerCommit * this.#lastDurationMs) : commitIntervalMs;
     return this.#startMs + Math.min(soonMs, commitIntervalMs) - clock.monotonicMs();
   }

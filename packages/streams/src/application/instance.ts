@@ -254,6 +254,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     if (this.#finishing !== undefined && (this.#isPaused || this.tasks.every(({ task }) => task.unfinished === 0)))
       this.#finishing.resolve();
     if (!isBusy) this.#options.pacing.idle();
+    this.#options.pacing.hasBacklog = isBusy || this.tasks.some(({ awaitsFetch }) => awaitsFetch);
     if (this.#commitInMs <= 0) await this.#commit();
     else if (isBusy) await this.#wakeup.turn();
     else await this.#wakeup.rest(Math.max(0, Math.min(this.#commitInMs, this.#timerInMs)));

@@ -71,6 +71,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly onFromObsolete?: (topic: string) => void;
   /** The ids of the topics that `from` refers to, by name. */
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
+  /** Replaces `commitIntervalMs` while more records are waiting. Larger commits merge more updates. */
+  readonly backlogCommitIntervalMs?: number | undefined;
   /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */
   readonly isFromInPast?: boolean;
 }

@@ -1,21 +1,27 @@
 /** Converts the properties of a session to options of a streams application. */
-import type { RunOptions } from "@samsa/streams";
+import type { InternalRunOptions } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { settingValueOf } from "../../catalogue/settings.ts";
 
 /** One change of a view can have very many results, which belong to one transaction. */
 const viewTransactionTimeoutMs = 60_000;
+/** A view with a backlog is out of date anyway, and catches up sooner with fewer commits. */
+const viewBacklogCommitIntervalMs = 1000;
 
 export function toStreamsRunOptions({
   plan,
   properties,
-}: PersistentQuery): Pick<RunOptions, "guarantee" | "commitIntervalMs" | "transactionTimeoutMs"> {
+}: PersistentQuery): Pick<
+  InternalRunOptions,
+  "guarantee" | "commitIntervalMs" | "backlogCommitIntervalMs" | "transactionTimeoutMs"
+> {
   const commitIntervalMs = Number(settingValueOf(properties, "commit.interval.ms"));
   // A repeated retraction would corrupt the state of a view.
   if ("relation" in plan)
     return {
       guarantee: "exactly-once",
       commitIntervalMs,
+      backlogCommitIntervalMs: Math.max(commitIntervalMs, viewBacklogCommitIntervalMs),
       transactionTimeoutMs: viewTransactionTimeoutMs + commitIntervalMs,
     };
   const guarantee = settingValueOf(properties, "processing.guarantee");
