@@ -1,6 +1,8 @@
 /** Decodes each record of a source once, and passes it to all scans of that source. */
 
 import { messageOf } from "@samsa/env";
+import type { TimestampExtractor } from "@samsa/streams/internals";
+import type { PlannedExpression } from "../../plan/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { Circuit } from "../../views/dataflow/circuit.ts";
@@ -9,30 +11,74 @@ import type { TableRecord } from "../../views/operators/latest-rows.ts";
 import { type Emit, pickColumns } from "../../views/operators/operator.ts";
 import type { ProcessingLog } from "../graph-context.ts";
 import { serializedKeyType } from "../row-reader.ts";
-import { SourceChangeDecoder, type SourceRecord } from "../source-changes.ts";
+import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../source-changes.ts";
 
 export interface FedRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;
 }
 
-export type SourceFeeder = (record: FedRecord, origin: { readonly partition: number; readonly offset: number }) => void;
+export type SourceFeeder = (record: FedRecord, origin: FedOrigin) => void;
 
-export type ScanInlet = readonly [step: ScanStep, emit: Emit];
+export interface FedOrigin {
+  readonly partition: number;
+  readonly offset: number;
+  /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
+  readonly decoded?: { readonly source: DataSource; readonly row: SqlValue[] | null } | undefined;
+}
+
+export interface ScanInlet {
+  readonly step: ScanStep;
+  readonly emit: Emit;
+}
 
 /** Stands for a large value that a database's update has not sent. The task with the previous row fills it in. */
 const unchanged: SqlValue = [];
 
 export function scansBySource({ inlets }: Circuit): Map<DataSource, ScanInlet[]> {
-  const scans = [...inlets].filter((inlet): inlet is [ScanStep, Emit] => inlet[0].type === "scan");
-  return Map.groupBy(scans, ([{ source }]) => source);
+  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit }] : []));
+  return Map.groupBy(scans, ({ step }) => step.source);
+}
+
+function decoderOf(source: DataSource, scans: readonly ScanStep[], log: ProcessingLog): SourceChangeDecoder {
+  const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
+  // Keys are compared by their values, so only a table's need the checks that come with normalizing.
+  return new SourceChangeDecoder({ source, used }, log, source.kind === "STREAM" || source.view !== undefined);
+}
+
+/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the feeder. */
+export function createTimeExtractor(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  time: PlannedExpression,
+  log: ProcessingLog,
+): TimestampExtractor {
+  const decoder = decoderOf(source, scans, log);
+  const timeOf = (row: Row): number => {
+    try {
+      return Number(time.evaluate(row));
+    } catch {
+      // The step that needs the time reports this.
+      return -1;
+    }
+  };
+  return (record, partitionTimeMs) => {
+    const change = decoder.changeOf(record as SourceRecord, undefined);
+    const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
+    record.decoded = { source, row } satisfies FedOrigin["decoded"];
+    const timeMs = row === null ? -1 : timeOf(row);
+    return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
+  };
 }
 
 export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet[], log: ProcessingLog): SourceFeeder {
-  // Keys are compared by their values, so only a table's need the checks that come with normalizing.
-  const decoder = new SourceChangeDecoder({ source }, log, source.kind === "STREAM" || source.view !== undefined);
+  const decoder = decoderOf(
+    source,
+    scans.map(({ step }) => step),
+    log,
+  );
   const windowedKeys = source.window && serializedKeyType(source.window);
   const previous = source.kind === "TABLE" ? (): Row => source.columns.map(() => unchanged) : undefined;
-  return (given, origin) => {
+  const decodeAndFeed: SourceFeeder = (given, origin) => {
     let record: SourceRecord = given;
     try {
       if (windowedKeys !== undefined && given.key !== null) record = { ...given, key: windowedKeys.decode(given.key) };
@@ -43,7 +89,8 @@ export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet
     const change = decoder.changeOf(record, origin, previous);
     if (change === undefined) return;
     const { partition } = origin;
-    for (const [{ columns, key }, emit] of scans) {
+    for (const { step, emit } of scans) {
+      const { columns, key } = step;
       const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
       if (key === undefined) {
         if (row !== null) emit(row, 1);
@@ -53,5 +100,12 @@ export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet
         emit([pickColumns(decoder.lastRow, key), partition, record.timestamp, row, kept] satisfies TableRecord, 1);
       }
     }
+  };
+  return (record, origin) => {
+    if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
+    const { row } = origin.decoded;
+    if (row === null) return;
+    decoder.complete(row, record, origin);
+    for (const { step, emit } of scans) emit(pickColumns(row, step.columns), 1);
   };
 }

@@ -43,6 +43,8 @@ export class StageOperator implements Operator {
   #needsFlush = true;
   #flush: Work | undefined;
   #watermarkMs: number | undefined;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
 
   constructor(stage: Stage, parts: ViewParts, context: OperatorContext) {
     this.#stage = stage;
@@ -52,7 +54,11 @@ export class StageOperator implements Operator {
       isWhole: false,
       bufferBytesMax: () => bufferBytesMax,
       openStore: (step) => context.store<ViewStore>(parts.storeNames.get(step) as string).state,
-      isLate: (finalAfterMs) => this.#isLate(finalAfterMs),
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.reportLate(
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
     });
   }
 
@@ -65,9 +71,9 @@ export class StageOperator implements Operator {
       else {
         const send = (batch: unknown): void =>
           this.#context.forwardTo(sink, { key: null, value: batch, timestamp: this.#timestamp, headers: [] });
-        const inlet = inletsOf(next).indexOf(to);
+        const options = { inlet: inletsOf(next).indexOf(to), isAppendOnly: inletsOf(stage).length === 0, send };
         circuit.add(
-          { type: "operator", text: "", inputs: [step], create: (own) => batchingOperator(to, inlet, send, own) },
+          { type: "operator", text: "", inputs: [step], create: (own) => batchingOperator(to, options, own) },
           () => {},
         );
       }
@@ -84,7 +90,7 @@ export class StageOperator implements Operator {
 
   process(record: StreamRecord): void {
     this.#needsFlush = true;
-    if (this.#inlets.length > 0) receiveBatch(record.value as Row, this.#inlets);
+    if (this.#inlets.length > 0) receiveBatch(record.value as Buffer, this.#inlets);
     for (const feed of this.#feeders) feed(record as FedRecord, this.#context.origin as Parameters<SourceFeeder>[1]);
     if (this.#circuit.isFull) this.#context.requestCommit();
   }
@@ -120,28 +126,26 @@ export class StageOperator implements Operator {
       this.#needsFlush = false;
       yield* this.#circuit.flush(this.#watermarkMs);
     }
-    for (const store of stores) store.saveSize();
     for (const errors of this.#circuit.takeErrors()) this.#parts.log(errors);
   }
 
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
   get #timestamp(): number {
-    const { streamTimeMs, nowMs } = this.#context;
+    const { streamTimeMs } = this.#context;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = this.#context.nowMs;
+    const nowMs = this.#nowMs;
     return streamTimeMs < 0 ? nowMs : Math.min(streamTimeMs, nowMs);
   }
 
-  #isLate(finalAfterMs: number): boolean {
-    const context = this.#context;
-    const timeMs = Math.max(context.watermarkMs, this.#inlets.length > 0 ? -1 : context.inputTimeMs);
-    const isLate = timeMs >= 0 && finalAfterMs < timeMs;
-    if (isLate) context.reportLate(`the delay of its WATERMARK would have to be ${timeMs - finalAfterMs} ms longer`);
-    return isLate;
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.#context.watermarkMs, this.#inlets.length > 0 ? -1 : this.#context.inputTimeMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
   }
 
   #write(sink: string, row: Row, weight: number): void {
     const { format, log } = this.#parts;
-    const key = Buffer.from(format.keyOf(row));
-    let value = weight < 0 ? null : Buffer.from(format.valueOf(row));
+    const key = format.keyOf(row);
+    let value = weight < 0 ? null : format.valueOf(row);
     if (key.length + (value?.length ?? 0) > rowBytesMax) {
       log({
         doing: "writing a row",

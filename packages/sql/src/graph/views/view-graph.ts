@@ -3,28 +3,24 @@ import { Builder, bytes, type ValueType } from "@samsa/streams";
 import { addLateRecordListener } from "@samsa/streams/internals";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { isTypesHeaderEnabled, lateRowsTopicOf, viewTasksOf, watermarkOptionsOf } from "../../catalogue/settings.ts";
-import { rowValueType } from "../../formats/row-bytes.ts";
 import { type DataSource, generatedKeyName } from "../../sources/source.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { buildViewDataflow } from "../../views/dataflow/build-dataflow.ts";
 import { storeNames } from "../../views/dataflow/steps.ts";
 import { pickColumns } from "../../views/operators/operator.ts";
-import { currentResultRow, type ResultKey, resultStoreKey } from "../../views/operators/result-rows.ts";
+import { type ResultKey, resultStoreKey } from "../../views/operators/result-rows.ts";
 import { keyBytes } from "../../views/state/operator-store.ts";
 import type { ProcessingLog } from "../graph-context.ts";
 import type { MaterializedRows, QueryTopology } from "../query-graph.ts";
 import { rawBytesValueType } from "../row-reader.ts";
-import { SourceChangeDecoder, type SourceRecord } from "../source-changes.ts";
 import type { ChangeBatch } from "./change-batches.ts";
+import { createTimeExtractor } from "./source-feeder.ts";
 import { StageOperator, sinkName, type ViewParts } from "./stage-operator.ts";
 import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
 import { viewRecordFormat } from "./view-records.ts";
 import { viewStoreDefinition } from "./view-store.ts";
 
-const batchType = {
-  ...rowValueType,
-  encode: ({ values }: ChangeBatch) => rowValueType.encode(values),
-} as ValueType<unknown>;
+const batchType = { ...bytes, encode: (batch: ChangeBatch) => batch.bytes } as ValueType<unknown>;
 
 export function buildViewTopology(
   { properties }: PersistentQuery,
@@ -45,11 +41,11 @@ export function buildViewTopology(
   const topology = builder.topologyBuilder;
   for (const stage of stages) {
     const source = `${stage.name}-input`;
-    if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan);
+    if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan, log);
     else {
       topology.repartitionTopics.add(stage.topic);
       topology.repartitionPartitions.set(stage.topic, inletsOf(stage)[0]?.partitions ?? 1);
-      topology.addSource(source, [stage.topic], { key: bytes, value: rowValueType });
+      topology.addSource(source, [stage.topic], { key: bytes, value: bytes });
     }
     const stores = stage.steps.flatMap((step) => parts.storeNames.get(step) ?? []);
     for (const store of stores) topology.addStore(store, viewStoreDefinition);
@@ -85,6 +81,7 @@ function addSourceTopic(
   name: string,
   stage: Stage,
   { eventTimes }: PlannedView,
+  log: ProcessingLog,
 ): void {
   const sources = scansOf(stage).map(({ source }) => source);
   const keyFormat = sources.find(
@@ -99,12 +96,8 @@ function addSourceTopic(
   const time = source && eventTimes.get(source);
   if (source === undefined) topology.untimedSources.add(name);
   else if (time !== undefined) {
-    // The reader of the row reports what is wrong with it.
-    const decoder = new SourceChangeDecoder({ source, time }, () => {});
-    topology.times.set(name, (record, partitionTimeMs) => {
-      const timeMs = record.value === null ? -1 : decoder.timeOf(record as SourceRecord);
-      return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
-    });
+    const scans = scansOf(stage).filter((scan) => scan.source === source);
+    topology.times.set(name, createTimeExtractor(source, scans, time, log));
   }
 }
 
@@ -127,8 +120,7 @@ function materializedRows(
     view: { store: [...names.values()].at(-1) as string },
     hasOwnKeys: true,
     keyOf: columns.at(-1)?.name === generatedKeyName ? undefined : storeKeyOf,
-    rowOf(_key, { value, timestamp }) {
-      const row = currentResultRow(value) ?? [];
+    rowOf(_key, { value: row, timestamp }) {
       return [...pickColumns(row, values), timestamp, null, null, ...format.keyValuesOf(row)];
     },
   };

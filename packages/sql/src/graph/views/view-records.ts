@@ -1,6 +1,13 @@
 /** The records of a view's topic, in JSON. The value has all fields, also those of the key. */
 import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
-import { jsonFieldsWriter, jsonValueWriter } from "../../formats/json-writers.ts";
+import { ByteWriter } from "../../formats/byte-writer.ts";
+import {
+  isNaturalNumber,
+  type JsonByteWriter,
+  jsonFieldsByteWriter,
+  jsonValueByteWriter,
+  writeNaturalNumber,
+} from "../../formats/json-byte-writers.ts";
 import { structTypeOfColumns } from "../../formats/typed/sql-types.ts";
 import { columnsAsWritten } from "../../sources/field-names.ts";
 import { type DataSource, generatedKeyName } from "../../sources/source.ts";
@@ -12,10 +19,13 @@ import type { RecordHeader } from "../row-reader.ts";
 export interface ViewRecordFormat {
   /** The values of the view's key columns. */
   readonly keyValuesOf: (row: Row) => Row;
-  readonly keyOf: (row: Row) => string;
-  readonly valueOf: (row: Row) => string;
+  readonly keyOf: (row: Row) => Buffer;
+  readonly valueOf: (row: Row) => Buffer;
   readonly headersOf: (row: Row) => readonly RecordHeader[];
 }
+
+const out = new ByteWriter();
+const [quote, colon] = [0x22, 0x3a];
 
 /** `key` has the positions of the unique key in the rows. */
 export function viewRecordFormat(view: DataSource, key: readonly number[], hasTypesHeader: boolean): ViewRecordFormat {
@@ -28,11 +38,10 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
   const [keys, values] = [keyIndexes.map((index) => all[index] as StructField), isGenerated ? all.slice(0, -1) : all];
   const keyValuesOf = (row: Row): Row =>
     isGenerated ? [generatedKey(pickColumns(row, key))] : pickColumns(row, keyIndexes);
-  const [writeSingle, writeKey, writeValue] = [
-    jsonValueWriter((keys[0] as StructField).type),
-    jsonFieldsWriter(keys),
-    jsonFieldsWriter(values),
-  ];
+  const writeSingle = jsonValueByteWriter((keys[0] as StructField).type);
+  const writeSingleKey: JsonByteWriter<Row> = (_, row) => {
+    if (!isGenerated || !writeKeyOfNumbers(row, key)) writeSingle(out, keyValuesOf(row)[0] ?? null);
+  };
   const types = printTypesHeader({
     topic: view.topic,
     key: structTypeOfColumns(keys),
@@ -44,10 +53,29 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
   return {
     keyValuesOf,
     // A compacted topic needs a key, so that of the NULL group is the text `null`.
-    keyOf: (row) => (keys.length === 1 ? writeSingle(keyValuesOf(row)[0] ?? null) : writeKey(keyValuesOf(row), 0)),
-    valueOf: (row) => writeValue(row, 0),
+    keyOf: encoder(keys.length === 1 ? writeSingleKey : jsonFieldsByteWriter(keys, keyIndexes)),
+    valueOf: encoder(jsonFieldsByteWriter(values, [...values.keys()])),
     headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
   };
+}
+
+function encoder(write: JsonByteWriter<Row>): (row: Row) => Buffer {
+  return (row) => {
+    out.truncate(0);
+    write(out, row);
+    return out.take();
+  };
+}
+
+/** Writes the usual generated key, such as that of a partition and an offset. Returns false for any other. */
+function writeKeyOfNumbers(row: Row, key: readonly number[]): boolean {
+  if (key.length === 0 || !key.every((index) => isNaturalNumber(row[index]))) return false;
+  for (const index of key) {
+    out.byte(out.length === 0 ? quote : colon);
+    writeNaturalNumber(out, row[index] as number);
+  }
+  out.byte(quote);
+  return true;
 }
 
 /** A short text that differs for different values of one type, such as `0:17`. */

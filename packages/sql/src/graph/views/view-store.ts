@@ -1,12 +1,13 @@
 /** An operator's state as a store of `streams`, which has its changelog and answers lookups. */
 import { bytes, type ValueAndTimestamp } from "@samsa/streams";
 import type { StoreContext, StoreDefinition, StoreRows } from "@samsa/streams/internals";
-import { decodeRowBytes } from "../../formats/read-row.ts";
-import { rowValueType } from "../../formats/row-bytes.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { groupPrefixLength, isEntryKey, OperatorStore } from "../../views/state/operator-store.ts";
+import { currentResult } from "../../views/operators/result-rows.ts";
+import { groupPrefixLength, keyBytes, OperatorStore } from "../../views/state/operator-store.ts";
+import { Page } from "../../views/state/page.ts";
+import { afterAllKeys } from "../../views/state/sort-keys.ts";
 
-/** Has the members that a `Reader` uses. */
+/** Has the members that a `Reader` uses. Only the store of a view's result is read. */
 export class ViewStore {
   readonly state: OperatorStore;
   readonly #rows: StoreRows;
@@ -20,23 +21,26 @@ export class ViewStore {
     return this.state.size;
   }
 
-  get(key: Buffer): ValueAndTimestamp<Row> | null {
-    const stored = this.#rows.get(key);
-    return stored === undefined ? null : decoded(stored);
+  get(given: Buffer): ValueAndTimestamp<Row> | null {
+    const key = given.toString("latin1");
+    const page = Page.read(this.#rows, key);
+    const index = page.indexOf(key);
+    return page.keys[index] === key ? currentResult(page.valueAt(index)) : null;
   }
 
   *range(): Generator<readonly [Buffer, ValueAndTimestamp<Row>], void, undefined> {
-    for (const [key, stored] of this.#rows.range()) if (isEntryKey(key)) yield [key, decoded(stored)];
+    for (let from = "\0"; from < afterAllKeys; ) {
+      const page = Page.read(this.#rows, from);
+      for (let index = page.indexOf(from); index < page.keys.length; index++)
+        yield [keyBytes(page.keys[index] as string), currentResult(page.valueAt(index))];
+      from = `${page.upTo}\0`;
+    }
   }
-}
-
-function decoded({ value, timestamp }: ValueAndTimestamp<Buffer>): ValueAndTimestamp<Row> {
-  return { value: decodeRowBytes(value), timestamp };
 }
 
 export const viewStoreDefinition: StoreDefinition = {
   key: bytes,
-  value: rowValueType,
+  value: bytes,
   changelog: { cleanup: "compact" },
   groupBytes: groupPrefixLength,
   open: (context) => new ViewStore(context),

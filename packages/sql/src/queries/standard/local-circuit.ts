@@ -35,7 +35,8 @@ export class LocalCircuit {
     this.#context = context;
     this.circuit = new Circuit({
       isWhole: true,
-      isLate: () => false,
+      isFinal: () => false,
+      reportLate: () => {},
       // A flush can change all stored rows. With a growing buffer, all flushes together take linear time.
       bufferBytesMax: () => Math.max(bufferBytesMin, this.#accountedBytes / 3),
       openStore: () => {

@@ -36,8 +36,13 @@ async function* resultsOf(
   const early = (): Change[] => (isAppendOnly && order.length === 0 ? local.takeResults() : []);
   // The right sides of joins come first, so that few rows are padded and retracted again.
   for (const scans of [...scansBySource(local.circuit).values()].reverse())
-    for await (const rows of read(scans.map(([step]) => step) as [ScanStep])) {
-      for (const row of rows) for (const [{ columns }, emit] of scans) emit(pickColumns(row, columns), 1);
+    for await (const rows of read(scans.map(({ step }) => step) as [ScanStep])) {
+      for (const row of rows)
+        for (const {
+          step: { columns },
+          emit,
+        } of scans)
+          emit(pickColumns(row, columns), 1);
       local.account();
       if (local.circuit.isFull) for await (const _ of local.flush()) yield early();
       yield early();

@@ -6,9 +6,9 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { viewTasksProperty } from "../../catalogue/settings.ts";
 import type { ProcessingError } from "../../graph/graph-context.ts";
 import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
-import { ViewStore } from "../../graph/views/view-store.ts";
 import type { DataSource } from "../../sources/source.ts";
-import { groupPrefixLength } from "../../views/state/operator-store.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { groupPrefixLength, OperatorStore, type StoreEntry } from "../../views/state/operator-store.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 
 export interface SimulatedInput {
@@ -19,14 +19,14 @@ export interface SimulatedInput {
   readonly timestamp: number;
 }
 
-type WireRecord = StreamRecord<Buffer | null, Buffer | null>;
+type WireRecord = StreamRecord<Buffer | null, Buffer | null> & { decoded?: unknown };
 
 interface Task {
   readonly stage: string;
   readonly topic: string;
   readonly partition: number;
   readonly input: WireRecord[];
-  readonly stores: Map<string, CountingRows>;
+  readonly stores: Map<string, InMemoryStoreRows>;
   operator: Operator | undefined;
   position: { readonly offset: number; readonly timeMs: number };
   committed: Task["position"];
@@ -35,23 +35,31 @@ interface Task {
   readonly uncommitted: (() => void)[];
 }
 
-class CountingRows extends InMemoryStoreRows {
-  touched = 0;
+/** Counts the entries that are read or written. */
+class CountingStore extends OperatorStore {
+  onEntry = (): void => {};
 
-  override get(key: Buffer): ReturnType<InMemoryStoreRows["get"]> {
-    this.touched++;
+  override get(key: string): Row | undefined {
+    this.onEntry();
     return super.get(key);
   }
 
-  override between(first: Buffer, last: Buffer, countMax?: number): ReturnType<InMemoryStoreRows["between"]> {
-    const rows = super.between(first, last, countMax);
-    this.touched += 1 + rows.length;
-    return rows;
+  override write(key: string, value: Row | undefined): number {
+    this.onEntry();
+    return super.write(key, value);
   }
 
-  override lastBetween(first: Buffer, last: Buffer): ReturnType<InMemoryStoreRows["lastBetween"]> {
-    this.touched++;
-    return super.lastBetween(first, last);
+  override *scan(first: string, last?: string): Generator<StoreEntry, void, undefined> {
+    this.onEntry();
+    for (const entry of super.scan(first, last)) {
+      this.onEntry();
+      yield entry;
+    }
+  }
+
+  override lastBefore(prefix: string, end: string): StoreEntry | undefined {
+    this.onEntry();
+    return super.lastBefore(prefix, end);
   }
 }
 
@@ -66,7 +74,10 @@ export class SimulatedView {
   readonly #topology: QueryTopology["builder"]["topology"];
   readonly #tasks: Task[] = [];
   readonly #random: Random;
-  #sent = 0;
+  /** The entries of stores that were read or written, and the records that were sent. */
+  work = 0;
+  /** The bytes that were written to repartition topics. */
+  repartitionedBytes = 0;
 
   /** The last statement creates the view. */
   constructor(statements: string, random: Random, tasks = 3) {
@@ -104,17 +115,13 @@ export class SimulatedView {
     return [...new Map(this.written).values()].filter((value) => value !== null).sort();
   }
 
-  /** The entries of stores that were read or written, and the records that were sent. */
-  get work(): number {
-    return this.#tasks
-      .flatMap(({ stores }) => [...stores.values()])
-      .reduce((sum, { touched }) => sum + touched, this.#sent);
-  }
-
   /** The entries of all stores but that of the result. */
   get stateSize(): number {
     const stores = this.#tasks.flatMap((task) => [...task.stores].filter(([name]) => !name.startsWith("result")));
-    return stores.reduce((sum, [, rows]) => sum + rows.approximateCount, 0);
+    return stores.reduce(
+      (sum, [, rows]) => sum + [...new OperatorStore({ rows, writeChange: () => {} }).scan("\0", "")].length,
+      0,
+    );
   }
 
   send({ topic, partition, key, value, timestamp }: SimulatedInput): void {
@@ -183,7 +190,8 @@ export class SimulatedView {
       clock,
       nowMs: Number.MAX_SAFE_INTEGER,
       get origin() {
-        return { topic: task.topic, partition: task.partition, offset: task.position.offset - 1 };
+        const offset = task.position.offset - 1;
+        return { topic: task.topic, partition: task.partition, offset, decoded: task.input[offset]?.decoded };
       },
       get streamTimeMs() {
         return task.position.timeMs;
@@ -195,9 +203,11 @@ export class SimulatedView {
         return task.watermarkMs;
       },
       store: <Store>(name: string) => {
-        const rows = task.stores.get(name) ?? new CountingRows(groupPrefixLength);
+        const rows = task.stores.get(name) ?? new InMemoryStoreRows(groupPrefixLength);
         task.stores.set(name, rows);
-        return new ViewStore({ name, rows, writeChange: () => void rows.touched++ }) as Store;
+        const state = new CountingStore({ rows, writeChange: () => {} });
+        state.onEntry = () => void this.work++;
+        return { state } as Store;
       },
       forwardTo: (sink, record) => void task.uncommitted.push(() => this.#deliver(sink, record)),
       reportLate: (reason) => void this.problems.push({ doing: "late", reason }),
@@ -216,10 +226,14 @@ export class SimulatedView {
       sink?.kind === "sink" ? String(sink.topic) : "",
       partitioners.get(name)?.(record, 0) ?? 0,
     );
-    this.#sent++;
+    this.work++;
     if (task === undefined)
       this.written.push([String(record.key), record.value === null ? null : String(record.value)]);
-    else task.input.push({ ...record, key: null, value: types.get(name)?.value.encode(record.value) as Buffer });
+    else {
+      const value = types.get(name)?.value.encode(record.value) as Buffer;
+      this.repartitionedBytes += value.length;
+      task.input.push({ ...record, key: null, value });
+    }
   }
 
   #taskOf(topic: string, partition: number): Task | undefined {

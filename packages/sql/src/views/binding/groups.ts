@@ -6,7 +6,7 @@ import { unaryAggregates } from "../functions/aggregates.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
-import { bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
+import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 
 /** Returns the different calls of aggregate functions, or of window functions. */
@@ -49,14 +49,16 @@ export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall
     calls,
   };
   binder.order = [];
-  binder.relation = withFacts(overWholeSessions(node) ?? node);
+  binder.relation = withFacts(
+    overWholeSessions(node, (index) => bindAggregateCall(nodes[index] as FunctionCall, binder, true)) ?? node,
+  );
 }
 
 /**
  * Each new row moves the end of its session, and so would change all rows of it. If the groups are the sessions, they
  * are known by their start, and the end is an aggregate instead.
  */
-function overWholeSessions(node: Aggregate): Aggregate | undefined {
+function overWholeSessions(node: Aggregate, appendOnlyCall: (index: number) => AggregateCall): Aggregate | undefined {
   const { input, groupBy, calls } = node;
   if (input.type !== "ordered" || input.session === undefined) return undefined;
   const {
@@ -66,12 +68,17 @@ function overWholeSessions(node: Aggregate): Aggregate | undefined {
   const isBySession = isSubset(partitionBy, groupBy) && groupBy.length > partitionBy.length;
   if (!isBySession || !isSubset(groupBy, [...partitionBy, start, end])) return undefined;
   const value = computedScalar(end.name, timestampType, [columnScalar(time)], ([ms]) => (ms as number) + gapMs);
-  const latest = unaryAggregates.get("MAX")?.(timestampType, input.isAppendOnly);
+  const folds = calls.map(({ column }, index) => ({ ...appendOnlyCall(index), column }));
+  const mergesSessions =
+    input.input.isAppendOnly &&
+    folds.every((call) => call.accumulator.kind === "fold" && isSubset(call.value.inputs, input.input.columns));
+  const latest = unaryAggregates.get("MAX")?.(timestampType, mergesSessions);
   return (
     latest && {
       ...node,
       groupBy: [...partitionBy, start],
-      calls: [...calls, { column: end, value, accumulator: latest.accumulator }],
+      calls: [{ column: end, value, accumulator: latest.accumulator }, ...(mergesSessions ? folds : calls)],
+      mergesSessions,
     }
   );
 }

@@ -94,7 +94,11 @@ function withWindows(node: WindowTable, intervals: number, binder: ExpressionBin
     added: [start, end],
     addedKey: slideMs === sizeMs ? [] : [start],
     // Daylight saving time makes a day up to two hours longer.
-    window: { time, sizeMsMax: sizeMs + (zone === undefined ? 0 : 2 * hourMs) },
+    window: {
+      time,
+      sizeMsMax: sizeMs + (zone === undefined ? 0 : 2 * hourMs),
+      slideMs: zone === undefined && slideMs < sizeMs ? slideMs : undefined,
+    },
   });
 }
 

@@ -3,8 +3,10 @@ import { StatementError } from "../../statement-error.ts";
 import { finalRowsOperator } from "../operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "../operators/result-rows.ts";
 import type { StandardPlan } from "../plan-query.ts";
+import { areFixedByKey } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, distinctColumns } from "../relations/scalar.ts";
+import { aggregateFlow } from "./aggregate-flow.ts";
 import {
   type Demand,
   type Flow,
@@ -17,8 +19,8 @@ import {
   withOperator,
   withoutLateRows,
 } from "./flow.ts";
-import { aggregateFlow, orderedFlow } from "./group-flows.ts";
 import { joinFlow } from "./join-flow.ts";
+import { orderedFlow } from "./ordered-flow.ts";
 import { expandFlow, extendFlow, filterFlow, scanFlow, unionFlow } from "./row-flows.ts";
 import type { RepartitionStep } from "./steps.ts";
 
@@ -60,8 +62,11 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       create: (own) => finalRowsOperator(closing, own),
     });
   } else if (storesResult(plan)) {
-    flow = together(flow, key, context);
-    const [by = []] = flow.partitionedBy;
+    // A lookup finds the task by the key. Without lookups it is enough that the rows of a key stay in one task.
+    const stays =
+      !fields.some(({ isKey }) => isKey) && flow.partitionedBy.some((by) => areFixedByKey(by, key, relation));
+    if (!stays) flow = together(flow, key, context);
+    const [by = []] = stays ? [] : flow.partitionedBy;
     const resultKey = {
       partitionBy: by.map(indexOf),
       others: key.filter((column) => !by.includes(column)).map(indexOf),

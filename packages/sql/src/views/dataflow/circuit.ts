@@ -3,7 +3,7 @@ import type { ChangeOperator, Emit, Work } from "../operators/operator.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
 
-export interface CircuitHost extends Pick<StepContext, "isLate"> {
+export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate"> {
   readonly openStore: (step: OperatorStep) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
@@ -26,7 +26,7 @@ export class Circuit {
   bufferedBytes = 0;
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
-  readonly #operators: ChangeOperator[] = [];
+  readonly #operators: { readonly operator: ChangeOperator; readonly store: OperatorStore | undefined }[] = [];
   readonly #errors = new Map<string, RowErrors>();
 
   constructor(host: CircuitHost) {
@@ -35,7 +35,7 @@ export class Circuit {
 
   /** Adds a step and its inputs. */
   add(step: DataflowStep, emit: Emit): void {
-    const { isWhole, openStore, isLate } = this.#host;
+    const { isWhole, openStore, isFinal, reportLate } = this.#host;
     if (step.type === "operator") {
       const store = step.state && openStore(step);
       if (store !== undefined) this.stores.push(store);
@@ -43,11 +43,12 @@ export class Circuit {
         emit,
         store: store as OperatorStore,
         report: this.#report,
-        isLate,
+        isFinal,
+        reportLate,
         buffer: this.#buffer,
       });
       for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
-      if (operator.flush !== undefined) this.#operators.push(operator);
+      if (operator.flush !== undefined) this.#operators.push({ operator, store });
     } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
     else this.inlets.set(step, emit);
   }
@@ -58,7 +59,7 @@ export class Circuit {
 
   /** Processes all buffered changes, and releases the state that the watermark has passed. */
   *flush(watermarkMs?: number, first = 0): Work {
-    for (const [index, operator] of this.#operators.entries()) {
+    for (const [index, { operator, store }] of this.#operators.entries()) {
       if (index < first) continue;
       this.bufferedBytes = 0;
       for (const work of [operator.flush?.(), watermarkMs === undefined ? undefined : operator.expire?.(watermarkMs)])
@@ -67,6 +68,7 @@ export class Circuit {
           if (this.isFull) yield* this.flush(undefined, index + 1);
           yield;
         }
+      store?.save();
     }
     this.bufferedBytes = 0;
   }

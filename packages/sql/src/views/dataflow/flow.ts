@@ -113,8 +113,8 @@ export function narrow(flow: Flow, columns: readonly Column[]): Flow {
 
 export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {
   if (times.length === 0) return flow;
-  return withRowStep(flow, flow.layout, text, ({ emit, isLate }) => (row, weight) => {
-    for (const time of times) if (isLate(finalAfterMs(row, time))) return;
+  return withRowStep(flow, flow.layout, text, ({ emit, isFinal, reportLate }) => (row, weight) => {
+    for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
     emit(row, weight);
   });
 }

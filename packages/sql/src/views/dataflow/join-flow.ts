@@ -1,5 +1,5 @@
 /** The steps of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
-import { type JoinBound, type JoinInput, JoinOperator } from "../operators/join.ts";
+import { type JoinBound, type JoinInput, JoinOperator, type ReleaseUnit } from "../operators/join.ts";
 import { completeSides, type JoinRelease, type JoinSide, releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join } from "../relations/relation.ts";
 import {
@@ -8,6 +8,7 @@ import {
   columnScalar,
   comparisonScalar,
   isEquality,
+  isSubset,
   type Scalar,
 } from "../relations/scalar.ts";
 import {
@@ -24,6 +25,7 @@ import type { OperatorStep } from "./steps.ts";
 
 type Pair<Item> = readonly [Item, Item];
 
+const exactKinds: readonly string[] = ["INT", "BIGINT", "DATE", "TIMESTAMP", "VARCHAR"];
 const kindNames = { inner: "JOIN", left: "LEFT JOIN", full: "FULL JOIN", mark: "SEMI JOIN" } as const;
 
 export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow {
@@ -66,7 +68,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
 
 /** `shown` are the columns that matter beyond the comparisons. */
 function joinInput(
-  { comparisons }: JoinSide,
+  { own, comparisons }: JoinSide,
   flow: Flow,
   release: JoinRelease | undefined,
   shown: readonly Column[],
@@ -80,9 +82,15 @@ function joinInput(
       return offset === undefined ? [] : [{ index: indexOf(left), offset }];
     })[0];
   const moving = ranges.length === 1 && !shown.includes(first?.left as Column) ? first?.left : undefined;
+  const keys = comparisons.filter(isEquality).map(({ left }) => left);
+  const unitOf = (bound: Column): ReleaseUnit =>
+    keys.includes(bound) ? "key" : first !== undefined && distance(first.left, bound) !== undefined ? "range" : "row";
+  const unique = own.isAppendOnly ? own.keys.find((key) => isSubset(key, flow.layout)) : undefined;
+  // Equal values of other types can differ, as 0 and -0 do.
+  const known = [...keys, first?.left].filter((column) => exactKinds.includes(column?.type.kind ?? ""));
   return {
     width: flow.layout.length,
-    keys: comparisons.filter(isEquality).map(({ left }) => indexOf(left)),
+    keys: keys.map(indexOf),
     required: comparisons
       .filter(({ operator }) => operator !== "IS NOT DISTINCT FROM")
       .map(({ left }) => indexOf(left)),
@@ -90,7 +98,8 @@ function joinInput(
     lowest: boundOf("<"),
     highest: boundOf(">"),
     besideBound: moving && flow.layout.filter((column) => column !== moving).map(indexOf),
-    release: release && { index: indexOf(release.bound), lagMs: release.lagMs },
+    release: release && { index: indexOf(release.bound), lagMs: release.lagMs, unit: unitOf(release.bound) },
+    identity: (unique ?? flow.layout).filter((column) => !known.includes(column)).map(indexOf),
   };
 }
 

@@ -1,7 +1,8 @@
 /** The steps of sources, and of the relations that take one row at a time. */
 import type { Row } from "../../values/sql-value.ts";
 import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
-import type { Expand, Extend, Filter, Scan, Union } from "../relations/relation.ts";
+import { concatRows } from "../operators/operator.ts";
+import type { Expand, Extend, Filter, RelationFacts, Scan, Union } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import {
@@ -56,7 +57,7 @@ export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   return withRowStep(flow, [...flow.layout, column], "", (context) => {
     const evaluate = evaluator(definition, flow, context);
-    return (row, weight) => context.emit([...row, evaluate(row, weight)], weight);
+    return (row, weight) => context.emit(concatRows(row, [evaluate(row, weight)]), weight);
   });
 }
 
@@ -78,7 +79,7 @@ export function filterFlow({ input, conditions }: Filter, { columns, times }: De
 }
 
 export function expandFlow(
-  { input, tuples, added, window }: Expand,
+  { input, tuples, added, window, times: facts }: Expand & RelationFacts,
   { columns, times }: Demand,
   { flowOf }: FlowContext,
 ): Flow {
@@ -88,8 +89,17 @@ export function expandFlow(
   });
   return withRowStep(flow, [...flow.layout, ...added], tuples.text, (context) => {
     const evaluate = evaluator(tuples, flow, context);
+    const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
+    /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */
+    const asPanes = (windows: readonly Row[]): Row[] => {
+      const first = windows.at(-1);
+      if (first === undefined || context.isFinal((first[1] as number) + lagMs))
+        return windows.map((each) => [...each, 1]);
+      return [concatRows(first, [windows.length])];
+    };
     return (row, weight) => {
-      for (const tuple of (evaluate(row, weight) ?? []) as readonly Row[]) context.emit([...row, ...tuple], weight);
+      const all = (evaluate(row, weight) ?? []) as readonly Row[];
+      for (const tuple of window?.hasPanes ? asPanes(all) : all) context.emit(concatRows(row, tuple), weight);
     };
   });
 }

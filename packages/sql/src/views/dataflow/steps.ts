@@ -40,8 +40,9 @@ export interface OperatorStep extends Described {
 }
 
 export interface StepContext extends ChangeContext {
-  /** Drops and reports the current row if the watermark is above this time. */
-  readonly isLate: (finalAfterMs: number) => boolean;
+  /** Whether the watermark of the current row is above this time. */
+  readonly isFinal: (finalAfterMs: number) => boolean;
+  readonly reportLate: (finalAfterMs: number) => void;
 }
 
 /** Each step comes after its inputs. */

@@ -1,104 +1,29 @@
-/**
- * GROUP BY, in two halves. `combine` sums up the changes of each group in memory, before the repartition. `aggregate`
- * adds these partial results to the stored groups.
- */
+/** The second half of GROUP BY. It adds the partial results of combine.ts to the stored groups. */
 import { messageOf } from "@samsa/env";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import type { Accumulator, CountedValue, Fold } from "../functions/accumulator.ts";
-import { ChangeSet } from "../state/change-set.ts";
+import { type Change, ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefix } from "../state/operator-store.ts";
-import { keyOfColumns, rowText } from "../state/sort-keys.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { compareKeys } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
+import { countValue, type ValueCounts } from "./combine.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
+  concatRows,
   type Emit,
-  type Evaluate,
   finalAfterMs,
-  pickColumns,
   type TimeIndex,
   type Work,
 } from "./operator.ts";
 
-interface CombinedCall {
-  readonly accumulator: Accumulator;
-  /** NULL leaves the row out. */
-  readonly value: Evaluate;
-}
-
-interface PartialGroup {
-  readonly keys: Row;
-  count: number;
-  /** For each call, the state of its fold, or its values by their sort keys. */
-  readonly parts: SqlValue[];
-  valueBytes: number;
-}
-
-/** A partial result is one row of a repartition, so it is passed on early when its values reach this size. */
-const partialBytesMax = 64 * 1024;
-
-/** Its rows have the keys, the change of the group's row count, and a partial result for each call. */
-export function combineOperator(
-  keys: readonly number[],
-  calls: readonly CombinedCall[],
-  { emit, buffer }: ChangeContext,
-): ChangeOperator {
-  const groups = new Map<string, PartialGroup>();
-
-  function open(key: string, row: Row): PartialGroup {
-    const parts = calls.map(({ accumulator }) => (accumulator.kind === "fold" ? accumulator.initial : new Map()));
-    const group = { keys: pickColumns(row, keys), count: 0, parts, valueBytes: 0 };
-    groups.set(key, group);
-    buffer(2 * key.length + entryBytes * (2 + calls.length));
-    return group;
-  }
-
-  function passOn(key: string, group: PartialGroup): void {
-    const parts = group.parts.map((part, index) =>
-      calls[index]?.accumulator.kind === "fold" ? part : [...(part as Map<string, CountedValue>).values()],
-    );
-    groups.delete(key);
-    emit([...group.keys, group.count, ...parts], 1);
-  }
-
-  function add(row: Row, weight: number): void {
-    const key = keyOfColumns(row, keys);
-    const group = groups.get(key) ?? open(key, row);
-    const { parts, valueBytes } = group;
-    group.count += weight;
-    for (let index = 0; index < calls.length; index++) {
-      const { accumulator, value: evaluate } = calls[index] as CombinedCall;
-      const value = evaluate(row, weight);
-      if (value === null) continue;
-      if (accumulator.kind === "fold") parts[index] = accumulator.add(parts[index] ?? null, value, weight);
-      else if (countValue(parts[index] as never, accumulator.keyOf(value), [value, weight]))
-        group.valueBytes += estimateBytes(value);
-    }
-    buffer(group.valueBytes - valueBytes);
-    if (group.valueBytes > partialBytesMax) passOn(key, group);
-  }
-
-  return {
-    inputs: [add],
-    *flush() {
-      for (const [key, group] of groups) yield passOn(key, group);
-    },
-  };
-}
-
-/** Returns true if the value is new. */
-function countValue(values: Map<string, CountedValue>, key: string, [value, count]: CountedValue): boolean {
-  const before = values.get(key)?.[1] ?? 0;
-  if (before + count === 0) values.delete(key);
-  else values.set(key, [value, before + count]);
-  return before === 0;
-}
-
 export interface AggregateOptions {
   readonly keyCount: number;
   readonly calls: readonly { readonly text: string; readonly accumulator: Accumulator }[];
+  /** Then DISTINCT needs no counts of its values. */
+  readonly isInputAppendOnly: boolean;
   /** The column of the result by which a group closes. */
   readonly closing: TimeIndex | undefined;
 }
@@ -106,9 +31,9 @@ export interface AggregateOptions {
 /** `failed` has the numbers of the calls whose result is NULL because of an error. */
 type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
 
-/** The values of call n follow under the suffix `n:`. */
-const groupSuffix = "g";
+const member: Row = [];
 
+/** The values of call n follow their group, under the suffix `n:`. */
 export class AggregateOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
   readonly #options: AggregateOptions;
@@ -126,37 +51,35 @@ export class AggregateOperator implements ChangeOperator {
 
   *flush(): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
-    const rows = this.#partials.take().map(({ row }) => row);
-    const groups = Map.groupBy(rows, (row) => keyOfColumns(row, keys));
+    const groups = this.#partials.takeGroups(keys);
     // Without GROUP BY the result has a row before any input.
-    if (keys.length === 0 && groups.size === 0 && !this.#hasFlushed) groups.set("", []);
+    if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;
-    for (const [key, partials] of groups) yield this.#update(groupPrefix(key), partials);
+    for (const { key, changes } of groups) yield this.#update(key, changes);
   }
 
   *expire(watermarkMs: number): Work {
-    const { store } = this.#context;
-    const hasValues = this.#options.calls.some(({ accumulator }) => accumulator.kind !== "fold");
-    for (const prefix of this.#expiry.takeBefore(watermarkMs))
-      yield hasValues ? store.clear(prefix) : store.put(prefix + groupSuffix, undefined, true);
+    for (const prefix of this.#expiry.takeBefore(watermarkMs)) yield this.#context.store.clear(prefix);
   }
 
-  #update(prefix: string, partials: readonly Row[]): void {
+  #update(prefix: string, partials: readonly Change[]): void {
     const { keyCount, calls } = this.#options;
     const { store } = this.#context;
-    const old = store.get(prefix + groupSuffix) as StoredGroup | undefined;
-    const count = partials.reduce((sum, partial) => sum + (partial[keyCount] as number), old?.[0] ?? 0);
+    const old = store.get(prefix) as StoredGroup | undefined;
+    const count = partials.reduce((sum, { row }) => sum + (row[keyCount] as number), old?.[0] ?? 0);
     const states = calls.map(({ accumulator }, index) => {
-      const parts = partials.map((partial) => partial[keyCount + 1 + index] ?? null);
+      const at = keyCount + 1 + index;
       const state = old === undefined ? initialState(accumulator) : (old[1][index] ?? null);
-      if (accumulator.kind === "fold") return parts.reduce((sum, part) => accumulator.merge(sum, part), state);
+      if (accumulator.kind === "fold")
+        return partials.reduce((sum, { row }) => accumulator.merge(sum, row[at] ?? null), state);
+      const parts = partials.map(({ row }) => row[at]);
       return this.#updateValues(`${prefix}${index}:`, accumulator, state, parts as (readonly CountedValue[])[]);
     });
-    const keys = (old?.[2] ?? partials[0] ?? []).slice(0, keyCount);
+    const keys = (old?.[2] ?? partials[0]?.row ?? []).slice(0, keyCount);
     for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1);
     const failed: number[] = [];
-    const result = count === 0 && keyCount > 0 ? undefined : keys.concat(this.#resultsOf(prefix, states, failed));
-    store.put(prefix + groupSuffix, result && [count, states, result, failed], old !== undefined);
+    const result = count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, states, failed));
+    store.put(prefix, result && [count, states, result, failed]);
     this.#replace(prefix, old?.[2], result);
   }
 
@@ -168,21 +91,24 @@ export class AggregateOperator implements ChangeOperator {
     parts: readonly (readonly CountedValue[])[],
   ): SqlValue {
     const { store } = this.#context;
-    const changes = new Map<string, CountedValue>();
-    for (const part of parts) for (const each of part) countValue(changes, accumulator.keyOf(each[0]), each);
+    const counts: ValueCounts = new Map();
+    for (const part of parts) for (const each of part) countValue(counts, each[0], each[1]);
+    const changes = [...counts.values()]
+      .map((counted) => ({ key: prefix + accumulator.keyOf(counted[0]), counted }))
+      .sort((one, other) => compareKeys(one.key, other.key));
+    const isSet = accumulator.kind === "distinct" && this.#options.isInputAppendOnly;
     let state = old;
-    for (const [key, [value, change]] of changes) {
-      const before = (store.get(prefix + key) as CountedValue | undefined)?.[1] ?? 0;
-      const after = before + change;
-      store.put(prefix + key, after === 0 ? undefined : [value, after], before !== 0);
-      if (accumulator.kind === "distinct" && (before === 0 || after === 0))
+    for (const { key, counted } of changes) {
+      const stored = store.get(key) as CountedValue | undefined;
+      if (isSet && stored !== undefined) continue;
+      const [value, change] = counted;
+      const after = (stored?.[1] ?? 0) + change;
+      store.put(key, isSet ? member : after === 0 ? undefined : [value, after]);
+      if (accumulator.kind === "distinct" && (stored === undefined || after === 0))
         state = accumulator.fold.add(state, value, Math.sign(change));
-      else if (accumulator.kind === "first" && (state === null || key < accumulator.keyOf(state))) state = value;
     }
-    if (accumulator.kind !== "first" || state === null) return state;
-    const firstKey = accumulator.keyOf(state);
-    if ((changes.get(firstKey)?.[1] ?? 0) >= 0) return state;
-    const [first] = store.scan(prefix + firstKey, prefix);
+    if (accumulator.kind !== "first") return state;
+    const [first] = store.scan(prefix);
     return first?.[1][0] ?? null;
   }
 
@@ -205,7 +131,7 @@ export class AggregateOperator implements ChangeOperator {
   }
 
   #replace(prefix: string, old: Row | undefined, result: Row | undefined): void {
-    if (old !== undefined && result !== undefined && rowText(old) === rowText(result)) return;
+    if (old !== undefined && result !== undefined && isIdentical(old, result)) return;
     if (old !== undefined) this.#context.emit(old, -1);
     if (result !== undefined) this.#context.emit(result, 1);
     const { closing } = this.#options;

@@ -20,13 +20,13 @@ export function finalRowsOperator(closing: TimeIndex, context: ChangeContext): C
       for (const { row, weight } of changes.take()) {
         const key = prefix + sortKey(finalAfterMs(row, closing)) + rowId(row);
         const before = (store.get(key) as StoredRow | undefined)?.[0] ?? 0;
-        yield store.put(key, before + weight === 0 ? undefined : [before + weight, row], before !== 0);
+        yield store.put(key, before + weight === 0 ? undefined : [before + weight, row]);
       }
     },
     *expire(watermarkMs) {
       for (const [key, value] of store.scan(prefix + sortKey(emittedMs), prefix + sortKey(watermarkMs - 1))) {
         const [weight, row] = value as StoredRow;
-        store.put(key, undefined, true);
+        store.put(key, undefined);
         yield emit(row, weight);
       }
       emittedMs = watermarkMs;

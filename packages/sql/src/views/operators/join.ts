@@ -5,12 +5,13 @@
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
-import { groupPrefix } from "../state/operator-store.ts";
-import { compareKeys, keyOfColumns, rowId, rowText, sortKey } from "../state/sort-keys.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { compareSortValues, rowId, sortKey } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
+  concatRows,
   type Emit,
   type Evaluate,
   finalAfterMs,
@@ -28,6 +29,9 @@ export interface JoinBound {
   readonly offset: number;
 }
 
+/** What is final with a row: all rows of its key, those that are sorted before it, or no other. */
+export type ReleaseUnit = "key" | "range" | "row";
+
 export interface JoinInput {
   readonly width: number;
   readonly keys: readonly number[];
@@ -41,7 +45,9 @@ export interface JoinInput {
   /** If an update keeps these columns, it only moves the one bound, and so changes only the matches in between. */
   readonly besideBound: readonly number[] | undefined;
   /** Once a row is final by this column, nothing matches or retracts it. */
-  readonly release: TimeIndex | undefined;
+  readonly release: (TimeIndex & { readonly unit: ReleaseUnit }) | undefined;
+  /** The columns that tell the rows of one key and sort value apart. */
+  readonly identity: readonly number[];
 }
 
 export interface JoinOptions {
@@ -57,6 +63,7 @@ type StoredRow = readonly [weight: number, matches: number, row: Row];
 /** Changes with similar bounds that share one scan. */
 const changesPerScan = 32;
 
+/** An entry's key has the join's key, the side, the sort value and the row's identity. */
 export class JoinOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
   readonly #options: JoinOptions;
@@ -75,49 +82,57 @@ export class JoinOperator implements ChangeOperator {
     // The right side comes first, so that a left row is not padded just before its match arrives.
     for (const side of [1, 0] as const) {
       const { keys, required } = this.#options.sides[side];
-      const keyOf = ({ row }: Change): string | null =>
-        required.some((index) => row[index] === null) ? null : keyOfColumns(row, keys);
-      for (const [key, changes] of Map.groupBy(this.#changes[side].take(), keyOf)) {
-        if (key === null) for (const { row, weight } of changes) this.#emitAlone(side, row, weight, 0);
-        else for (const some of this.#inScans(side, changes)) yield* this.#join(side, key, some);
+      const canMatch = ({ row }: Change): boolean => required.every((index) => row[index] !== null);
+      for (const { key, changes: all } of this.#changes[side].takeGroups(keys)) {
+        const changes = all.every(canMatch) ? all : all.filter(canMatch);
+        if (changes !== all)
+          for (const each of all) if (!canMatch(each)) this.#emitAlone(side, each.row, each.weight, 0);
+        if (changes.length > 0) for (const some of this.#inScans(side, changes)) yield* this.#join(side, key, some);
         yield;
       }
     }
   }
 
   *expire(watermarkMs: number): Work {
-    for (const key of this.#expiry.takeBefore(watermarkMs)) yield this.#context.store.put(key, undefined, true);
+    for (const key of this.#expiry.takeBefore(watermarkMs)) {
+      const prefix = key.slice(0, 2 + key.charCodeAt(0));
+      const { release } = this.#options.sides[Number(prefix.at(-1)) as Side];
+      yield this.#context.store.clear(release?.unit === "row" ? key : prefix, key);
+    }
   }
 
   #inScans(side: Side, changes: Change[]): Change[][] {
     const { lowest, highest } = this.#options.sides[side];
     const bound = lowest ?? highest;
     if (bound === undefined || changes.length <= changesPerScan) return [changes];
-    const sorted = consolidate(changes)
-      .map((change) => ({ ...change, key: boundKey(change.row, bound) }))
-      .sort((one, other) => compareKeys(one.key, other.key));
-    return [...Map.groupBy(sorted, (_, index) => Math.floor(index / changesPerScan)).values()];
+    const { index } = bound;
+    const sorted = consolidate(changes).sort((one, other) =>
+      compareSortValues(one.row[index] ?? null, other.row[index] ?? null),
+    );
+    const length = Math.ceil(sorted.length / changesPerScan);
+    return Array.from({ length }, (_, scan) => sorted.slice(scan * changesPerScan, (scan + 1) * changesPerScan));
   }
 
   *#join(side: Side, key: string, changes: readonly Change[]): Work {
     const { kind, conditions, sides } = this.#options;
     const { store, emit } = this.#context;
     const other = (1 - side) as Side;
-    const prefix = groupPrefix(other + key);
+    const prefix = key + other;
     const [first, last] = sortRangeOf(changes, sides[side]);
     const matches = changes.map(() => 0);
     for (const [storedKey, value] of first <= last || last === "" ? store.scan(prefix + first, prefix + last) : []) {
       const [storedWeight, before, stored] = value as StoredRow;
       let after = before;
-      for (const [index, { row, weight }] of changes.entries()) {
-        const joined = side === 0 ? row.concat(stored) : stored.concat(row);
+      for (let index = 0; index < changes.length; index++) {
+        const { row, weight } = changes[index] as Change;
+        const joined = side === 0 ? concatRows(row, stored) : concatRows(stored, row);
         if (!conditions.every((condition) => condition(joined, weight * storedWeight) === true)) continue;
         if (kind !== "mark") emit(joined, weight * storedWeight);
         (matches[index] as number) += storedWeight;
         after += weight;
       }
       if (after !== before && this.#isPreserved(other)) {
-        store.put(storedKey, [storedWeight, after, stored], true);
+        store.put(storedKey, [storedWeight, after, stored]);
         if (before === 0 || after === 0) {
           this.#emitAlone(other, stored, -storedWeight, before);
           this.#emitAlone(other, stored, storedWeight, after);
@@ -125,21 +140,24 @@ export class JoinOperator implements ChangeOperator {
       }
       yield;
     }
-    for (const [index, change] of changes.entries()) this.#keep(side, key, change, matches[index] ?? 0);
+    this.#keep(side, key + side, changes, matches);
   }
 
-  #keep(side: Side, joinKey: string, { row, weight }: Change, matches: number): void {
+  #keep(side: Side, prefix: string, changes: readonly Change[], matches: readonly number[]): void {
     const { store } = this.#context;
-    const { sortedBy, release } = this.#options.sides[side];
-    const key =
-      groupPrefix(side + joinKey) + (sortedBy === undefined ? "" : sortKey(row[sortedBy] ?? null)) + rowId(row);
-    const before = (store.get(key) as StoredRow | undefined)?.[0] ?? 0;
-    const after = before + weight;
-    store.put(key, after === 0 ? undefined : [after, matches, row], before !== 0);
-    this.#emitAlone(side, row, weight, matches);
-    if (release === undefined) return;
-    if (before === 0) this.#expiry.add(finalAfterMs(row, release), key);
-    else if (after === 0) this.#expiry.remove(finalAfterMs(row, release), key);
+    const { sortedBy, release, identity } = this.#options.sides[side];
+    const placeOf = (row: Row): string => (sortedBy === undefined ? prefix : prefix + sortKey(row[sortedBy] ?? null));
+    for (let index = 0; index < changes.length; index++) {
+      const { row, weight } = changes[index] as Change;
+      const key = placeOf(row) + rowId(pickColumns(row, identity));
+      const after = ((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight;
+      store.put(key, after === 0 ? undefined : [after, matches[index] ?? 0, row]);
+      this.#emitAlone(side, row, weight, matches[index] ?? 0);
+      if (release?.unit === "row") this.#expiry[after === 0 ? "remove" : "add"](finalAfterMs(row, release), key);
+    }
+    if (release === undefined || release.unit === "row") return;
+    const newest = extremeRow(changes, release.index, 1);
+    this.#expiry.add(finalAfterMs(newest, release), release.unit === "key" ? prefix : placeOf(newest));
   }
 
   /** Whether the rows of the side are in the result without a match too. */
@@ -154,18 +172,26 @@ export class JoinOperator implements ChangeOperator {
     if (kind === "mark") this.#context.emit([...row, matches > 0], weight);
     else if (matches === 0) {
       const padding = new Array<SqlValue>(sides[(1 - side) as Side].width).fill(null);
-      this.#context.emit(side === 0 ? row.concat(padding) : padding.concat(row), weight);
+      this.#context.emit(side === 0 ? concatRows(row, padding) : concatRows(padding, row), weight);
     }
   }
 }
 
 /** The sort keys between which the changes have an effect. An empty one is no bound. */
 function sortRangeOf(changes: readonly Change[], { lowest, highest, besideBound }: JoinInput): [string, string] {
-  const keysOf = (bound: JoinBound | undefined): string[] =>
-    bound === undefined ? [] : changes.map(({ row }) => boundKey(row, bound)).sort();
+  const keyOf = (bound: JoinBound | undefined, sign: 1 | -1): string =>
+    bound === undefined ? "" : boundKey(extremeRow(changes, bound.index, sign), bound);
   const isMove = besideBound !== undefined && isUpdateKeeping(changes, besideBound);
   const moved = isMove ? (lowest ?? highest) : undefined;
-  return [keysOf(moved ?? lowest)[0] ?? "", keysOf(moved ?? highest).at(-1) ?? ""];
+  return [keyOf(moved ?? lowest, -1), keyOf(moved ?? highest, 1)];
+}
+
+/** The row with the greatest value in the column, or for the sign -1 with the least. */
+function extremeRow(changes: readonly Change[], index: number, sign: 1 | -1): Row {
+  let extreme = (changes[0] as Change).row;
+  for (const { row } of changes)
+    if (sign * compareSortValues(row[index] ?? null, extreme[index] ?? null) > 0) extreme = row;
+  return extreme;
 }
 
 function boundKey(row: Row, { index, offset }: JoinBound): string {
@@ -175,5 +201,5 @@ function boundKey(row: Row, { index, offset }: JoinBound): string {
 
 function isUpdateKeeping([one, other, third]: readonly Change[], columns: readonly number[]): boolean {
   if (one === undefined || other === undefined || third !== undefined || one.weight !== -other.weight) return false;
-  return rowText(pickColumns(one.row, columns)) === rowText(pickColumns(other.row, columns));
+  return isIdentical(pickColumns(one.row, columns), pickColumns(other.row, columns));
 }

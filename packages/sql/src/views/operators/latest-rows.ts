@@ -7,7 +7,8 @@
 import type { Row } from "../../values/sql-value.ts";
 import { ChangeSet } from "../state/change-set.ts";
 import { groupPrefix } from "../state/operator-store.ts";
-import { rowText, sortKey } from "../state/sort-keys.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { sortKey } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Work } from "./operator.ts";
 
@@ -41,8 +42,8 @@ export function latestRowsOperator(
 
   function replace(key: string, before: readonly Version[], after: readonly Version[]): void {
     const [old, row] = [currentRow(before), currentRow(after)];
-    store.put(key, after.length > 0 && (row !== null || keepsDeletions) ? after : undefined, before.length > 0);
-    if (old !== null && row !== null && rowText(old) === rowText(row)) return;
+    store.put(key, after.length > 0 && (row !== null || keepsDeletions) ? after : undefined);
+    if (isIdentical(old, row)) return;
     if (old !== null) emit(old, -1);
     if (row !== null) emit(row, 1);
   }

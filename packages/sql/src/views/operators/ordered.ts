@@ -7,12 +7,13 @@ import type { Row } from "../../values/sql-value.ts";
 import type { WindowFunction } from "../functions/window-function.ts";
 import { ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
-import { groupPrefix } from "../state/operator-store.ts";
-import { compareKeys, keyOfColumns, orderedKeyOfColumns, rowId, rowText, type SortIndex } from "../state/sort-keys.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { compareKeys, orderedKeyOfColumns, rowId, type SortIndex } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
+  concatRows,
   type Emit,
   finalAfterMs,
   type TimeIndex,
@@ -46,22 +47,22 @@ export class OrderedOperator implements ChangeOperator {
   readonly #context: ChangeContext;
   readonly #changes = new ChangeSet();
   readonly #expiry: ExpiryIndex;
+  readonly #lookingAhead: readonly NonNullable<WindowFunction["seesLater"]>[];
 
   constructor(options: OrderedOptions, context: ChangeContext) {
     this.#options = options;
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
+    this.#lookingAhead = options.calls.flatMap((call) => call.function.seesLater ?? []);
     this.inputs = [bufferedInput(this.#changes, context)];
   }
 
   *flush(): Work {
-    const { partitionBy, order } = this.#options;
-    for (const [partition, unsorted] of Map.groupBy(this.#changes.take(), ({ row }) =>
-      keyOfColumns(row, partitionBy),
-    )) {
-      const prefix = groupPrefix(partition);
+    const { partitionBy, order, isInputAppendOnly } = this.#options;
+    const idOf = isInputAppendOnly ? (): string => "" : rowId;
+    for (const { key: prefix, changes: unsorted } of this.#changes.takeGroups(partitionBy)) {
       const changes = unsorted
-        .map(({ row, weight }) => ({ row, weight, key: `${prefix}${orderedKeyOfColumns(row, order)}${rowId(row)}\0` }))
+        .map(({ row, weight }) => ({ row, weight, key: prefix + orderedKeyOfColumns(row, order) + idOf(row) }))
         .sort((one, other) => compareKeys(other.key, one.key));
       this.#scheduleExpiry(prefix, changes);
       for (let doneKey = ""; changes.length > 0; )
@@ -113,7 +114,7 @@ export class OrderedOperator implements ChangeOperator {
   }
 
   #firstAffected(cursor: PartitionCursor, doneKey: string): number {
-    const lookingAhead = this.#options.calls.flatMap((call) => call.function.seesLater ?? []);
+    const lookingAhead = this.#lookingAhead;
     const changed = cursor.lastChange.row;
     let position = 0;
     for (let next = changed; lookingAhead.length > 0; position--) {
@@ -148,15 +149,14 @@ export class OrderedOperator implements ChangeOperator {
   #save({ key, row, weight, states, stored }: PartitionEntry): boolean {
     const { store, emit } = this.#context;
     const old = stored?.[1] ?? null;
-    const hasChanged = !isSame(old, states);
+    const hasChanged = !isIdentical(old, states);
     const isKept = weight > 0 && (states !== null || !this.#options.isInputAppendOnly);
-    if (hasChanged || weight !== stored?.[0])
-      store.put(key, isKept ? [weight, states, row] : undefined, stored !== undefined);
+    if (hasChanged || weight !== stored?.[0]) store.put(key, isKept ? [weight, states, row] : undefined);
     if (!hasChanged) return false;
     const [before, after] = [old && this.#resultsOf(old, -1), states && this.#resultsOf(states, 1)];
-    if (isSame(before, after)) return true;
-    if (before !== null) emit(row.concat(before), -1);
-    if (after !== null) emit(row.concat(after), 1);
+    if (isIdentical(before, after)) return true;
+    if (before !== null) emit(concatRows(row, before), -1);
+    if (after !== null) emit(concatRows(row, after), 1);
     return true;
   }
 
@@ -170,8 +170,4 @@ export class OrderedOperator implements ChangeOperator {
       }
     });
   }
-}
-
-function isSame(one: Row | null, other: Row | null): boolean {
-  return one === null || other === null ? one === other : rowText(one) === rowText(other);
 }

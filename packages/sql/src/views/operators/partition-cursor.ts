@@ -7,7 +7,6 @@ import type { Change } from "../state/change-set.ts";
 import type { OperatorStore, StoreEntry } from "../state/operator-store.ts";
 
 export interface KeyedChange extends Change {
-  /** It ends with a zero byte, so no key is between the rest and itself. */
   readonly key: string;
 }
 
@@ -62,7 +61,7 @@ export class PartitionCursor {
     while (index >= behind.length) {
       const key = behind.length === 0 ? this.#firstKey : behind.at(-1)?.key;
       if (key === undefined) break;
-      const found = this.#store.last(this.#prefix, key.slice(0, -1));
+      const found = this.#store.lastBefore(this.#prefix, key);
       behind.push(found && unchangedEntry(found));
     }
     return behind[index];

@@ -2,10 +2,13 @@
  * Keeps the rows of a view by their key, for lookups and for its topic. It emits each key's new row, or retracts the old
  * one if there is none.
  */
-import type { Row } from "../../values/sql-value.ts";
-import { ChangeSet, consolidate } from "../state/change-set.ts";
+
+import type { ValueAndTimestamp } from "@samsa/streams";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { groupPrefix } from "../state/operator-store.ts";
-import { keyOfColumns, rowText } from "../state/sort-keys.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { keyOfColumns } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator } from "./operator.ts";
 
@@ -15,31 +18,50 @@ export interface ResultKey {
   readonly others: readonly number[];
 }
 
-/** A key has several rows while an update's insertion has overtaken its retraction. The last one counts. */
-type StoredRows = readonly (readonly [row: Row, weight: number])[];
-
 export function resultStoreKey(row: Row, { partitionBy, others }: ResultKey): string {
   return groupPrefix(keyOfColumns(row, partitionBy)) + keyOfColumns(row, others);
 }
 
-export function currentResultRow(stored: Row): Row | undefined {
-  return (stored as StoredRows).at(-1)?.[0];
+/**
+ * An entry has a timestamp, and then each weight with its row. It has several rows while an update's insertion has
+ * overtaken its retraction, and the last one counts.
+ */
+export function currentResult(entry: Row): ValueAndTimestamp<Row> {
+  return { value: entry.at(-1) as Row, timestamp: entry[0] as number };
+}
+
+function entryOf(timestamp: number, rows: readonly Change[]): Row | undefined {
+  const entry = new Array<SqlValue>(1 + 2 * rows.length);
+  let at = 0;
+  entry[at++] = timestamp;
+  for (const { row, weight } of rows) {
+    entry[at++] = weight;
+    entry[at++] = row;
+  }
+  return rows.length === 0 ? undefined : entry;
+}
+
+function rowsOf(entry: Row): Change[] {
+  const rows: Change[] = [];
+  for (let at = 1; at < entry.length; at += 2) rows.push({ row: entry[at + 1] as Row, weight: entry[at] as number });
+  return rows;
 }
 
 export function resultRowsOperator(resultKey: ResultKey, context: ChangeContext): ChangeOperator {
   const { store, emit } = context;
+  const columns = [...resultKey.partitionBy, ...resultKey.others];
   const buffered = new ChangeSet();
   return {
     inputs: [bufferedInput(buffered, context)],
     *flush() {
-      for (const [key, changes] of Map.groupBy(buffered.take(), ({ row }) => resultStoreKey(row, resultKey))) {
-        const before = (store.get(key) ?? []) as StoredRows;
-        const all = consolidate([...before.map(([row, weight]) => ({ row, weight })), ...changes]);
-        const after: StoredRows = all.map(({ row, weight }) => [row, weight]);
-        store.put(key, after.length === 0 ? undefined : after, before.length > 0);
-        const [old, row] = [currentResultRow(before), currentResultRow(after)];
+      for (const { key, changes } of buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
+        const entry = store.get(key);
+        const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
+        store.put(key, entryOf(store.timestamp, rows));
+        const old = entry && currentResult(entry).value;
+        const row = rows.at(-1)?.row;
         if (row === undefined) emit(old as Row, -1);
-        else if (old === undefined || rowText(old) !== rowText(row)) emit(row, 1);
+        else if (old === undefined || !isIdentical(old, row)) emit(row, 1);
         yield;
       }
     },

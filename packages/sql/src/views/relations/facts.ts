@@ -32,6 +32,15 @@ export function closingColumn({ times }: Pick<RelationFacts, "times">, columns: 
   return windows.sort((one, other) => one[1].lagMs - other[1].lagMs)[0]?.[0];
 }
 
+/** Whether the columns come from a row that the key identifies, and that never changes. */
+export function areFixedByKey(columns: readonly Column[], key: UniqueKey, relation: Relation): boolean {
+  if (!isSubset(columns, relation.columns)) return false;
+  if (relation.isAppendOnly && relation.keys.some((own) => isSubset(own, key))) return true;
+  const inputs =
+    relation.type === "join" ? [relation.left, relation.right] : "input" in relation ? [relation.input] : [];
+  return inputs.some((input) => areFixedByKey(columns, key, input));
+}
+
 function factsOf(node: RelationNode): DerivedFacts {
   switch (node.type) {
     case "scan":

@@ -55,7 +55,14 @@ export interface Expand {
   /** The added columns that differ among the tuples of one row. */
   readonly addedKey: UniqueKey;
   /** Set if the added columns are the start and the end of windows. */
-  readonly window?: { readonly time: Scalar; readonly sizeMsMax: number };
+  readonly window?: {
+    readonly time: Scalar;
+    readonly sizeMsMax: number;
+    /** Set for hopping windows of one length. */
+    readonly slideMs: number | undefined;
+    /** See `Panes`. */
+    readonly hasPanes?: true;
+  };
 }
 
 /** UNION ALL. The last column is the unique key. */
@@ -72,6 +79,8 @@ export interface Aggregate {
   /** The columns in `groupBy` that the others determine. */
   readonly dependent?: readonly Column[];
   readonly calls: readonly AggregateCall[];
+  /** The groups are the sessions of the input, and the calls are folds that take no retractions. */
+  readonly mergesSessions?: boolean;
 }
 
 export interface AggregateCall {

@@ -103,16 +103,24 @@ export function comparisonScalar(comparison: Comparison<Scalar>): Scalar {
   const { operator, left, right } = comparison;
   const { holds } = comparisons[operator];
   const isNullSafe = operator === "IS NOT DISTINCT FROM";
-  const scalar = computedScalar(
-    `${left.text} ${operator} ${right.text}`,
-    booleanType,
-    [left, right],
-    ([one = null, other = null]) => {
+  const compile = (indexOf: IndexOf): CompiledExpression => {
+    const [leftOf, rightOf] = [left.compile(indexOf).evaluate, right.compile(indexOf).evaluate];
+    const evaluate = (row: Row): SqlValue => {
+      const one = leftOf(row);
+      const other = rightOf(row);
       if (one !== null && other !== null) return holds(compareStandard(one, other));
       return isNullSafe ? one === other : null;
-    },
-  );
-  return { ...scalar, comparison, strictIn: isNullSafe ? [] : [...(left.strictIn ?? []), ...(right.strictIn ?? [])] };
+    };
+    return { type: booleanType, evaluate };
+  };
+  return {
+    text: `${left.text} ${operator} ${right.text}`,
+    type: booleanType,
+    inputs: [...left.inputs, ...right.inputs],
+    compile,
+    comparison,
+    strictIn: isNullSafe ? [] : [...(left.strictIn ?? []), ...(right.strictIn ?? [])],
+  };
 }
 
 /** The expression without a row: for its type, or for the value of a constant. */

@@ -1,6 +1,8 @@
 /** Changes that wait for a flush. Those of identical rows add up, so an insertion and its retraction cancel out. */
 import type { Row } from "../../values/sql-value.ts";
-import { rowText } from "./sort-keys.ts";
+import { groupPrefix } from "./operator-store.ts";
+import { identityId, isIdentical, RowMap } from "./row-map.ts";
+import { compareKeys, keyOfColumns } from "./sort-keys.ts";
 
 /** A positive weight inserts the row that many times, and a negative one retracts it. */
 export interface Change {
@@ -8,33 +10,72 @@ export interface Change {
   weight: number;
 }
 
+export interface ChangeGroup {
+  /** One of its rows. */
+  readonly row: Row;
+  /** Where the group is in a store. */
+  readonly key: string;
+  changes: Change[];
+}
+
+/** Up to this many changes are compared with each other, which costs less than a map. */
+const fewChanges = 8;
+
 export class ChangeSet {
   #changes: Change[] = [];
-  #hasRetractions = false;
 
   add(row: Row, weight: number): void {
     this.#changes.push({ row, weight });
-    if (weight < 0) this.#hasRetractions = true;
   }
 
   /** Returns and removes the changes. Without retractions, a row may occur several times. */
   take(): Change[] {
-    const changes = this.#hasRetractions ? consolidate(this.#changes) : this.#changes;
+    const changes = this.#changes;
     this.#changes = [];
-    this.#hasRetractions = false;
-    return changes;
+    return withoutCancelled(changes);
   }
+
+  /** Like `take`, by these columns. The groups have the order of a store, so each of its pages is visited once. */
+  takeGroups(
+    columns: readonly number[],
+    keyOf = (row: Row): string => groupPrefix(keyOfColumns(row, columns)),
+  ): ChangeGroup[] {
+    const byColumns = new RowMap<ChangeGroup>(columns, (row) => ({ row, key: keyOf(row), changes: [] }));
+    for (const change of this.#changes) {
+      const group = byColumns.entryOf(change.row);
+      // Most groups have one change, and `push` would reserve memory for 17.
+      if (group.changes.length === 0) group.changes = [change];
+      else group.changes.push(change);
+    }
+    this.#changes = [];
+    const groups = byColumns.take();
+    for (const group of groups) group.changes = withoutCancelled(group.changes);
+    return groups.filter(({ changes }) => changes.length > 0).sort((one, other) => compareKeys(one.key, other.key));
+  }
+}
+
+function withoutCancelled(changes: Change[]): Change[] {
+  return changes.some(({ weight }) => weight < 0) ? consolidate(changes) : changes;
 }
 
 /** Returns one change for each row whose weights do not cancel out. */
 export function consolidate(changes: Change[]): Change[] {
   if (changes.length < 2) return changes;
-  const byRow = new Map<string, Change>();
+  return (changes.length <= fewChanges ? sumsOfFew(changes) : sumsOfMany(changes)).filter(({ weight }) => weight !== 0);
+}
+
+function sumsOfFew(changes: readonly Change[]): Change[] {
+  const sums: Change[] = [];
   for (const { row, weight } of changes) {
-    const text = rowText(row);
-    const known = byRow.get(text);
-    if (known === undefined) byRow.set(text, { row, weight });
+    const known = sums.find((sum) => isIdentical(sum.row, row));
+    if (known === undefined) sums.push({ row, weight });
     else known.weight += weight;
   }
-  return [...byRow.values()].filter(({ weight }) => weight !== 0);
+  return sums;
+}
+
+function sumsOfMany(changes: readonly Change[]): Change[] {
+  const sums = new RowMap<Change>([...(changes[0] as Change).row.keys()], (row) => ({ row, weight: 0 }), identityId);
+  for (const { row, weight } of changes) sums.entryOf(row).weight += weight;
+  return sums.take();
 }

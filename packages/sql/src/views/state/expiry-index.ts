@@ -7,7 +7,7 @@ const prefix = groupPrefix("!");
 
 export class ExpiryIndex {
   readonly #store: OperatorStore;
-  /** No key expires earlier. A scan from here does not walk over deleted entries. */
+  /** No key expires earlier. */
   #earliestMs = Number.NEGATIVE_INFINITY;
 
   constructor(store: OperatorStore) {
@@ -31,7 +31,7 @@ export class ExpiryIndex {
       this.#earliestMs = timeMs as number;
       if (this.#earliestMs >= watermarkMs) return;
       this.#store.write(key, undefined);
-      yield key.slice(first.length);
+      yield key.slice(prefix.length + sortKey(timeMs as number).length);
     }
     this.#earliestMs = Number.POSITIVE_INFINITY;
   }

@@ -1,19 +1,24 @@
 /**
- * The state of one operator in one task: rows by sorted keys. A key is a group and a suffix, and the rows of a group can
- * be read in order.
+ * The state of one operator in one task: rows by sorted keys. A key is a group and a suffix. The pages in use are kept
+ * in memory until `save`, so an idle view keeps none.
  */
 import type { StoreContext } from "@samsa/streams/internals";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Row } from "../../values/sql-value.ts";
+import { Page } from "./page.ts";
 import { afterAllKeys, hashKey } from "./sort-keys.ts";
 
 export type StoreEntry = readonly [key: string, value: Row];
 
-const groupLengthMax = 200;
-/** No group is that long. */
-const sizeKey = "\xff";
-const pageRows = { min: 16, max: 1024 };
+export const groupLengthMax = 200;
+/** It is no key of a page. */
+const sizeKey = keyBytes("\xff");
+const pageEntriesMax = 128;
+/** The pages are saved and dropped when they have this size. */
+const cacheBytesMax = 1024 * 1024;
+/** What a page and a change count at least. The buffer of the operator's input limits the size of changed rows. */
+const overheadBytes = 256;
 
 /** The beginning of all keys of a group. */
 export function groupPrefix(group: string): string {
@@ -21,6 +26,7 @@ export function groupPrefix(group: string): string {
   return String.fromCharCode(short.length) + short;
 }
 
+/** The keys of all pages are one group. */
 export function groupPrefixLength(key: Buffer): number {
   return Math.min(key.length, 1 + (key[0] ?? 0));
 }
@@ -33,7 +39,14 @@ export class OperatorStore {
   /** The timestamp of further writes. */
   timestamp = 0;
   readonly #context: Pick<StoreContext, "rows" | "writeChange">;
+  /** In the order of their keys. */
+  #pages: Page[] = [];
+  #cachedBytes = 0;
   #unsavedGrowth = 0;
+  /** The result of the last `#seek`, because most writes follow a read of their key. */
+  #key: string | undefined;
+  #pageIndex = 0;
+  #index = 0;
 
   constructor(context: Pick<StoreContext, "rows" | "writeChange">) {
     this.#context = context;
@@ -41,62 +54,114 @@ export class OperatorStore {
 
   /** The number of entries. */
   get size(): number {
-    return Number(this.get(sizeKey)?.[0] ?? 0) + this.#unsavedGrowth;
+    const saved = this.#context.rows.get(sizeKey);
+    return (saved === undefined ? 0 : Number(decodeRowBytes(saved.value)[0])) + this.#unsavedGrowth;
   }
 
   get(key: string): Row | undefined {
-    const stored = this.#context.rows.get(keyBytes(key));
-    return stored && decodeRowBytes(stored.value);
+    const page = this.#seek(key);
+    return page.keys[this.#index] === key ? page.valueAt(this.#index) : undefined;
   }
 
-  /** An undefined value deletes the entry. Callers know whether it exists, which saves a read. */
-  put(key: string, value: Row | undefined, exists: boolean): void {
-    if (value === undefined && !exists) return;
-    this.#unsavedGrowth += Number(value !== undefined) - Number(exists);
-    this.write(key, value);
+  /** An undefined value deletes the entry. The value must not be changed afterwards. */
+  put(key: string, value: Row | undefined): void {
+    const growth = this.write(key, value);
+    this.#unsavedGrowth += growth;
   }
 
-  /** Like `put`, for entries that `size` does not count. */
-  write(key: string, value: Row | undefined): void {
-    const { timestamp } = this;
-    const bytes = keyBytes(key);
-    const encoded = value === undefined ? null : (encodeRowBytes(value) as Buffer);
-    this.#context.writeChange(bytes, encoded, timestamp);
-    this.#context.rows.set(bytes, encoded && { value: encoded, timestamp });
+  /** Like `put`, for entries that `size` does not count. Returns the change of their number. */
+  write(key: string, value: Row | undefined): number {
+    const page = this.#seek(key);
+    const exists = page.keys[this.#index] === key;
+    if (value === undefined) page.remove(this.#index, Number(exists));
+    else if (exists) page.replace(this.#index, value);
+    else page.insert(this.#index, key, value);
+    this.#cachedBytes += overheadBytes;
+    if (page.keys.length > pageEntriesMax) {
+      this.#pages.splice(this.#pageIndex, 0, page.split());
+      this.#key = undefined;
+    }
+    return Number(value !== undefined) - Number(exists);
   }
 
-  /** Yields the entries of one group from `first` to those that begin with `last`. They may be changed meanwhile. */
+  /** Yields the entries from `first` to those that begin with `last`. They may be changed meanwhile. */
   *scan(first: string, last: string = first): Generator<StoreEntry, void, undefined> {
-    const end = keyBytes(last + afterAllKeys);
-    for (let from = first, count = pageRows.min; ; count = Math.min(4 * count, pageRows.max), from += "\0") {
-      const page = this.#context.rows.between(keyBytes(from), end, count);
-      for (const [key, { value }] of page) {
-        from = key.toString("latin1");
-        yield [from, decodeRowBytes(value)];
+    const end = last + afterAllKeys;
+    for (let page = this.#seek(first); ; ) {
+      const key = page.keys[this.#index];
+      if ((key ?? page.upTo) >= end) return;
+      if (key === undefined) page = this.#seek(`${page.upTo}\0`);
+      else {
+        this.#key = key;
+        yield [key, page.valueAt(this.#index)];
+        page = this.#seek(key);
+        if (page.keys[this.#index] === key) this.#index++;
+        this.#key = undefined;
       }
-      if (page.length < count) return;
     }
   }
 
-  /** Returns the last entry of the group up to the key `end`. */
-  last(prefix: string, end: string): StoreEntry | undefined {
-    const found = this.#context.rows.lastBetween(keyBytes(prefix), keyBytes(end));
-    return found && [found[0].toString("latin1"), decodeRowBytes(found[1].value)];
+  /** Returns the last entry of the group before the key `end`. */
+  lastBefore(prefix: string, end: string): StoreEntry | undefined {
+    let page = this.#seek(end);
+    let index = this.#index - 1;
+    for (; index < 0 && page.after >= prefix; index = page.keys.length - 1) page = this.#seek(page.after);
+    const key = index < 0 ? "" : (page.keys[index] as string);
+    return key >= prefix ? [key, page.valueAt(index)] : undefined;
   }
 
   /** Deletes the entries that `scan` yields. */
   clear(first: string, last: string = first): void {
-    for (const [key] of this.scan(first, last)) this.put(key, undefined, true);
+    const end = last + afterAllKeys;
+    for (let page = this.#seek(first); ; page = this.#seek(`${page.upTo}\0`)) {
+      const count = page.indexOf(end) - this.#index;
+      page.remove(this.#index, count);
+      this.#unsavedGrowth -= count;
+      if (page.upTo >= end) return;
+    }
   }
 
   /** Must be called before a commit. */
-  saveSize(): void {
-    if (this.#unsavedGrowth !== 0) this.write(sizeKey, [this.size]);
+  save(): void {
+    for (const page of this.#pages) page.save(this.#set);
+    if (this.#unsavedGrowth !== 0) this.#set(sizeKey, encodeRowBytes([this.size]) as Buffer);
+    this.#pages = [];
+    this.#cachedBytes = 0;
     this.#unsavedGrowth = 0;
+    this.#key = undefined;
   }
-}
 
-/** Whether the key is that of an operator's entry. */
-export function isEntryKey(key: Buffer): boolean {
-  return key[0] !== sizeKey.charCodeAt(0);
+  readonly #set = (key: Buffer, value: Buffer | null): void => {
+    const { timestamp } = this;
+    this.#context.writeChange(key, value, timestamp);
+    this.#context.rows.set(key, value && { value, timestamp });
+  };
+
+  /** Returns the page of the key, and sets `#index` to its position there. */
+  #seek(key: string): Page {
+    if (key === this.#key) return this.#pages[this.#pageIndex] as Page;
+    if (this.#cachedBytes > cacheBytesMax) this.save();
+    let page = this.#pages[this.#pageIndex];
+    if (page === undefined || key > page.upTo || key <= page.after) page = this.#turnTo(key);
+    this.#key = key;
+    this.#index = page.indexOf(key);
+    return page;
+  }
+
+  #turnTo(key: string): Page {
+    const pages = this.#pages;
+    let low = 0;
+    for (let high = pages.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((pages[middle] as Page).upTo < key) low = middle + 1;
+      else high = middle;
+    }
+    this.#pageIndex = low;
+    const next = pages[low];
+    if (next !== undefined && next.after < key) return next;
+    const page = Page.read(this.#context.rows, key);
+    pages.splice(low, 0, page);
+    this.#cachedBytes += overheadBytes + page.storedBytes;
+    return page;
+  }
 }

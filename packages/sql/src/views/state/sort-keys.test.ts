@@ -22,6 +22,7 @@ const ascendingValues: readonly (readonly SqlValue[])[] = [
     huge,
     huge + 1n,
   ],
+  [0, 8, 23, 24, 31, 32, 47, 48].flatMap((bits) => [-1, -0.5, -0.25, 0, 0.5, 1].map((step) => 2 ** bits + step)),
   ["", "\0", "\x01", "\x02", "A", "a", "a\0", "ab", "é", "\uffff", "😀"],
   [[], [0], [0, 0], [1], [255]].map((bytes) => Uint8Array.from(bytes)),
   [[], [1], [1, 2], [1, null], [2]],

@@ -5,7 +5,8 @@
  */
 import { hash } from "node:crypto";
 import { toBufferView } from "@samsa/values";
-import { encodeRowBytes } from "../../formats/write-row.ts";
+import { ByteWriter } from "../../formats/byte-writer.ts";
+import { writeValue } from "../../formats/write-row.ts";
 import { withSortedMaps } from "../../values/maps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
@@ -26,28 +27,29 @@ export const afterAllKeys = "\xff";
 
 const [nullFirst, nullLast] = ["\x02", "\xfd"];
 const float = new DataView(new ArrayBuffer(8));
+const scratch = new ByteWriter();
 /** Longer rows are identified by their hash. */
-const plainIdLengthMax = 24;
+const plainIdLengthMax = 48;
 /** Enough hexadecimal digits for any DECIMAL. */
 const hugeDigits = 2048;
 
 export function sortKey(value: SqlValue): string {
-  if (typeof value === "number") return numberKey(value, 0);
+  if (typeof value === "number") return numberKey(value);
   if (typeof value === "string") return /^[ -~]*$/.test(value) ? `s${value}\0` : bytesKey(Buffer.from(value));
   if (value === null) return nullLast;
   if (typeof value === "boolean") return value ? "t" : "f";
   if (typeof value === "bigint") return bigintKey(value);
   if (ArrayBuffer.isView(value)) return bytesKey(toBufferView(value));
-  return `l${Array.from(withSortedMaps(value) as Iterable<SqlValue>, sortKey).join("")}\0`;
+  return `a${Array.from(withSortedMaps(value) as Iterable<SqlValue>, sortKey).join("")}\0`;
 }
 
 export function orderedKey(value: SqlValue, { isDescending, areNullsFirst }: SortOrder): string {
   if (value === null) return areNullsFirst ? nullFirst : nullLast;
   const key = sortKey(value);
   if (!isDescending) return key;
-  let inverted = "";
-  for (let at = 0; at < key.length; at++) inverted += String.fromCharCode(255 - key.charCodeAt(at));
-  return inverted;
+  scratch.truncate(0);
+  for (let at = 0; at < key.length; at++) scratch.byte(255 - key.charCodeAt(at));
+  return scratch.takeLatin1();
 }
 
 export function keyOfColumns(row: Row, indexes: readonly number[]): string {
@@ -64,16 +66,18 @@ export function orderedKeyOfColumns(row: Row, order: readonly SortIndex[]): stri
 
 /** Equal for identical rows only, without an order. */
 export function rowText(row: Row): string {
-  return (encodeRowBytes(row) as Buffer).toString("latin1");
+  scratch.truncate(0);
+  writeValue(scratch, row);
+  return scratch.takeLatin1();
 }
 
 /** A short key for a whole row. */
 export function rowId(row: Row): string {
-  const bytes = encodeRowBytes(row) as Buffer;
-  return bytes.length <= plainIdLengthMax ? bytes.toString("latin1") : hashKey(bytes);
+  const text = rowText(row);
+  return text.length <= plainIdLengthMax ? text : hashKey(text);
 }
 
-export function hashKey(content: Buffer | string): string {
+export function hashKey(content: string): string {
   return `#${hash("sha256", content, "binary").slice(0, 16)}`;
 }
 
@@ -81,16 +85,42 @@ export function compareKeys(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
 }
 
+/** Has the order of their keys. */
+export function compareSortValues(one: SqlValue, other: SqlValue): number {
+  const difference = typeof one === "number" && typeof other === "number" ? one - other : Number.NaN;
+  return Number.isNaN(difference) ? compareKeys(sortKey(one), sortKey(other)) : difference;
+}
+
+/** Ids, counts and times have short keys: their whole part, and a last bit that is set if a fraction follows. */
+function numberKey(value: number): string {
+  if (!(value >= 0 && value < 2 ** 47)) return doubleKey(value, 0);
+  const whole = Math.floor(value);
+  const low = (whole << 1) | Number(whole !== value);
+  const high = Math.floor(whole / 2 ** 23);
+  const key =
+    high === 0
+      ? String.fromCharCode(0x6c, low >> 16, (low >> 8) & 255, low & 255)
+      : String.fromCharCode(
+          0x6d,
+          high >> 16,
+          (high >> 8) & 255,
+          high & 255,
+          (low >> 16) & 255,
+          (low >> 8) & 255,
+          low & 255,
+        );
+  return whole === value ? key : key + doubleKey(value, 0);
+}
+
 /** `side` tells whether the exact value is below or above the double. */
-function numberKey(value: number, side: -1 | 0 | 1): string {
+function doubleKey(value: number, side: -1 | 0 | 1): string {
   if (Number.isNaN(value)) return "o";
-  // Adding zero turns -0 into 0.
-  float.setFloat64(0, value + 0);
+  float.setFloat64(0, value);
   const high = value < 0 ? ~float.getInt32(0) : float.getInt32(0) ^ (1 << 31);
   const low = value < 0 ? ~float.getInt32(4) : float.getInt32(4);
   // biome-ignore format: one line for each half.
   return String.fromCharCode(
-    0x6e, high >>> 24, (high >>> 16) & 255, (high >>> 8) & 255, high & 255,
+    value < 0 ? 0x6b : 0x6e, high >>> 24, (high >>> 16) & 255, (high >>> 8) & 255, high & 255,
     low >>> 24, (low >>> 16) & 255, (low >>> 8) & 255, low & 255, 1 + side,
   );
 }
@@ -100,13 +130,13 @@ function bigintKey(value: bigint): string {
   const nearest = Number(value);
   if (!Number.isFinite(nearest))
     return (
-      numberKey(nearest, 0) +
+      numberKey(nearest) +
       BigInt.asUintN(4 * hugeDigits, value)
         .toString(16)
         .padStart(hugeDigits, "0")
     );
   const rest = value - BigInt(nearest);
-  return rest === 0n ? numberKey(nearest, 0) : numberKey(nearest, rest < 0n ? -1 : 1) + bigintKey(rest);
+  return rest === 0n ? numberKey(nearest) : doubleKey(nearest, rest < 0n ? -1 : 1) + bigintKey(rest);
 }
 
 function bytesKey(bytes: Buffer): string {

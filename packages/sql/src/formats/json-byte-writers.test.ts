@@ -1,0 +1,23 @@
+/** The writers of bytes agree with those of text. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { ByteWriter } from "./byte-writer.ts";
+import { jsonFieldsByteWriter } from "./json-byte-writers.ts";
+import { jsonFieldsWriter } from "./json-writers.ts";
+import { parseFormatColumns } from "./parse-columns.ts";
+
+test("JSON that is written as bytes equals its text, also at the edges of numbers and with escapes", () => {
+  const columns = parseFormatColumns("`é` STRING, b BIGINT, t TIMESTAMP, d DOUBLE");
+  const [write, textOf] = [jsonFieldsByteWriter(columns, [0, 1, 2, 3]), jsonFieldsWriter(columns)];
+  const edges = fc.constantFrom(0, 9, 10, 1e8 - 1, 1e8, 1e8 + 1, 9e15 - 1, 2 ** 53 - 1, 2n ** 62n, null);
+  const text = fc.string({ unit: fc.constantFrom(...'a "\\\n\x7fé€😀', "\ud800", "a".repeat(30)), maxLength: 3 });
+  const out = new ByteWriter(16);
+  fc.assert(
+    fc.property(fc.tuple(fc.option(text), edges, fc.maxSafeInteger(), fc.double()), (row) => {
+      write(out, row);
+      assert.equal(out.take().toString(), textOf(row, 0));
+    }),
+    { seed: 1, numRuns: 2000 },
+  );
+});

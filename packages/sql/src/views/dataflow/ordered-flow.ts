@@ -1,0 +1,77 @@
+import { candidatesOperator, firstRowOperator } from "../operators/first-rows.ts";
+import { OrderedOperator, type OrderedOptions } from "../operators/ordered.ts";
+import { closingColumn } from "../relations/facts.ts";
+import type { Ordered, RelationFacts } from "../relations/relation.ts";
+import { ascending } from "../state/sort-keys.ts";
+import {
+  type Demand,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  namesOf,
+  narrow,
+  timeIndex,
+  together,
+  withOperator,
+} from "./flow.ts";
+
+/** A row is compared with up to this many candidates. A larger top-N gets all rows. */
+const candidatesMax = 100;
+
+export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, context: FlowContext): Flow {
+  const { input, partitionBy, session } = node;
+  const calls = node.calls.filter(({ column, limit }) => limit !== undefined || demand.columns.includes(column));
+  const gapMs = session !== undefined && node.times.has(session.end) ? session.gapMs : undefined;
+  const closing = gapMs === undefined ? closingColumn(node, partitionBy) : session?.time;
+  const sorted = [...partitionBy, ...node.order.map(({ column }) => column)];
+  const ties = input.keys[0].filter((column) => !sorted.includes(column));
+  const columns = [...demand.columns, ...sorted, ...ties, ...calls.flatMap(({ inputs }) => inputs)];
+  const flow = narrow(
+    context.flowOf(input, { columns, times: closing ? [...demand.times, closing] : demand.times }),
+    columns,
+  );
+  const indexOf = indexIn(flow);
+  const options: OrderedOptions = {
+    partitionBy: partitionBy.map(indexOf),
+    order: [...node.order, ...ties.map((column) => ({ column, ...ascending }))].map((each) => ({
+      ...each,
+      index: indexOf(each.column),
+    })),
+    calls: calls.map(({ column, create, limit }) => ({
+      text: column.name,
+      function: create(indexOf),
+      limit,
+      isEmitted: demand.columns.includes(column),
+    })),
+    isInputAppendOnly: input.isAppendOnly,
+    closing: closing && { ...timeIndex(flow, input, closing), gapMs },
+  };
+  const { limit, ranking } = calls.find((call) => call.limit !== undefined) ?? {};
+  const dropsRows = limit !== undefined && input.isAppendOnly;
+  const keeps = dropsRows ? "only the first rows" : "all rows";
+  const order = ranking === "unique" ? options.order : options.order.slice(0, node.order.length);
+  const candidates =
+    dropsRows && limit >= 1 && limit <= candidatesMax
+      ? withOperator(flow, flow.layout, {
+          text: "",
+          create: (own) => candidatesOperator({ ...options, order }, limit, own),
+        })
+      : flow;
+  const isFirstRow =
+    dropsRows && limit === 1 && ranking === "unique" && calls.length === 1 && !options.calls[0]?.isEmitted;
+  const gathered = together(candidates, partitionBy, context, { closing: options.closing ? [options.closing] : [] });
+  return withOperator(gathered, isFirstRow ? flow.layout : [...flow.layout, ...calls.map(({ column }) => column)], {
+    text: orderedText(node, limit),
+    state: { kind: "ordered", keeps: `${keeps}${closing ? " until their window closes" : ""}` },
+    create: (own) => (isFirstRow ? firstRowOperator(options, own) : new OrderedOperator(options, own)),
+  });
+}
+
+function orderedText({ session, partitionBy, order }: Ordered, limit: number | undefined): string {
+  const sorts = order.map(({ column, isDescending }) => `${column.name}${isDescending ? " DESC" : ""}`);
+  return [
+    session ? "SESSION" : limit === undefined ? "OVER" : `TOP ${limit}`,
+    ...(partitionBy.length > 0 ? [`PARTITION BY ${namesOf(partitionBy)}`] : []),
+    ...(sorts.length > 0 ? [`ORDER BY ${sorts.join(", ")}`] : []),
+  ].join(" ");
+}
