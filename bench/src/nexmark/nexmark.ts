@@ -16,8 +16,12 @@ import { formatLatency, formatPage } from "./page.ts";
 import { compare, findFailures, type Outcome, type Results } from "./summary.ts";
 import { Testbed } from "./testbed.ts";
 
-/** They warm up the code that all queries share: clients, JSON, joins, aggregates and commits. */
-const warmUpQueries = ["q0", "q4"];
+/** They warm up the code that all queries share. A JVM still gets faster in its fourth job. */
+const warmUpQueries: Readonly<Record<EngineName, readonly string[]>> = {
+  samsa: ["q0", "q4"],
+  flink: ["q0", "q4", "q5", "q17", "q2", "q0"],
+  "flink-tuned": ["q0", "q4"],
+};
 
 export async function runNexmarkBench(words: readonly string[]): Promise<void> {
   let options: NexmarkOptions;
@@ -110,7 +114,7 @@ class Benchmark {
     const testbed = await Testbed.start(events);
     this.#testbed = testbed;
     for (const engine of queries.length === 0 ? (["samsa"] as const) : engines) {
-      for (const query of warmUpQueries) {
+      for (const query of warmUpQueries[engine]) {
         const run = this.#createRun(query, engine);
         const figures = await testbed.withWarmQuery(run, (started) => measure(testbed, started, run));
         logProgress(`warm-up: ${query} on ${engine}: ${formatOutcome({ status: "measured", figures })}`);

@@ -16,8 +16,8 @@ export interface NexmarkOptions {
 }
 
 const allQueries = [...Object.keys(nexmarkQueries), "latency"];
-/** One for each kind of operator. */
-const shortQueries = "q0,q3,q4,q5,q17,q18,latency";
+/** A projection, a join, windows and aggregates. */
+const shortQueries = "q0,q4,q5,q17,latency";
 
 export const nexmarkUsage = `nexmark takes: --short, --queries q1,q5,latency, --engines ${engineNames.join()}, --events N, --rounds N, --json, --out PATH`;
 
