@@ -1,3 +1,4 @@
+/** Which differences between results the check ignores, and which it finds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { digestOf } from "./digest.ts";

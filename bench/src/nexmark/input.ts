@@ -21,7 +21,7 @@ export interface Input {
   readonly events: number;
 }
 
-export function encode({ source, key, row }: AuctionEvent): InputRecord {
+function encode({ source, key, row }: AuctionEvent): InputRecord {
   return {
     source,
     record: {

@@ -1,3 +1,4 @@
+/** The ratios and the verdict of the benchmark. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EngineName } from "./engine.ts";
