@@ -355,7 +355,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
       for (const active of tasks)
         while (!active.task.prepareCommit()) {
           const waitedMs = await this.#drainAll([active]);
-          if (isExactlyOnce) drainMs += waitedMs;
+          if (isExactlyOnce && active.task.hasCache) drainMs += waitedMs;
         }
       for (const task of tasks) task.sendChanges();
       offsets = tasks.map((task) => task.offsetsToCommit());

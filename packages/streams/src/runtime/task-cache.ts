@@ -1,6 +1,8 @@
 /** The record caches of one task's tables. They share a limit, and are empty after each commit. */
+
 import { changelogTopicName } from "../graph/internal-topics.ts";
 import type { FlushableCache, TableCacheContext } from "../stores/cache/table-cache.ts";
+import type { StepError } from "./step-error.ts";
 
 export interface TaskCacheContext {
   /** The number of tasks that share the limit; 1 by default. */
@@ -61,9 +63,9 @@ export class TaskCache {
     return bytes > this.#shareBytes;
   }
 
-  /** Whether a failure of the step may have left a total half changed. */
-  isDamagedBy(step: string): boolean {
-    return this.#context.stopsAtBadRecord === true && this.#steps.has(step);
+  /** Whether the error may have lost a flushed result in an asynchronous step, or left a total half changed. */
+  isDamagedBy({ record, step }: StepError): boolean {
+    return record === undefined || (this.#context.stopsAtBadRecord === true && this.#steps.has(step));
   }
 
   flush(): void {

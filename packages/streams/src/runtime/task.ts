@@ -277,7 +277,7 @@ export class StreamTask {
   /** Lets the steps forward what they have buffered. If it returns false, await `drained` and call it again. */
   prepareCommit(): boolean {
     if (this.#state !== "running") return true;
-    if (this.#failure !== undefined && this.#steps.cache?.isDamagedBy(this.#failure.step)) throw this.#failure;
+    if (this.#failure !== undefined && this.#steps.cache?.isDamagedBy(this.#failure)) throw this.#failure;
     this.#record = undefined;
     this.#advanceWatermark();
     if (this.watermarks?.isAdvancing) return false;

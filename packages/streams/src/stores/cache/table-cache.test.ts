@@ -152,6 +152,13 @@ test("a commit waits for an evicted result that is in an asynchronous step", asy
   assert.deepEqual(fixture.lines("out"), ["a=1", "b=1"]);
 });
 
+test("no commit follows an evicted result whose asynchronous step has failed", async () => {
+  const fixture = start((input) => counts(input).forEach(async () => assert.fail("down")), {}, 1);
+  fixture.send("in", "a", 1);
+  await assert.rejects(fixture.task.drained(), /down/);
+  assert.throws(() => fixture.task.prepareCommit(), /down/);
+});
+
 test("the test driver flushes the cache after each record, with its headers", async () => {
   const builder = new Builder({ ...types, cacheBytes: 10_000 });
   const totals = builder
