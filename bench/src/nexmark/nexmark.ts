@@ -7,7 +7,7 @@ import { nexmarkQueries } from "@samsa/interop-tests/nexmark-queries";
 import { run as runProgram } from "@samsa/interop-tests/processes";
 import { root } from "../large-state/distant-broker.ts";
 import { findDifference } from "./check.ts";
-import { type EngineName, type Run, UnsupportedQueryError } from "./engine.ts";
+import { type EngineName, type Run, stepMsMax, UnsupportedQueryError } from "./engine.ts";
 import { Inputs } from "./input.ts";
 import { measureLatency } from "./latency.ts";
 import { measure } from "./measure.ts";
@@ -32,7 +32,7 @@ export async function runNexmarkBench(words: readonly string[]): Promise<void> {
     process.exit(2);
   }
   install(options.engines.some((engine) => engine !== "samsa") ? ["tables", "flink"] : ["tables"], console.error);
-  await runProgram(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")]);
+  await runProgram(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { timeoutMs: stepMsMax });
   await new Benchmark(options).run();
 }
 
