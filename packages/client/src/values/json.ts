@@ -52,7 +52,7 @@ export function json<T, Input = unknown>(
       return written;
     },
     decode(bytes) {
-      const value = parse(bytes.toString("utf8"));
+      const value = parse(bytes.toString());
       return schema === undefined ? (value as T) : checkedWithDates(schema, value);
     },
     checkReadable(value, encoded) {

@@ -67,7 +67,7 @@ export const bytes: ValueType<Uint8Array> = {
 /** A string in UTF-8. */
 export const text: ValueType<string> = {
   encode: (value) => value,
-  decode: (value) => value.toString("utf8"),
+  decode: (value) => value.toString(),
 };
 
 /** Strings, bytes or null: the default type of a producer. */
