@@ -1,4 +1,6 @@
 /** Reads the bytes of a row, whose format is in row-bytes.ts. Throws an Error if they are corrupt. */
+
+import { newRow } from "../values/new-row.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 
@@ -50,7 +52,7 @@ export class ValueReader {
   }
 
   values(count: number, depth: number): SqlValue[] {
-    const values = new Array<SqlValue>(count);
+    const values = newRow(count);
     for (let index = 0; index < count; index++) values[index] = this.value(depth);
     return values;
   }

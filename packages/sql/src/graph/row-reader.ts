@@ -14,6 +14,7 @@ import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } 
 import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
 import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
+import { newRow } from "../values/new-row.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { SerializedKey } from "./flow.ts";
 
@@ -59,7 +60,6 @@ export function createRowReader(source: DataSource, used?: readonly number[]): R
   const keysAt = timeAt + 3;
   const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
   const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes, { keysAt, used }));
-  const emptyRow: readonly SqlValue[] = Array.from({ length: width }, () => null);
   // Kafka Connect's JsonConverter writes a deletion as `null` if the record has a schema.
   const isDeletedByNull =
     source.kind === "TABLE" &&
@@ -76,7 +76,7 @@ export function createRowReader(source: DataSource, used?: readonly number[]): R
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
-      const row = emptyRow.slice();
+      const row = newRow(width);
       if (key !== null)
         decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
       if (value !== undefined && !notes.isTombstone)

@@ -4,6 +4,8 @@
  * Invariants: a row is never retracted before it was inserted, because both changes take the same path; two rows with
  * the same unique key can exist for a while, because an update's two changes may take different paths.
  */
+
+import { newRow } from "../../values/new-row.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 
@@ -47,13 +49,13 @@ export function finalAfterMs(row: Row, { index, lagMs }: TimeIndex): number {
 
 /** Every row passes these functions. Their loops take a third of the time of `map`, `concat` and spreading. */
 export function pickColumns(row: Row, indexes: readonly number[]): SqlValue[] {
-  const picked = new Array<SqlValue>(indexes.length);
+  const picked = newRow(indexes.length);
   for (let at = 0; at < indexes.length; at++) picked[at] = row[indexes[at] as number] ?? null;
   return picked;
 }
 
 export function concatRows(first: Row, second: Row): SqlValue[] {
-  const row = new Array<SqlValue>(first.length + second.length);
+  const row = newRow(first.length + second.length);
   for (let at = 0; at < first.length; at++) row[at] = first[at] as SqlValue;
   for (let at = 0; at < second.length; at++) row[first.length + at] = second[at] as SqlValue;
   return row;

@@ -4,7 +4,8 @@
  */
 
 import type { ValueAndTimestamp } from "@samsa/streams";
-import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { newRow } from "../../values/new-row.ts";
+import type { Row } from "../../values/sql-value.ts";
 import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { groupPrefix } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
@@ -31,7 +32,7 @@ export function currentResult(entry: Row): ValueAndTimestamp<Row> {
 }
 
 function entryOf(timestamp: number, rows: readonly Change[]): Row | undefined {
-  const entry = new Array<SqlValue>(1 + 2 * rows.length);
+  const entry = newRow(1 + 2 * rows.length);
   let at = 0;
   entry[at++] = timestamp;
   for (const { row, weight } of rows) {
