@@ -6,7 +6,7 @@
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyPrefixLengthFunction, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
 import { DiskKeyBounds } from "./disk-key-bounds.ts";
-import type { LmdbStoreTable } from "./disk-table.ts";
+import type { CountedRange, LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import { SortedKeyIndex } from "./key-order.ts";
 import { RowHashTable } from "./row-table.ts";
@@ -99,7 +99,7 @@ export class DiskStoreRows implements StoreRows {
     if (this.#isSealedOnDisk && this.#diskLacks(first))
       return this.#order.firstInGroup(first, last, countMax).map((id) => this.#row(id)[0] as StoreRow);
     const rows: StoreRow[] = [];
-    for (const row of this.#inGroup(first, last, false)) {
+    for (const row of this.#inGroup(first, last, false, countMax)) {
       rows.push(row);
       if (rows.length === countMax) break;
     }
@@ -107,7 +107,7 @@ export class DiskStoreRows implements StoreRows {
   }
 
   lastBetween(first: Buffer, last: Buffer): StoreRow | undefined {
-    return this.#inGroup(first, last, true).next().value ?? undefined;
+    return this.#inGroup(first, last, true, 1).next().value ?? undefined;
   }
 
   range(range: KeyRange = {}): Generator<StoreRow, void, undefined> {
@@ -210,18 +210,18 @@ export class DiskStoreRows implements StoreRows {
     this.#isSealedOnDisk = true;
   }
 
-  #inGroup(first: Buffer, last: Buffer, isReversed: boolean): Generator<StoreRow, void, undefined> {
+  #inGroup(first: Buffer, last: Buffer, isReversed: boolean, countMax: number): Generator<StoreRow, void, undefined> {
     const groupBytes = this.#groupBytes(first);
     const isInGroup = (key: Buffer): boolean =>
       this.#groupBytes(key) === groupBytes && key.compare(first, 0, groupBytes, 0, groupBytes) === 0;
-    const range = { from: first, to: last, isReversed };
+    const range = { from: first, to: last, isReversed, countMax };
     return this.#merged((order) => order.inGroup(first, range), range, isInGroup, !this.#diskLacks(first));
   }
 
   /** `keysOf` returns the keys whose rows in memory may differ from those on disk. It may omit deleted ones. */
   *#merged(
     keysOf: (order: SortedKeyIndex) => Iterable<string>,
-    range: KeyRange,
+    range: CountedRange,
     isMeant: (key: Buffer) => boolean,
     readsDisk: boolean,
   ): Generator<StoreRow, void, undefined> {

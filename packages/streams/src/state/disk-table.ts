@@ -25,6 +25,11 @@ const timeBytes = 8;
 /** LMDB's error codes for a corrupted page: MDB_PAGE_NOTFOUND, MDB_CORRUPTED and MDB_PANIC. */
 const damageCodes = [-30797, -30796, -30795];
 
+export interface CountedRange extends KeyRange {
+  /** The most rows that the caller needs. It only sizes the first read. */
+  readonly countMax?: number;
+}
+
 type Bytes = Database<Buffer, Buffer>;
 
 export class LmdbStoreTable {
@@ -51,7 +56,7 @@ export class LmdbStoreTable {
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
   }
 
-  *range(range: KeyRange): Generator<StoreRow, void, undefined> {
+  *range(range: CountedRange): Generator<StoreRow, void, undefined> {
     const { from, to, isReversed = false } = range;
     const isWithin = ([key]: StoreRow): boolean =>
       (from === undefined || key.compare(from) >= 0) && (to === undefined || key.compare(to) <= 0);
@@ -120,11 +125,20 @@ export class LmdbStoreTable {
     }
   }
 
-  *#entries({ from, to, isReversed = false }: KeyRange): Generator<{ key: Buffer; value: Buffer }, void, undefined> {
+  *#entries({
+    from,
+    to,
+    isReversed = false,
+    countMax = pageRowsMin,
+  }: CountedRange): Generator<{ key: Buffer; value: Buffer }, void, undefined> {
     const [lowest, highest] = [diskKeyLowerBound(from), diskKeyUpperBound(to)];
     const end = isReversed ? lowest : highest;
     let start = isReversed ? highest : lowest;
-    for (let limit = pageRowsMin, isFirst = true; ; limit = Math.min(2 * limit, pageRowsMax), isFirst = false) {
+    for (
+      let limit = Math.min(pageRowsMin, Math.max(1, countMax)), isFirst = true;
+      ;
+      limit = Math.min(2 * limit, pageRowsMax), isFirst = false
+    ) {
       const options = { start, end, limit, reverse: isReversed, exclusiveStart: !isFirst, inclusiveEnd: true };
       const page = this.#read(() => [...this.#database.getRange(options)]);
       yield* page;
