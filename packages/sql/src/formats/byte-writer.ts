@@ -72,7 +72,10 @@ export class ByteWriter {
 
   latin1(text: string): void {
     this.reserve(text.length);
-    this.end += this.buffer.latin1Write(text, this.end, text.length);
+    const { buffer, end } = this;
+    if (text.length > copiedLengthMax) buffer.latin1Write(text, end, text.length);
+    else for (let index = 0; index < text.length; index++) buffer[end + index] = text.charCodeAt(index);
+    this.end += text.length;
   }
 
   /** Returns the number of bytes, which is the text's length only for ASCII. */

@@ -6,7 +6,13 @@ import type { Random } from "@samsa/env";
 
 /** `<name>` stands for one of the alternatives of that name, and `<a|b>` for one of these words. */
 const grammar: Readonly<Record<string, readonly string[]>> = {
-  leaf: ["SELECT a, b, c FROM <s|t|u>", "SELECT id AS a, b, c FROM <t|u>", "SELECT a, b, c FROM s", "<timed>"],
+  leaf: [
+    "SELECT a, b, c FROM <s|t|u>",
+    "SELECT id AS a, b, c FROM <t|u>",
+    "SELECT a, b, c FROM s",
+    "<timed>",
+    "<timed>",
+  ],
   timed: [
     "SELECT extract(epoch FROM window_<start|end>)::int AS a, <total>::int AS b, c FROM <windows> x <|WHERE b < 3> GROUP BY c, window_start, window_end",
     "SELECT extract(epoch FROM window_end)::int AS a, <total>::int AS b, min(c) AS c FROM <windows> x GROUP BY window_end",
@@ -15,6 +21,18 @@ const grammar: Readonly<Record<string, readonly string[]>> = {
     "SELECT x.a, y.b, y.c FROM s x <timed join> y.ts BETWEEN x.ts - INTERVAL '<0|2>' SECOND AND x.ts + INTERVAL '<1|3>' SECOND",
     "SELECT x.a, y.b::int AS b, x.c FROM <windows> x <join> (SELECT window_end, <total> AS b FROM <windows> x GROUP BY 1) y USING (window_end)",
     "SELECT a, b, c FROM s x WHERE <NOT|> EXISTS (SELECT 1 FROM s y WHERE y.a = x.a AND x.ts < y.ts AND y.ts <= x.ts + INTERVAL '4' SECOND)",
+    "SELECT x.a, y.b, y.c FROM <windows> x <join> <windows> y USING (window_end, a)",
+    "SELECT DISTINCT ON (window_end, c) a, b, c FROM <windows> x ORDER BY window_end, c, <order>",
+    "SELECT a, <b|n::int AS b>, c FROM (SELECT *, <leaders> AS n FROM (<counts>) g) x WHERE n <= <1|2|3>",
+    "SELECT a, <b|n::int AS b>, c FROM (SELECT *, <ranking> AS n FROM s) x WHERE n <= <1|2|3>",
+  ],
+  counts: [
+    "SELECT a, max(b) AS b, c, count(<*|b>) AS votes, 0 AS w FROM s GROUP BY a, c",
+    "SELECT a, count(*)::int AS b, c, count(b) AS votes, window_end AS w FROM <windows> x GROUP BY a, c, window_end",
+  ],
+  leaders: [
+    "row_number() OVER (PARTITION BY <w|w, c> ORDER BY votes <DESC|DESC|>, <b,|||> a, c)",
+    "<rank|dense_rank>() OVER (<|PARTITION BY c|PARTITION BY w> ORDER BY votes DESC)",
   ],
   "timed join": ["<join> s y ON x.a = y.b AND", "<|LEFT> JOIN s y ON"],
   windows: [

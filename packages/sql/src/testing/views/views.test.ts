@@ -1,20 +1,11 @@
-/** The rules of views that PostgreSQL cannot judge: keys, errors, time and costs. */
+/** The rules of views that PostgreSQL cannot judge: keys, errors and time. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createSimulation } from "@samsa/env/simulated";
 import { QueryMemory } from "../../queries/query-memory.ts";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import { send, viewOf } from "./case-views.ts";
 import { viewCaseSources } from "./random-cases.ts";
-import { SimulatedView } from "./simulated-view.ts";
-
-const { random } = createSimulation({ seed: 1 }).world("views");
-const viewOf = (query: string, sources = viewCaseSources) =>
-  new SimulatedView(`${sources} CREATE MATERIALIZED VIEW v AS ${query};`, random);
-
-function send(view: SimulatedView, topic: string, id: number, row: object | null, partition = id % 3): void {
-  view.send({ topic, partition, key: String(id), value: row && JSON.stringify(row), timestamp: 1 });
-}
 
 test("a view's records have its unique key and the statement's spelling, or else a generated key", () => {
   for (const [query, key, value] of [
@@ -126,6 +117,28 @@ test("a row is late only for a window that its own partition has closed", () => 
   assert.deepEqual([all.rows, all.problems], [['{"count":8}'], []]);
 });
 
+test("a row that is late for some of its hopping windows still counts in the others", () => {
+  const view = viewOf(
+    "SELECT extract(epoch FROM window_end)::int AS e, sum(a) FROM HOP(s, ts, INTERVAL '2' SECOND, INTERVAL '5' SECOND) GROUP BY window_end HAVING sum(a) > 0",
+  );
+  for (const [a, ts] of [
+    [1, 10_000],
+    [10, 11_000],
+    [0, 16_000],
+    [100, 10_000],
+  ])
+    send(view, "s", 0, { a, ts });
+  view.settle();
+  assert.deepEqual(view.rows, ['{"e":11,"sum":1}', '{"e":13,"sum":11}', '{"e":15,"sum":111}']);
+});
+
+test("an invalid record of a stream with a watermark is reported once, and the others are counted", () => {
+  const view = viewOf("SELECT count(*), max(ROWOFFSET) FROM TUMBLE(s, ts, INTERVAL '1' HOUR) GROUP BY window_end");
+  for (const b of [1, "many", 2]) send(view, "s", 0, { b, ts: 1 });
+  view.settle();
+  assert.deepEqual([view.rows, view.problems.map(({ code }) => code)], [['{"count":2,"max":2}'], ["records-skipped"]]);
+});
+
 test("a join by the day of a time keeps its rows for the whole day", () => {
   const view = viewOf(
     "SELECT y.a FROM s x JOIN s y ON y.ts::date + INTERVAL '1' HOUR <= x.ts WHERE x.a = 2 AND y.a = 9",
@@ -177,61 +190,6 @@ test("a day in a time zone has 25 hours when summer time ends", () => {
   for (let hour = 0; hour < 29; hour++) send(view, "s", hour, { ts: 1_792_879_200_000 + hour * 3_600_000 });
   view.settle();
   assert.deepEqual(view.rows, ['{"day":"24 22","count":25}']);
-});
-
-test("with a watermark, the state of windows and of joins by time does not grow with the input", () => {
-  const tumble = "TUMBLE(s, ts, INTERVAL '5' SECOND)";
-  for (const query of [
-    "SELECT count(DISTINCT a) FROM HOP(s, ts, INTERVAL '5' SECOND, INTERVAL '10' SECOND) GROUP BY window_end",
-    "SELECT b, count(*) FROM SESSION(s PARTITION BY b, ts, INTERVAL '2' SECOND) GROUP BY b, window_start EMIT FINAL",
-    `SELECT a, rank() OVER (PARTITION BY window_start ORDER BY a) FROM ${tumble} EMIT FINAL`,
-    `SELECT a FROM ${tumble} JOIN (SELECT window_end, max(a) AS a FROM ${tumble} GROUP BY 1) m USING (window_end, a) EMIT FINAL`,
-    "SELECT a FROM s x WHERE NOT EXISTS (SELECT 1 FROM s WHERE b = x.b AND ts > x.ts AND ts < x.ts + INTERVAL '2' SECOND)",
-    "SELECT x.a FROM s x LEFT JOIN s y ON x.b = y.b AND y.ts BETWEEN x.ts AND x.ts + INTERVAL '2' SECOND",
-  ]) {
-    const view = viewOf(query);
-    const sizes: number[] = [];
-    for (let a = 1; a <= 300; a++) {
-      send(view, "s", a, { a, b: Math.floor(a / 5), ts: 1000 * a });
-      if (a % 30 === 0) view.settle();
-      sizes.push(view.stateSize);
-    }
-    assert.ok(
-      view.stateSize < 1.5 * (sizes[29] ?? 0) && view.rows.length > 50,
-      `${query}: ${sizes[29]}, then ${view.stateSize}`,
-    );
-  }
-});
-
-test("the work for one change is the same with ten times the rows", () => {
-  for (const query of [
-    "SELECT c, max(a), count(DISTINCT a), avg(a) FROM t GROUP BY c",
-    "SELECT t.id, s.b FROM t FULL JOIN s ON s.a = t.a",
-    "SELECT x.id FROM t x, t y, s WHERE x.a = s.a AND (y.a, y.b) = (s.a, s.b)",
-    "SELECT id FROM t ORDER BY a DESC LIMIT 5",
-    "SELECT id, lag(a) OVER w, sum(a) OVER w, min(a) OVER () FROM t WINDOW w AS (ORDER BY a)",
-    "SELECT id FROM t WHERE a > (SELECT avg(a) FROM t)",
-    "SELECT id FROM t x WHERE a > (SELECT avg(a) FROM s WHERE c = x.c)",
-    "SELECT id FROM t WHERE c IN (SELECT c FROM s) AND b NOT IN (SELECT a FROM s)",
-    "SELECT t.id FROM t JOIN s ON s.c = t.c AND s.a BETWEEN t.a - 1 AND t.a + 1",
-    "SELECT c, window_end, sum(a) FROM SESSION(s PARTITION BY c, ts, INTERVAL '1' HOUR) GROUP BY 1, 2",
-  ]) {
-    const [small = 0, large = 0] = [40, 400].map((size) => {
-      const view = viewOf(query);
-      const insert = (a: number): void => {
-        for (const topic of ["s", "t"]) send(view, topic, a, { a, b: -1, c: "x", ts: a });
-      };
-      for (let a = 0; a < size; a++) insert(a);
-      view.settle();
-      const before = view.work;
-      send(view, "t", size - 1, null);
-      view.settle();
-      insert(size);
-      view.settle();
-      return view.work - before;
-    });
-    assert.ok(large < 1.3 * small, `${query}: ${small}, then ${large}`);
-  }
 });
 
 test("what a view cannot do is refused with its name", () => {

@@ -134,7 +134,7 @@ function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: Ex
       column: { name: text, type: bigintType },
       inputs: [],
       create,
-      ranking: name === "ROW_NUMBER" ? "unique" : "with ties",
+      ranking: name === "ROW_NUMBER" ? "unique" : name === "RANK" ? "with ties" : "dense",
     };
   }
   if (name === "LAG" || name === "LEAD") return bindShiftedValue(call, binder);

@@ -55,7 +55,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     state: { kind: "join", keeps: keptRows(releases) },
     create: (own) =>
       new JoinOperator(
-        { kind, sides: inputs, conditions: conditions.map((each) => evaluator(each, joined, own)) },
+        { kind, sides: withSharedWindow(inputs), conditions: conditions.map((each) => evaluator(each, joined, own)) },
         own,
       ),
   };
@@ -101,6 +101,17 @@ function joinInput(
     release: release && { index: indexOf(release.bound), lagMs: release.lagMs, unit: unitOf(release.bound) },
     identity: (unique ?? flow.layout).filter((column) => !known.includes(column)).map(indexOf),
   };
+}
+
+function withSharedWindow(inputs: Pair<JoinInput>): Pair<JoinInput> {
+  const [one, other] = both(inputs, ({ keys, release }) => keys.indexOf(release?.index ?? -1));
+  if (one < 0 || one !== other) return inputs;
+  const lagMs = Math.max(...inputs.map(({ release }) => release?.lagMs ?? 0));
+  return both(inputs, (input) => ({
+    ...input,
+    release: undefined,
+    window: { index: input.keys[one] as number, lagMs },
+  }));
 }
 
 /** Returns `to - from` if that is a constant, as for the two ends of `BETWEEN t - 1 AND t + 1`. */

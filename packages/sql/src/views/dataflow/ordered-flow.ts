@@ -1,7 +1,11 @@
+/** The steps of window functions and of top-N. */
+
+import { countFold } from "../functions/folds.ts";
 import { candidatesOperator, firstRowOperator } from "../operators/first-rows.ts";
 import { OrderedOperator, type OrderedOptions } from "../operators/ordered.ts";
 import { closingColumn } from "../relations/facts.ts";
 import type { Ordered, RelationFacts } from "../relations/relation.ts";
+import { isSubset } from "../relations/scalar.ts";
 import { ascending } from "../state/sort-keys.ts";
 import {
   type Demand,
@@ -43,11 +47,11 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
       limit,
       isEmitted: demand.columns.includes(column),
     })),
-    isInputAppendOnly: input.isAppendOnly,
+    changes: input.isAppendOnly ? "appending" : isByGrowingCount(node) ? "improving" : "any",
     closing: closing && { ...timeIndex(flow, input, closing), gapMs },
   };
   const { limit, ranking } = calls.find((call) => call.limit !== undefined) ?? {};
-  const dropsRows = limit !== undefined && input.isAppendOnly;
+  const dropsRows = limit !== undefined && options.changes !== "any";
   const keeps = dropsRows ? "only the first rows" : "all rows";
   const order = ranking === "unique" ? options.order : options.order.slice(0, node.order.length);
   const candidates =
@@ -58,13 +62,24 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
         })
       : flow;
   const isFirstRow =
-    dropsRows && limit === 1 && ranking === "unique" && calls.length === 1 && !options.calls[0]?.isEmitted;
+    input.isAppendOnly && limit === 1 && ranking === "unique" && calls.length === 1 && !options.calls[0]?.isEmitted;
   const gathered = together(candidates, partitionBy, context, { closing: options.closing ? [options.closing] : [] });
   return withOperator(gathered, isFirstRow ? flow.layout : [...flow.layout, ...calls.map(({ column }) => column)], {
     text: orderedText(node, limit),
     state: { kind: "ordered", keeps: `${keeps}${closing ? " until their window closes" : ""}` },
     create: (own) => (isFirstRow ? firstRowOperator(options, own) : new OrderedOperator(options, own)),
   });
+}
+
+/** Whether the groups of a stream are sorted by their counts, the greatest first. Dense ranks can move up by a tie. */
+function isByGrowingCount({ input, partitionBy, order, calls }: Ordered): boolean {
+  let groups = input;
+  while (groups.type === "extend") groups = groups.input;
+  if (groups.type !== "aggregate" || !groups.input.isAppendOnly) return false;
+  const counts = groups.calls.filter(({ accumulator }) => accumulator === countFold).map(({ column }) => column);
+  const others = order.filter(({ column, isDescending }) => !isDescending || !counts.includes(column));
+  const fixed = [...partitionBy, ...others.map(({ column }) => column)];
+  return isSubset(fixed, groups.groupBy) && calls.every(({ ranking }) => ranking !== "dense");
 }
 
 function orderedText({ session, partitionBy, order }: Ordered, limit: number | undefined): string {

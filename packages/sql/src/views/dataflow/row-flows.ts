@@ -19,6 +19,8 @@ import {
 } from "./flow.ts";
 import type { ScanStep } from "./steps.ts";
 
+const oneColumn: Row = [null];
+
 /** `conditions` are those directly above the scan. */
 export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, conditions: readonly Scalar[] = []): Flow {
   const {
@@ -57,7 +59,11 @@ export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   return withRowStep(flow, [...flow.layout, column], "", (context) => {
     const evaluate = evaluator(definition, flow, context);
-    return (row, weight) => context.emit(concatRows(row, [evaluate(row, weight)]), weight);
+    return (row, weight) => {
+      const extended = concatRows(row, oneColumn);
+      extended[row.length] = evaluate(row, weight);
+      context.emit(extended, weight);
+    };
   });
 }
 

@@ -1,4 +1,6 @@
 /** The tumbling or hopping windows of a time. They are counted from 1970-01-01, in UTC or in a time zone. */
+
+import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
 
 export type TimeWindow = readonly [startMs: number, endMs: number];
@@ -18,16 +20,16 @@ export function timeWindows(
       windows.push([start, start + sizeMs]);
     return windows;
   };
-  if (zoneName === undefined) return windowsOf;
+  if (zoneName === undefined) {
+    if (sizeMs % slideMs > 0) return windowsOf;
+    const ofPane = memoizeLast((pane: number) => windowsOf(pane * slideMs));
+    return (timeMs) => ofPane(Math.floor(timeMs / slideMs));
+  }
   const zone = parseTimeZone(zoneName);
   const instantOf = (localMs: number): number => localMs - 1000 * utcOffsetOfLocalTime(zone, localMs);
-  let last = { quarterMs: Number.NaN, windows: [] as TimeWindow[] };
-  return (timeMs) => {
-    const quarterMs = Math.floor(timeMs / quarterHourMs) * quarterHourMs;
-    if (quarterMs !== last.quarterMs) {
-      const local = windowsOf(quarterMs + 1000 * utcOffsetSecondsAt(zone, quarterMs));
-      last = { quarterMs, windows: local.map(([start, end]) => [instantOf(start), instantOf(end)]) };
-    }
-    return last.windows;
-  };
+  const ofQuarter = memoizeLast((quarterMs: number): TimeWindow[] => {
+    const local = windowsOf(quarterMs + 1000 * utcOffsetSecondsAt(zone, quarterMs));
+    return local.map(([start, end]) => [instantOf(start), instantOf(end)]);
+  });
+  return (timeMs) => ofQuarter(Math.floor(timeMs / quarterHourMs) * quarterHourMs);
 }

@@ -7,6 +7,7 @@ import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefix } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { compareKeys } from "../state/sort-keys.ts";
+import { clearClosedGroups, groupPrefixFunction } from "../state/window-groups.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { countValue, type ValueCounts } from "./combine.ts";
 import {
@@ -40,18 +41,21 @@ export class AggregateOperator implements ChangeOperator {
   readonly #context: ChangeContext;
   readonly #partials = new ChangeSet();
   readonly #expiry: ExpiryIndex;
+  /** `closing`, if it is a key. The end of a session is a result instead, and needs `#expiry`. */
+  readonly #window: TimeIndex | undefined;
   #hasFlushed = false;
 
   constructor(options: AggregateOptions, context: ChangeContext) {
     this.#options = options;
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
+    this.#window = options.closing && options.closing.index < options.keyCount ? options.closing : undefined;
     this.inputs = [bufferedInput(this.#partials, context)];
   }
 
   *flush(): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
-    const groups = this.#partials.takeGroups(keys);
+    const groups = this.#partials.takeGroups(keys, groupPrefixFunction(keys, this.#window));
     // Without GROUP BY the result has a row before any input.
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;
@@ -59,7 +63,13 @@ export class AggregateOperator implements ChangeOperator {
   }
 
   *expire(watermarkMs: number): Work {
-    for (const prefix of this.#expiry.takeBefore(watermarkMs)) yield this.#context.store.clear(prefix);
+    const { store } = this.#context;
+    if (this.#window !== undefined) yield* clearClosedGroups(store, watermarkMs);
+    else
+      for (const prefix of this.#expiry.takeBefore(watermarkMs)) {
+        yield* store.clear(prefix);
+        yield;
+      }
   }
 
   #update(prefix: string, partials: readonly Change[]): void {
@@ -135,7 +145,7 @@ export class AggregateOperator implements ChangeOperator {
     if (old !== undefined) this.#context.emit(old, -1);
     if (result !== undefined) this.#context.emit(result, 1);
     const { closing } = this.#options;
-    if (closing === undefined) return;
+    if (closing === undefined || this.#window !== undefined) return;
     const [oldMs, newMs] = [old && finalAfterMs(old, closing), result && finalAfterMs(result, closing)];
     if (oldMs === newMs) return;
     if (oldMs !== undefined) this.#expiry.remove(oldMs, prefix);

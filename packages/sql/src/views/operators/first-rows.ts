@@ -1,11 +1,12 @@
+/** Top-N over rows whose place never improves. A row that is beyond the limit once stays there. */
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import { ChangeSet } from "../state/change-set.ts";
-import { ExpiryIndex } from "../state/expiry-index.ts";
 import { RowMap } from "../state/row-map.ts";
 import { compareSortValues, type SortIndex } from "../state/sort-keys.ts";
+import { clearClosedGroups, groupPrefixFunction } from "../state/window-groups.ts";
 import { bufferedInput } from "./buffered-input.ts";
-import { type ChangeContext, type ChangeOperator, finalAfterMs } from "./operator.ts";
+import type { ChangeContext, ChangeOperator } from "./operator.ts";
 import type { OrderedOptions } from "./ordered.ts";
 
 interface Candidates {
@@ -42,7 +43,7 @@ export function candidatesOperator(
   }
 
   return {
-    inputs: [add],
+    inputs: [(row, weight) => (weight > 0 ? add(row) : emit(row, weight))],
     *flush() {
       for (const { places } of partitions.take()) for (const rows of places) for (const row of rows) yield emit(row, 1);
     },
@@ -56,25 +57,24 @@ export function firstRowOperator(
 ): ChangeOperator {
   const { store, emit } = context;
   const buffered = new ChangeSet();
-  const expiry = new ExpiryIndex(store);
+  const prefixOf = groupPrefixFunction(partitionBy, closing);
   return {
     inputs: [bufferedInput(buffered, context)],
     *flush() {
-      for (const group of buffered.takeGroups(partitionBy)) {
+      for (const group of buffered.takeGroups(partitionBy, prefixOf)) {
         const old = store.get(group.key);
         let first = old ?? group.row;
         for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;
         if (first !== old) {
           store.put(group.key, first);
           if (old !== undefined) emit(old, -1);
-          else if (closing !== undefined) expiry.add(finalAfterMs(first, closing), group.key);
           emit(first, 1);
         }
         yield;
       }
     },
     *expire(watermarkMs) {
-      for (const key of expiry.takeBefore(watermarkMs)) yield store.put(key, undefined);
+      if (closing !== undefined) yield* clearClosedGroups(store, watermarkMs);
     },
   };
 }

@@ -7,6 +7,7 @@ import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { compareSortValues, rowId, sortKey } from "../state/sort-keys.ts";
+import { clearClosedGroups, groupPrefixFunction } from "../state/window-groups.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import {
   type ChangeContext,
@@ -46,6 +47,8 @@ export interface JoinInput {
   readonly besideBound: readonly number[] | undefined;
   /** Once a row is final by this column, nothing matches or retracts it. */
   readonly release: (TimeIndex & { readonly unit: ReleaseUnit }) | undefined;
+  /** Replaces `release` if both sides are final by the same key, as in a join of windows. */
+  readonly window?: TimeIndex;
   /** The columns that tell the rows of one key and sort value apart. */
   readonly identity: readonly number[];
 }
@@ -81,9 +84,9 @@ export class JoinOperator implements ChangeOperator {
   *flush(): Work {
     // The right side comes first, so that a left row is not padded just before its match arrives.
     for (const side of [1, 0] as const) {
-      const { keys, required } = this.#options.sides[side];
+      const { keys, required, window } = this.#options.sides[side];
       const canMatch = ({ row }: Change): boolean => required.every((index) => row[index] !== null);
-      for (const { key, changes: all } of this.#changes[side].takeGroups(keys)) {
+      for (const { key, changes: all } of this.#changes[side].takeGroups(keys, groupPrefixFunction(keys, window))) {
         const changes = all.every(canMatch) ? all : all.filter(canMatch);
         if (changes !== all)
           for (const each of all) if (!canMatch(each)) this.#emitAlone(side, each.row, each.weight, 0);
@@ -94,10 +97,12 @@ export class JoinOperator implements ChangeOperator {
   }
 
   *expire(watermarkMs: number): Work {
+    if (this.#options.sides[0].window !== undefined) yield* clearClosedGroups(this.#context.store, watermarkMs);
     for (const key of this.#expiry.takeBefore(watermarkMs)) {
       const prefix = key.slice(0, 2 + key.charCodeAt(0));
       const { release } = this.#options.sides[Number(prefix.at(-1)) as Side];
-      yield this.#context.store.clear(release?.unit === "row" ? key : prefix, key);
+      yield* this.#context.store.clear(release?.unit === "row" ? key : prefix, key);
+      yield;
     }
   }
 

@@ -35,8 +35,11 @@ export interface OrderedOptions {
   /** It ends with the input's unique key, so that ties have the same order in a replay. */
   readonly order: readonly SortIndex[];
   readonly calls: readonly OrderedCall[];
-  /** Then a row beyond a limit never returns, and is not kept. */
-  readonly isInputAppendOnly: boolean;
+  /**
+   * How the input changes. `improving` rows are only retracted for a version that is sorted earlier or the same. Only with
+   * `any` can a row beyond a limit return without a change of its own, so only then it is kept.
+   */
+  readonly changes: "appending" | "improving" | "any";
   /** A partition closes by its window. With `gapMs` each session closes by its last row. */
   readonly closing: (TimeIndex & { readonly gapMs: number | undefined }) | undefined;
 }
@@ -58,8 +61,8 @@ export class OrderedOperator implements ChangeOperator {
   }
 
   *flush(): Work {
-    const { partitionBy, order, isInputAppendOnly } = this.#options;
-    const idOf = isInputAppendOnly ? (): string => "" : rowId;
+    const { partitionBy, order } = this.#options;
+    const idOf = this.#options.changes === "appending" ? (): string => "" : rowId;
     for (const { key: prefix, changes: unsorted } of this.#changes.takeGroups(partitionBy)) {
       const changes = unsorted
         .map(({ row, weight }) => ({ row, weight, key: prefix + orderedKeyOfColumns(row, order) + idOf(row) }))
@@ -74,13 +77,13 @@ export class OrderedOperator implements ChangeOperator {
     const { store } = this.#context;
     const { closing } = this.#options;
     for (const key of this.#expiry.takeBefore(watermarkMs)) {
-      if (closing?.gapMs === undefined) store.clear(key);
+      if (closing?.gapMs === undefined) yield* store.clear(key);
       else {
         const prefix = key.slice(0, 1 + key.charCodeAt(0));
         const [own, next] = store.scan(key, prefix);
         const timeOf = (value: Row): number => finalAfterMs((value as StoredEntry)[2], closing);
         if (own?.[0] === key && (next === undefined || timeOf(next[1]) - timeOf(own[1]) > closing.gapMs))
-          store.clear(prefix, key);
+          yield* store.clear(prefix, key);
       }
       yield;
     }
@@ -150,7 +153,7 @@ export class OrderedOperator implements ChangeOperator {
     const { store, emit } = this.#context;
     const old = stored?.[1] ?? null;
     const hasChanged = !isIdentical(old, states);
-    const isKept = weight > 0 && (states !== null || !this.#options.isInputAppendOnly);
+    const isKept = weight > 0 && (states !== null || this.#options.changes === "any");
     if (hasChanged || weight !== stored?.[0]) store.put(key, isKept ? [weight, states, row] : undefined);
     if (!hasChanged) return false;
     const [before, after] = [old && this.#resultsOf(old, -1), states && this.#resultsOf(states, 1)];

@@ -120,7 +120,7 @@ export interface WindowCall {
   readonly inputs: readonly Column[];
   readonly create: (indexOf: IndexOf) => WindowFunction;
   /** Set for results that only grow within a partition. */
-  readonly ranking?: "unique" | "with ties";
+  readonly ranking?: "unique" | "with ties" | "dense";
   /** Rows with a greater result are left out. */
   readonly limit?: number;
 }

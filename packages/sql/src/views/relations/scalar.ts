@@ -3,6 +3,7 @@ import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { compareStandard } from "../../expressions/standard/comparisons.ts";
 import { commonType, convertTo } from "../../expressions/standard/conversions.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
+import { newRow } from "../../values/new-row.ts";
 import { booleanType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
@@ -90,7 +91,12 @@ export function computedScalar(
 ): Scalar {
   const compile = (indexOf: IndexOf): CompiledExpression => {
     const compiled = parts.map((part) => part.compile(indexOf).evaluate);
-    return { type, evaluate: (row) => compute(compiled.map((evaluate) => evaluate(row))) };
+    const evaluate = (row: Row): SqlValue => {
+      const values = newRow(compiled.length);
+      for (let at = 0; at < values.length; at++) values[at] = compiled[at]?.(row) ?? null;
+      return compute(values);
+    };
+    return { type, evaluate };
   };
   return { text, type, inputs: parts.flatMap(({ inputs }) => inputs), compile };
 }

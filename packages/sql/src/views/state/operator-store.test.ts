@@ -45,7 +45,7 @@ test("a store equals a sorted map after random writes, scans that write, range d
       });
       assert.deepEqual(scanned, expected);
       if (random.integer(4) > 0) continue;
-      store.clear(first, last);
+      Array.from(store.clear(first, last));
       for (const [key] of between(first, `${last}\0`)) model.delete(key);
       assert.equal(store.size, model.size);
     }

@@ -18,7 +18,7 @@ const pageEntriesMax = 128;
 /** The pages are saved and dropped when they have this size. */
 const cacheBytesMax = 1024 * 1024;
 /** What a page and a change count at least. The buffer of the operator's input limits the size of changed rows. */
-const overheadBytes = 256;
+const overheadBytes = 128;
 
 /** The beginning of all keys of a group. */
 export function groupPrefix(group: string): string {
@@ -110,14 +110,15 @@ export class OperatorStore {
     return key >= prefix ? [key, page.valueAt(index)] : undefined;
   }
 
-  /** Deletes the entries that `scan` yields. */
-  clear(first: string, last: string = first): void {
+  /** Deletes the entries that `scan` yields. It yields between pages. */
+  *clear(first: string, last: string = first): Generator<void, void, undefined> {
     const end = last + afterAllKeys;
     for (let page = this.#seek(first); ; page = this.#seek(`${page.upTo}\0`)) {
       const count = page.indexOf(end) - this.#index;
       page.remove(this.#index, count);
       this.#unsavedGrowth -= count;
       if (page.upTo >= end) return;
+      yield;
     }
   }
 

@@ -143,7 +143,9 @@ export const patternFunctions: readonly Overload[] = [
     searching(names, "text text text?", "boolean", ({ matcher }) => matcher.find()),
   ),
   searching("regexp_match", "text text text?", "text[]", firstMatch),
-  searching("substring", "text text", "text", (search) => firstMatch(search)?.[0] ?? null),
+  searching("substring", "text text", "text", ({ matcher }) =>
+    matcher.find() ? matcher.group(Math.min(1, matcher.groupCount())) : null,
+  ),
   searching("regexp_substr", "text text", "text", ({ matcher }) => (matcher.find() ? matcher.group(0) : null)),
   searching("regexp_replace", "text text text text?", "text", replace),
   searching("regexp_split_to_array", "text text text?", "text[]", splitAtMatches),

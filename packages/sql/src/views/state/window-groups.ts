@@ -1,0 +1,19 @@
+/** Groups that close with their window. Its time comes first in their keys, so closed ones are deleted as one range. */
+import type { Row } from "../../values/sql-value.ts";
+import { finalAfterMs, type TimeIndex } from "../operators/operator.ts";
+import { groupPrefix, type OperatorStore } from "./operator-store.ts";
+import { keyOfColumns, sortKey } from "./sort-keys.ts";
+
+/** No other key begins with this character. */
+const mark = "\xf0";
+
+/** Returns the beginning of all keys of a row's group. `closing` is one of the group's columns. */
+export function groupPrefixFunction(columns: readonly number[], closing: TimeIndex | undefined): (row: Row) => string {
+  if (closing === undefined) return (row) => groupPrefix(keyOfColumns(row, columns));
+  const others = columns.filter((column) => column !== closing.index);
+  return (row) => mark + sortKey(finalAfterMs(row, closing)) + groupPrefix(keyOfColumns(row, others));
+}
+
+export function* clearClosedGroups(store: OperatorStore, watermarkMs: number): Generator<void, void, undefined> {
+  yield* store.clear(mark, mark + sortKey(watermarkMs - 1));
+}
