@@ -55,7 +55,9 @@ export function addSuppression<Key, Value>(
   table.enableSendingOldValues(true);
   topology.addStore(store, defineSuppressBuffer(types), options);
   topology.addProcessor(name, [table.name], suppressOperator({ ...when, store, maxRecords, maxBytes }), store);
-  topology.tableUses.set(name, "forMs" in options ? "updates" : "final-results");
+  const emitsOnce =
+    !("forMs" in options) && (topology.watermarks !== undefined || !windowClosingOf(topology, table.name)?.includesEnd);
+  topology.tableUses.set(name, emitsOnce ? "final-results" : "updates");
   return {
     ...types,
     name,

@@ -68,7 +68,11 @@ export function createWindowResultEmitter<Key, Total>(
   return {
     cache,
     hooks: {
-      start: () => closing?.start(),
+      start() {
+        // A restore brings expired sessions back, and a late record would be merged with them.
+        if (windows.includesEnd) store.advanceTo(observed.latestMs);
+        closing?.start();
+      },
       advanceWatermark: (watermarkMs) => close(observed.advance(watermarkMs), []),
       expireState: (watermarkMs) => store.expireBy(watermarkMs),
     },

@@ -11,7 +11,8 @@ interface Amount {
 }
 type Amounts = Stream<string, Amount>;
 
-const seeds = 12;
+/** The last two have a late record for an expired session after a crash, and one in the last millisecond of a session. */
+const seeds = [1, 2, 3, 4, 5, 6, 9, 12, 67, 83];
 const types = { key: text, value: json<Amount>() };
 const hops = hopping({ sizeMs: 30, advanceMs: 10, graceMs: 5 });
 const sessions = session({ gapMs: 8, graceMs: 10 });
@@ -108,7 +109,7 @@ function rowsOf(lines: readonly string[]): string[] {
 for (const [name, program] of Object.entries({ ...updating, ...appending }))
   test(`the record cache keeps the results of ${name}`, () => {
     const finalOf = name in updating ? rowsOf : (lines: string[]) => lines.toSorted();
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of seeds) {
       const expected = resultsOf(program, seed, 0);
       const isEvicting = seed % 3 === 0;
       const actual = resultsOf(program, seed, isEvicting ? 800 : 1_000_000);
