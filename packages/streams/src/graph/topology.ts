@@ -63,10 +63,10 @@ export type RecordPartitioner<Key = unknown, Value = unknown> = (
 
 /**
  * Returns the timestamp of a record. The record is dropped if it is negative. `partitionTimeMs` is the highest
- * timestamp so far in the partition, or -1. The steps find what it sets as `decoded` in their `origin`.
+ * timestamp so far in the partition, or -1.
  */
 export type TimestampExtractor<Key = unknown, Value = unknown> = (
-  record: StreamRecord<Key, Value> & { decoded?: unknown },
+  record: StreamRecord<Key, Value>,
   partitionTimeMs: number,
 ) => number;
 

@@ -8,8 +8,13 @@ import { requireSynchronous } from "../checks/synchronous.ts";
 import { floorTimestamp } from "../checks/timestamps.ts";
 import type { TimestampExtractor } from "../graph/topology.ts";
 import { deserializeValue } from "../records/record-bytes.ts";
-import type { RecordTypes } from "../records/stream-record.ts";
+import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
+
+/** What an extractor gets. The steps find what it sets as `decoded` in their `origin`. */
+export interface ExtractedRecord extends StreamRecord {
+  decoded?: unknown;
+}
 
 export class RecordTimestampExtractor {
   readonly #timeOf: TimestampExtractor;
@@ -33,7 +38,7 @@ export class RecordTimestampExtractor {
     try {
       const ofKey = createRecordOrigin(types.key as never, "key", record);
       const ofValue = createRecordOrigin(types.value as never, "value", record);
-      const content: Parameters<TimestampExtractor>[0] = {
+      const content: ExtractedRecord = {
         key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
         value:
           value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue),

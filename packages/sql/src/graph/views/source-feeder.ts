@@ -1,7 +1,7 @@
 /** Decodes each record of a source once, and passes it to all scans of that source. */
 
 import { messageOf } from "@samsa/env";
-import type { TimestampExtractor } from "@samsa/streams/internals";
+import type { ExtractedRecord } from "@samsa/streams/internals";
 import type { PlannedExpression } from "../../plan/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -51,7 +51,7 @@ export function createTimeExtractor(
   scans: readonly ScanStep[],
   time: PlannedExpression,
   log: ProcessingLog,
-): TimestampExtractor {
+): (record: ExtractedRecord, partitionTimeMs: number) => number {
   const decoder = decoderOf(source, scans, log);
   const timeOf = (row: Row): number => {
     try {
