@@ -9,7 +9,7 @@ import { setFlagsFromString } from "node:v8";
 const neverMs = 2_000_000_000;
 /** The flag exists since Node 26. */
 const hasReducerDelay = Number.parseInt(process.versions.node, 10) >= 26;
-const flags = [
+const busyFlags = [
   // The young generation is small: the main thread collects it in a millisecond, while helper threads would first have
   // to be scheduled.
   "--no-parallel-scavenge",
@@ -17,6 +17,8 @@ const flags = [
   // after an idle period causes fewer cache misses.
   "--max-inlined-bytecode-size=1000",
   "--max-inlined-bytecode-size-cumulative=3000",
+];
+const idleFlags = [
   // When the process is idle, V8 collects garbage to reduce its memory. It then discards the hidden classes of objects
   // that have no live instance, such as requests and responses, and with them all code optimized for these. The next
   // requests are slower for half a minute. The delay of three weeks disables this.
@@ -25,5 +27,10 @@ const flags = [
 ];
 
 export function setV8FlagsForServer(): void {
-  for (const flag of flags) setFlagsFromString(flag);
+  for (const flag of [...busyFlags, ...idleFlags]) setFlagsFromString(flag);
+}
+
+/** A backlog leaves a large heap behind, so an idle SQL server still reduces its memory. */
+export function setV8FlagsForSqlServer(): void {
+  for (const flag of busyFlags) setFlagsFromString(flag);
 }

@@ -11,7 +11,8 @@ export interface SqlServerOptions extends SqlSettings, Pick<ServerCommandOptions
   readonly connect?: string;
 }
 
-export function defineCommand(command: Command): void {
+/** `opened` is called when the server's code is loaded. */
+export function defineCommand(command: Command, opened: () => void = () => {}): void {
   command
     .option(
       "--service-id <id>",
@@ -28,7 +29,9 @@ export function defineCommand(command: Command): void {
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>
       resolveFromCallerDirectory(path),
     );
-  defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) =>
-    (await import("./open.ts")).openServer(context, options),
-  );
+  defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) => {
+    const server = await (await import("./open.ts")).openServer(context, options);
+    opened();
+    return server;
+  });
 }
