@@ -132,6 +132,7 @@ export class Table<Key, Value> {
       serializeWithoutWrappingError(key, one).equals(serializeWithoutWrappingError(key, other));
     this.#step.enableSendingOldValues(true);
     this.#topology.addProcessor(name, [this.#step.name], tableRegroupOperator({ map, isSameKey }));
+    this.#topology.regroupSteps.add(name);
     return new GroupedTable(this.#topology, { name, key, value, repartitionName: given });
   }
 

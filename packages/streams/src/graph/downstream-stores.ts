@@ -2,7 +2,10 @@
 import { parentStepNames, type Topology, type TopologyStep } from "./topology.ts";
 
 /** Returns the step and all that follow it, also through repartition topics. */
-export function findDownstreamSteps({ steps, repartitionTopics }: Topology, first: string): TopologyStep[] {
+export function findDownstreamSteps(
+  { steps, repartitionTopics }: Pick<Topology, "steps" | "repartitionTopics">,
+  first: string,
+): TopologyStep[] {
   const follows = (step: TopologyStep, before: TopologyStep): boolean =>
     step.kind === "source" && before.kind === "sink"
       ? step.topics.some((topic) => topic === before.topic && repartitionTopics.has(topic))
@@ -24,4 +27,11 @@ export function findDownstreamStores(topology: Topology, first: string): string[
   return findDownstreamSteps(topology, first).flatMap((step) =>
     storesOf(step).filter((store) => creatorOf(store) === step),
   );
+}
+
+/** Whether the old values of the step's table reach a `groupBy`. */
+export function isRegrouped(topology: Topology, step: string): boolean {
+  const steps = topology.steps.filter(({ name }) => topology.tableUses.get(name) !== "updates");
+  const downstream = findDownstreamSteps({ steps, repartitionTopics: new Set() }, step);
+  return downstream.some(({ name }) => topology.regroupSteps.has(name));
 }

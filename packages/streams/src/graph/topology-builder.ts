@@ -66,6 +66,7 @@ export class TopologyBuilder implements Topology {
   readonly untimedSources: Set<string> = new Set();
   cacheBytes = 0;
   readonly tableUses: Map<string, TableUse> = new Map();
+  readonly regroupSteps: Set<string> = new Set();
   lateRecordsTopic: string | undefined;
   keepsOriginals = false;
   readonly lateListeners: ((reason: string) => void)[] = [];

@@ -122,6 +122,8 @@ export interface Topology {
   readonly cacheBytes: number;
   /** By the name of the step. Without an entry, a step needs only the latest change of each row. */
   readonly tableUses: ReadonlyMap<string, TableUse>;
+  /** The steps of a table's `groupBy`. */
+  readonly regroupSteps: ReadonlySet<string>;
   readonly lateRecordsTopic: string | undefined;
   /** Whether that topic gets input records, because nobody else can read the format of the repartition topics. */
   readonly keepsOriginals: boolean;

@@ -42,7 +42,8 @@ export function customAggregator<Key, Value, Total>(
 export function aggregateOperator<Key, Value, Total>(
   aggregation: AggregationDefinition<Key, Value, Total>,
 ): OperatorFactory<Key | null, Value | null> {
-  return ({ forward, skip, store, cache }) => {
+  return ({ forward, skip, store, cache, isRegrouped }) => {
+    const isSubtracted = isRegrouped();
     const totals = store<KeyValueStore<Key, Total>>(aggregation.store);
     const cached = cache(aggregation.store, (context) => new KeyValueCache(totals, context, forward));
     return {
@@ -60,7 +61,7 @@ export function aggregateOperator<Key, Value, Total>(
         const previous = typeof before === "object" ? (totals.get(key)?.value ?? aggregation.initial()) : before;
         // A deleted total has no timestamp of its own. The changelog shows when it was deleted.
         totals.put(key, total, total === null ? record.timestamp : timestamp);
-        const change: RowChange<Total> = { value: total, old: previous };
+        const change: RowChange<Total> = { value: total, old: old === null && isSubtracted ? null : previous };
         forward({ ...record, value: change, timestamp });
       },
     };

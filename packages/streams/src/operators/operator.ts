@@ -58,6 +58,11 @@ export interface OperatorContext {
   /** The highest timestamp of all records of the task so far. */
   readonly streamTimeMs: number;
   readonly hasWatermarks: boolean;
+  /**
+   * Whether a later step subtracts the old values of this one's table. Then a first total has none. Otherwise its old
+   * value is the initial total, as in Kafka Streams.
+   */
+  isRegrouped(): boolean;
   /** The smallest time of the task's inputs, less the delays of earlier steps; -1 if unknown. It never goes back. */
   readonly watermarkMs: number;
   /** The time of the current record's input partition, by which it is late; -1 if it cannot be late. */

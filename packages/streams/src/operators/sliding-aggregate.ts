@@ -49,6 +49,7 @@ export function slidingAggregateOperator<Key, Value, Total>(
 class SlidingAggregate<Key, Value, Total> {
   readonly #windows: SlidingWindows;
   readonly #aggregation: AggregationDefinition<Key, Value, Total>;
+  readonly #isSubtracted: boolean;
   readonly #context: OperatorContext;
   readonly #aggregates: WindowStore<Key, Total>;
   readonly #output: WindowResultEmitter<Key, Total>;
@@ -64,6 +65,7 @@ class SlidingAggregate<Key, Value, Total> {
     this.#windows = windows;
     this.#aggregation = aggregation;
     this.#context = context;
+    this.#isSubtracted = context.isRegrouped();
     this.#aggregates = context.store(aggregation.store);
     this.#output = output;
   }
@@ -158,7 +160,13 @@ class SlidingAggregate<Key, Value, Total> {
     // Read the total again, because `add` may have changed it in place.
     const previous = (from === null ? null : this.#aggregates.get(from)?.value) ?? this.#aggregation.initial();
     const isNew = old === null || from?.startMs !== startMs;
-    this.#setTotal(startMs, { value: total, old: previous }, timestamp, record, isNew);
+    this.#setTotal(
+      startMs,
+      { value: total, old: isNew && this.#isSubtracted ? null : previous },
+      timestamp,
+      record,
+      isNew,
+    );
   }
 
   #setTotal(

@@ -42,6 +42,7 @@ export function windowAggregateOperator<Key, Value, Total>(
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
     const output = createWindowResultEmitter(emit, context, { ...windows, resultOfCached: (change) => change });
     const { cache } = output;
+    const isSubtracted = context.isRegrouped();
     return {
       ...output.hooks,
       // A record with a null value counts here, unlike in totals without windows. Kafka Streams does the same.
@@ -69,7 +70,7 @@ export function windowAggregateOperator<Key, Value, Total>(
           // Read an object again, because `add` may have changed it in place.
           const previous = typeof before === "object" ? (totals.get(window)?.value ?? aggregation.initial()) : before;
           totals.put(window, total, total === null ? time : timestamp);
-          const change: RowChange<Total> = { value: total, old: previous };
+          const change: RowChange<Total> = { value: total, old: old === null && isSubtracted ? null : previous };
           output.update({ ...record, key: window, value: change, timestamp }, old === null);
         }
       },

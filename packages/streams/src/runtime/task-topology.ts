@@ -5,6 +5,7 @@ import { createRecordOrigin, createTypeHeaderAppender, Deadline } from "@samsa/c
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { isCacheable } from "../graph/cache-plan.ts";
+import { isRegrouped } from "../graph/downstream-stores.ts";
 import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
@@ -286,6 +287,7 @@ export class TaskTopology {
         return task.streamTimeMs;
       },
       hasWatermarks,
+      isRegrouped: () => isRegrouped(this.#topology, step),
       get watermarkMs() {
         return task.watermarkOf(step);
       },
