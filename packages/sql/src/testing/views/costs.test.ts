@@ -41,6 +41,7 @@ test("the work for one change is the same with ten times the rows", () => {
     "SELECT id FROM t WHERE c IN (SELECT c FROM s) AND b NOT IN (SELECT a FROM s)",
     "SELECT t.id FROM t JOIN s ON s.c = t.c AND s.a BETWEEN t.a - 1 AND t.a + 1",
     "SELECT c, window_end, sum(a) FROM SESSION(s PARTITION BY c, ts, INTERVAL '1' HOUR) GROUP BY 1, 2",
+    "SELECT c, window_end, count(DISTINCT a) FROM SESSION(s PARTITION BY c, ts, INTERVAL '1' HOUR) WHERE b < 0 GROUP BY 1, 2",
   ]) {
     const [small = 0, large = 0] = [40, 400].map((size) => {
       const view = viewOf(query);

@@ -139,6 +139,18 @@ test("an invalid record of a stream with a watermark is reported once, and the o
   assert.deepEqual([view.rows, view.problems.map(({ code }) => code)], [['{"count":2,"max":2}'], ["records-skipped"]]);
 });
 
+test("rows that WHERE leaves out extend their session, and a session of only such rows has no result", () => {
+  for (const rest of ["", "AND window_end > ts", "AND window_start <= ts"]) {
+    const view = viewOf(
+      `SELECT window_start AS s, window_end AS e, max(6 / a) FROM SESSION(s, ts, INTERVAL '1' SECOND) WHERE a > 0 ${rest} GROUP BY 1, 2 HAVING window_start >= '1970-01-01'`,
+    );
+    for (const [index, ts] of [1000, 2000, 3000, 9000].entries())
+      send(view, "s", index, { a: ts === 2000 ? 2 : 0, ts });
+    view.settle();
+    assert.deepEqual([view.rows, view.problems], [['{"s":1000,"e":4000,"max":3}'], []]);
+  }
+});
+
 test("a join by the day of a time keeps its rows for the whole day", () => {
   const view = viewOf(
     "SELECT y.a FROM s x JOIN s y ON y.ts::date + INTERVAL '1' HOUR <= x.ts WHERE x.a = 2 AND y.a = 9",

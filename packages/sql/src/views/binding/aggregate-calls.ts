@@ -99,7 +99,7 @@ export function constantNumber(expression: Expression, binder: ExpressionBinder)
 }
 
 /** The value is not evaluated for other rows, so the condition can guard a division. */
-function filtered(value: Scalar, condition: Scalar): Scalar {
+export function filtered(value: Scalar, condition: Scalar): Scalar {
   const { text, type } = value;
   return {
     text,

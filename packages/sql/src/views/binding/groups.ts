@@ -1,13 +1,12 @@
 /** GROUP BY, and the aggregate functions of a SELECT. */
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { visitExpression } from "../../parser/visit.ts";
-import { timestampType } from "../../values/sql-type.ts";
-import { unaryAggregates } from "../functions/aggregates.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
-import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
+import { type Column, distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
+import { overWholeSessions } from "./session-groups.ts";
 
 /** Returns the different calls of aggregate functions, or of window functions. */
 export function findCalls(
@@ -49,36 +48,7 @@ export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall
     calls,
   };
   binder.order = [];
-  binder.relation = withFacts(
-    overWholeSessions(node, (index) => bindAggregateCall(nodes[index] as FunctionCall, binder, true)) ?? node,
-  );
-}
-
-/**
- * Each new row moves the end of its session, and so would change all rows of it. If the groups are the sessions, they
- * are known by their start, and the end is an aggregate instead.
- */
-function overWholeSessions(node: Aggregate, appendOnlyCall: (index: number) => AggregateCall): Aggregate | undefined {
-  const { input, groupBy, calls } = node;
-  if (input.type !== "ordered" || input.session === undefined) return undefined;
-  const {
-    partitionBy,
-    session: { time, gapMs, start, end },
-  } = input;
-  const isBySession = isSubset(partitionBy, groupBy) && groupBy.length > partitionBy.length;
-  if (!isBySession || !isSubset(groupBy, [...partitionBy, start, end])) return undefined;
-  const value = computedScalar(end.name, timestampType, [columnScalar(time)], ([ms]) => (ms as number) + gapMs);
-  const folds = calls.map(({ column }, index) => ({ ...appendOnlyCall(index), column }));
-  const mergesSessions =
-    input.input.isAppendOnly &&
-    folds.every((call) => call.accumulator.kind === "fold" && isSubset(call.value.inputs, input.input.columns));
-  const latest = unaryAggregates.get("MAX")?.(timestampType, mergesSessions);
-  return (
-    latest && {
-      ...node,
-      groupBy: [...partitionBy, start],
-      calls: [{ column: end, value, accumulator: latest.accumulator }, ...(mergesSessions ? folds : calls)],
-      mergesSessions,
-    }
-  );
+  const appendOnlyCalls = (): AggregateCall[] =>
+    calls.map(({ column }, index) => ({ ...bindAggregateCall(nodes[index] as FunctionCall, binder, true), column }));
+  binder.relation = overWholeSessions(node, appendOnlyCalls) ?? withFacts(node);
 }

@@ -100,7 +100,7 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
     case "expand":
       return below(node, node.input.columns);
     case "aggregate":
-      return below(node, node.groupBy);
+      return node.mergesSessions ? undefined : below(node, node.groupBy);
     case "ordered":
       return below(node, node.partitionBy) ?? withLimit(node, condition);
     case "join":
