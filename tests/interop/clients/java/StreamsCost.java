@@ -16,7 +16,7 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * What a record costs a Kafka Streams application: StreamsCost count|map|count-json BOOTSTRAP FROM TO RECORDS DIRECTORY. The first quarter warms it up. Prints the CPU time
+ * What a record costs a Kafka Streams application: StreamsCost count-json BOOTSTRAP FROM TO RECORDS DIRECTORY. The first quarter warms it up. Prints the CPU time
  * of the process for the rest as {"cpuSeconds": …}.
  */
 public class StreamsCost {
@@ -38,26 +38,14 @@ public class StreamsCost {
         long[] cpu = new long[2];
         CountDownLatch done = new CountDownLatch(1);
         StreamsBuilder builder = new StreamsBuilder();
-        KStream<String, byte[]> stream = builder.stream(from, Consumed.with(Serdes.String(), Serdes.ByteArray()));
-        KStream<String, byte[]> counted = stream.peek((key, value) -> {
+        // The number of updates is that of the records. They are seen after the count, which reads its own topic.
+        countOrders(builder, from).peek((key, value) -> {
             long now = seen.incrementAndGet();
             if (now == records / WARM_SHARE) cpu[0] = cpuNanos();
             if (now != records) return;
             cpu[1] = cpuNanos();
             done.countDown();
-        });
-        if (arguments[0].equals("count-json")) {
-            // The number of updates is that of the records. Here they are seen behind the count, which reads a topic of its own.
-            builder = new StreamsBuilder();
-            countOrders(builder, from).peek((key, value) -> {
-                long now = seen.incrementAndGet();
-                if (now == records / WARM_SHARE) cpu[0] = cpuNanos();
-                if (now != records) return;
-                cpu[1] = cpuNanos();
-                done.countDown();
-            }).to(to, Produced.with(Serdes.String(), json(Total.class)));
-        } else if (arguments[0].equals("map")) counted.mapValues(value -> value).to(to, Produced.with(Serdes.String(), Serdes.ByteArray()));
-        else counted.groupByKey().count(Materialized.as("counts")).toStream().to(to, Produced.with(Serdes.String(), Serdes.Long()));
+        }).to(to, Produced.with(Serdes.String(), json(Total.class)));
         try (KafkaStreams application = new KafkaStreams(builder.build(), settings)) {
             application.start();
             done.await();
