@@ -5,31 +5,33 @@
  * and CRC. A batch that would block the event loop is left to large-batch-validation.ts.
  *
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
- * at most `syncBatchBytesMax` are decompressed here.
+ * at most `syncContentBytesMax` are decompressed here, and only once.
  */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
   compress,
   compression,
+  DecompressedSizeError,
   decompress,
-  forEachRecord,
+  IncrementalRecordValidator,
   type RecordValidationResult,
   type RecordView,
   recordBatch,
   recordBatchHeaderBytes,
   recordBatchOverheadBytes,
   timestampType,
-  validateRecords,
+  visitRecords,
   zstdCompressionRefusal,
 } from "@samsa/protocol/records";
 import {
-  batchCompression,
+  declaredContentBytes,
+  decompressionMs,
   isCompressedBatch,
-  isFastCodec,
-  syncBatchBytesMax,
   syncBatchRecordsMax,
-  wouldBatchBlockEventLoop,
+  syncCompressionBytesMax,
+  syncContentBytesMax,
+  wouldDecompressionBlock,
 } from "../batches/batch-decompression.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
@@ -37,9 +39,8 @@ import type { BatchSummary } from "../threads/batch-program.ts";
 
 /** The most record errors that are returned for a batch; Kafka returns all. */
 const recordErrorsMax = 100;
-/** The throughput of gzip and zstd, and that of lz4 and snappy. */
-const slowCodecBytesPerMs = 512 * 1024;
-const fastCodecBytesPerMs = 1536 * 1024;
+/** The most headers that are parsed at once. Their number is not known before the batch is decompressed. */
+const syncHeadersMax = 128 * 1024;
 
 const magicAt = 16;
 /** The smallest valid size field of any format: Kafka treats anything smaller as corrupt. */
@@ -85,7 +86,7 @@ export interface UnvalidatedLargeBatch {
   readonly framed: Buffer;
 }
 
-type RecordFindings = Pick<RecordValidationResult, "ok" | "recordsBytes" | "minTimestamp" | "maxTimestamp">;
+type RecordFindings = Pick<RecordValidationResult, "ok" | "largestRecordBytes" | "minTimestamp" | "maxTimestamp">;
 
 /** With a worker thread's `summary` of the batch, the CRC and the records are not read again. */
 export function validateAppend(
@@ -103,49 +104,65 @@ export function validateAppend(
       errorMessage: `The broker's ${zstdCompressionRefusal}.`,
     };
   if (summary !== undefined) {
-    const { hasAllKeys, recordsBytes, minTimestamp, maxTimestamp } = summary;
-    const found = { ok: hasAllKeys || !requiresRecordKeys(context), recordsBytes, minTimestamp, maxTimestamp };
+    const { hasAllKeys, largestRecordBytes, minTimestamp, maxTimestamp } = summary;
+    const found = { ok: hasAllKeys || !requiresRecordKeys(context), largestRecordBytes, minTimestamp, maxTimestamp };
     const needsRecords =
       mayHaveInvalidRecords(framed, found, context) || targetCompression(framed, context.config) !== undefined;
     return needsRecords ? { valid: undefined, framed } : finishBatchValidation(framed, undefined, found, context);
   }
   if (isLong(framed, context.config)) return { valid: undefined, framed };
-  const isInflated = isCompressedBatch(framed);
-  const walk = validateRecords(framed, 0, {
-    decompressedBytesMax: syncBatchBytesMax,
-    requireKeys: requiresRecordKeys(context),
-  });
-  if (isInflated) spend(context, framed, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
-  if (walk.error === "too-large") return { valid: undefined, framed };
+  try {
+    return validateAtOnce(framed, context) ?? { valid: undefined, framed };
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    spend(context, framed, syncContentBytesMax(framed));
+    if (error instanceof DecompressedSizeError) return { valid: undefined, framed };
+    return invalidBatchResult(errorCode.INVALID_RECORD);
+  } finally {
+    walker.forget();
+  }
+}
+
+const walker = new IncrementalRecordValidator();
+
+/** Returns undefined if the records need more than one step. Throws ProtocolError if they cannot be decompressed. */
+function validateAtOnce(b: Buffer, context: AppendValidationContext): ValidBatch | InvalidBatch | undefined {
+  const bytes = isCompressedBatch(b) ? decompressAtOnce(b, context) : b;
+  const start = bytes === b ? recordBatchHeaderBytes : 0;
+  walker.begin(b, 0, bytes, start, bytes.length, requiresRecordKeys(context));
+  // A header has at least two bytes.
+  if (!walker.step(bytes.length <= 2 * syncHeadersMax ? Number.POSITIVE_INFINITY : syncHeadersMax)) return undefined;
+  const walk = walker.result;
   if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
-  if (mayHaveInvalidRecords(framed, walk, context)) {
-    const errors = new RecordErrorCollector(framed, context);
-    if (isInflated) spend(context, framed, walk.recordsBytes);
-    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax, borrow: true }, (record) =>
-      errors.visit(record),
-    );
+  if (mayHaveInvalidRecords(b, walk, context)) {
+    const errors = new RecordErrorCollector(b, context);
+    visitRecords(b, 0, bytes, bytes.length, { at: start, index: 0 }, walk.recordCount, errors.visit.bind(errors));
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
-  const target = targetCompression(framed, context.config);
-  return finishBatchValidation(
-    framed,
-    target === undefined ? undefined : converted(framed, target, context.config),
-    walk,
-    context,
-  );
+  const target = targetCompression(b, context.config);
+  if (target === undefined) return finishBatchValidation(b, undefined, walk, context);
+  if (walk.recordsBytes > syncCompressionBytesMax) return undefined;
+  const converted = compress(target, configuredCompressionLevel(target, context.config), [bytes.subarray(start)]);
+  return finishBatchValidation(b, rebuildBatchWithCodec(b, target, converted), walk, context);
+}
+
+/** The result is valid until anything else is decompressed. */
+function decompressAtOnce(b: Buffer, context: AppendValidationContext): Buffer {
+  const options = { bytesMax: syncContentBytesMax(b), borrow: true };
+  const content = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), options);
+  spend(context, b, content.length);
+  return content;
 }
 
 /** Estimates the time from the size: reading the clock for each batch would cost more than the smallest ones do. */
-function spend({ turns }: AppendValidationContext, b: Buffer, inflatedBytes: number): void {
-  const bytesPerMs = isFastCodec(batchCompression(b)) ? fastCodecBytesPerMs : slowCodecBytesPerMs;
-  turns.spend(inflatedBytes, inflatedBytes / bytesPerMs);
+function spend({ turns }: AppendValidationContext, b: Buffer, contentBytes: number): void {
+  turns.spend(contentBytes, decompressionMs(b, contentBytes));
 }
 
 function isLong(b: Buffer, config: LogConfig): boolean {
-  if (isCompressedBatch(b)) return wouldBatchBlockEventLoop(b);
-  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
-  return b.length > syncBatchBytesMax && targetCompression(b, config) !== undefined;
+  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax || wouldDecompressionBlock(b)) return true;
+  return targetCompression(b, config) !== undefined && declaredContentBytes(b) > syncCompressionBytesMax;
 }
 
 export function requiresRecordKeys({ origin, config }: AppendValidationContext): boolean {
@@ -213,7 +230,7 @@ function hasSafeProducerId(b: Buffer): boolean {
 export function mayHaveInvalidRecords(b: Buffer, walk: RecordFindings, context: AppendValidationContext): boolean {
   if (context.origin !== "client") return false;
   const { config, nowMs } = context;
-  if (isCompressedBatch(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
+  if (isCompressedBatch(b) && walk.largestRecordBytes > config.maxDecompressedMessageBytes) return true;
   const isCreateTime = config.messageTimestampType === "CreateTime";
   if (!isCreateTime) return !walk.ok || recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
   const earliest = nowMs - config.messageTimestampBeforeMaxMs;
@@ -362,14 +379,6 @@ export function targetCompression(b: Buffer, config: LogConfig): Compression | u
   const target = compressionOfType[config.compressionType];
   if (target === recordBatch.compressionCode(b, 0)) return undefined;
   return recordBatch.isControl(b, 0) && !isCompressedBatch(b) ? undefined : target;
-}
-
-function converted(b: Buffer, target: Compression, config: LogConfig): Buffer {
-  const plain = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), {
-    bytesMax: syncBatchBytesMax,
-    borrow: true,
-  });
-  return rebuildBatchWithCodec(b, target, compress(target, configuredCompressionLevel(target, config), [plain]));
 }
 
 /** Returns the batch with `records` and that codec. The CRC is not set yet. */

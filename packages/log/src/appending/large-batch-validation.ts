@@ -1,5 +1,5 @@
 /**
- * Validates a batch that would block the event loop, because it is larger than 64 KiB when decompressed, has very many
+ * Validates a batch that would block the event loop, because it takes long to decompress, has very many
  * records, or must be converted to another codec (large-batch.ts).
  *
  * Invariants: the result is the same as that of `validateAppend`; all memory is released when the work ends, even if it

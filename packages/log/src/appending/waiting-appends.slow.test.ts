@@ -152,7 +152,7 @@ test("appends of all sizes and codecs complete in order under any delays", async
 /** Five batches of one producer. The first, third and fifth take several turns or the thread pool. */
 function pipelined(codec: (typeof codecs)[number], damaged = -1): Buffer[] {
   return [0, 1, 2, 3, 4].map((sequence) => {
-    const values = [`${sequence} `.padEnd(sequence % 2 === 0 ? 400_000 : 10, "x")];
+    const values = [`${sequence} `.padEnd(sequence % 2 === 0 ? 4_400_000 : 10, "x")];
     const batch = buildTestBatch({
       values,
       compression: codec,

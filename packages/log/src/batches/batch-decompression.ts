@@ -1,6 +1,6 @@
 /**
- * Predicts from the header of a v2 batch how much it decompresses to, and whether processing its records would block
- * the event loop. Also defines the limits for decompression.
+ * Estimates the time for decompressing a v2 batch from its frames. That decides where it is decompressed, before any
+ * attempt. Also defines the limits for decompression.
  */
 import {
   type Compression,
@@ -17,22 +17,32 @@ export const decompressedBatchBytesMax = 256 * 1024 * 1024;
  * no limit.
  */
 export const appendDecompressedBytesMax = 64 * 1024 * 1024;
-/** The most bytes that a batch may decompress to at once if `wouldBatchBlockEventLoop` is false: one zstd block. */
-export const syncDecompressedBytesMax = 128 * 1024;
-/** The most bytes that are decompressed or converted at once. That takes 0.1 to 0.2 ms. */
-export const syncBatchBytesMax = 64 * 1024;
+/** The most bytes that are compressed at once. */
+export const syncCompressionBytesMax = 64 * 1024;
 /** The most records that are parsed at once. */
 export const syncBatchRecordsMax = 32 * 1024;
-/** A zstd frame may omit its decompressed size. Up to this compressed size, simply trying is worthwhile. */
-const shortZstdBytesMax = 16 * 1024;
+/** The longest decompression on the event loop. */
+const syncDecompressionMsMax = 1;
+
+/** On a slow core. Usually the stored bytes limit a decoder; the content does if it is highly compressed. */
+interface DecoderSpeed {
+  /** For building its tables. */
+  readonly startMs: number;
+  readonly storedBytesPerMs: number;
+  readonly contentBytesPerMs: number;
+}
+
+const decoderSpeeds: Readonly<Record<Compression, DecoderSpeed>> = {
+  [compression.NONE]: { startMs: 0, storedBytesPerMs: 4096 * 1024, contentBytesPerMs: 4096 * 1024 },
+  [compression.GZIP]: { startMs: 0.005, storedBytesPerMs: 96 * 1024, contentBytesPerMs: 512 * 1024 },
+  [compression.SNAPPY]: { startMs: 0, storedBytesPerMs: 512 * 1024, contentBytesPerMs: 2048 * 1024 },
+  [compression.LZ4]: { startMs: 0, storedBytesPerMs: 1024 * 1024, contentBytesPerMs: 4096 * 1024 },
+  [compression.ZSTD]: { startMs: 0.003, storedBytesPerMs: 128 * 1024, contentBytesPerMs: 1024 * 1024 },
+};
 
 /** Returns true for any codec, known or not. `b` must contain the whole header. */
 export function isCompressedBatch(b: Buffer): boolean {
   return recordBatch.compressionCode(b, 0) !== compression.NONE;
-}
-
-export function isFastCodec(codec: Compression): codec is typeof compression.LZ4 | typeof compression.SNAPPY {
-  return codec === compression.LZ4 || codec === compression.SNAPPY;
 }
 
 /** Returns NONE for an unknown codec, too. */
@@ -40,20 +50,26 @@ export function batchCompression(b: Buffer): Compression {
   return recordBatch.compressionCode(b, 0) <= compression.ZSTD ? recordBatch.compression(b, 0) : compression.NONE;
 }
 
+/** Estimates the time for decompressing the batch to `contentBytes`. */
+export function decompressionMs(b: Buffer, contentBytes: number): number {
+  const { startMs, storedBytesPerMs, contentBytesPerMs } = decoderSpeeds[batchCompression(b)];
+  return startMs + Math.max(b.length / storedBytesPerMs, contentBytes / contentBytesPerMs);
+}
+
 /**
- * Returns whether processing the records of the v2 batch would block the event loop, without decompressing them.
+ * Returns the most that the records can decompress to; 0 if the frames are invalid. Only gzip can exceed it, with
+ * several members or a wrong trailer.
  */
-export function wouldBatchBlockEventLoop(b: Buffer): boolean {
-  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
-  const codec = batchCompression(b);
-  // Uncompressed, or an unknown codec.
-  if (codec === compression.NONE) return false;
-  const stored = b.subarray(recordBatchHeaderBytes);
-  // Reading this many compressed bytes takes time even if they decompress to almost nothing.
-  if (stored.length > syncBatchBytesMax) return true;
-  // An attempt with these codecs takes less time than determining the size.
-  if (isFastCodec(codec)) return false;
-  const claimed = declaredDecompressedBytes(codec, stored) ?? 0;
-  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > syncDecompressedBytesMax;
-  return claimed > syncBatchBytesMax;
+export function declaredContentBytes(b: Buffer): number {
+  return declaredDecompressedBytes(batchCompression(b), b.subarray(recordBatchHeaderBytes)) ?? 0;
+}
+
+/** The most bytes that the event loop decompresses of this batch, whatever it declares. */
+export function syncContentBytesMax(b: Buffer): number {
+  return decoderSpeeds[batchCompression(b)].contentBytesPerMs * syncDecompressionMsMax;
+}
+
+export function wouldDecompressionBlock(b: Buffer): boolean {
+  if (!isCompressedBatch(b)) return false;
+  return decompressionMs(b, 0) > syncDecompressionMsMax || declaredContentBytes(b) > syncContentBytesMax(b);
 }

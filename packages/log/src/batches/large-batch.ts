@@ -1,5 +1,5 @@
 /**
- * Processes a batch that would block the event loop, because it decompresses to more than 64 KiB or has very many
+ * Processes a batch that would block the event loop, because its decompression takes long or it has very many
  * records. The work is a generator that yields regularly: long decompressions run on other threads, and records
  * are parsed in steps of about 0.1 ms. `incremental-work-runner.ts` runs it.
  *
@@ -11,6 +11,7 @@ import { ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
   type CompressionTask,
+  compress,
   compression,
   createCompressionTask,
   createDecompressionTask,
@@ -28,13 +29,11 @@ import type { BatchThreads } from "../threads/batch-threads.ts";
 import {
   batchCompression,
   isCompressedBatch,
-  isFastCodec,
-  syncDecompressedBytesMax,
-  wouldBatchBlockEventLoop,
+  syncCompressionBytesMax,
+  syncContentBytesMax,
+  wouldDecompressionBlock,
 } from "./batch-decompression.ts";
 
-/** The most bytes of lz4 or snappy that are decompressed in one step. That takes about a millisecond. */
-const fastCodecBytesMax = 2 * 1024 * 1024;
 /** The bytes that are compressed per step. */
 export const largeBatchBytesPerStep = 64 * 1024;
 /** The records that are parsed per step. */
@@ -51,12 +50,13 @@ export function sliceBatch(b: Buffer, at: number): Buffer {
  * Throws ProtocolError.
  */
 export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
-  if (wouldBatchBlockEventLoop(sliceBatch(b, at))) return false;
+  const batch = sliceBatch(b, at);
+  if (recordBatch.recordCount(b, at) > largeBatchRecordsPerStep || wouldDecompressionBlock(batch)) return false;
   try {
-    forEachRecord(b, at, { decompressedBytesMax: syncDecompressedBytesMax, borrow: true }, visit);
+    forEachRecord(b, at, { decompressedBytesMax: syncContentBytesMax(batch), borrow: true }, visit);
     return true;
   } catch (error) {
-    // The size of lz4, of snappy and of several gzip members is not known in advance.
+    // The size of several gzip members is not known in advance.
     if (error instanceof DecompressedSizeError) return false;
     throw error;
   }
@@ -138,34 +138,31 @@ export class LargeBatchMemory {
     const most = this.#inflatedBytesMax;
     const claimed = Math.min(most, declaredDecompressedBytes(codec, stored) ?? most);
     yield* this.reserve(claimed * times);
-    if (isFastCodec(codec)) return yield* this.#decode(codec, stored, claimed);
     try {
-      this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, claimed));
+      if (claimed === most || wouldDecompressionBlock(framed))
+        return yield* this.#decodeOnThread(codec, stored, claimed);
+      return yield* this.#decodeOnLoop(codec, stored, claimed);
     } catch (error) {
       if (!(error instanceof DecompressedSizeError) || claimed === most) throw error;
       // The stream has several gzip members, or contains a wrong size.
       this.release();
       yield* this.reserve(most * times);
-      this.#inflated = yield* elsewhere(createDecompressionTask(codec, stored, most));
+      return yield* this.#decodeOnThread(codec, stored, most);
     }
-    return this.#inflated;
   }
 
-  *#decode(codec: Compression, stored: Buffer, bytesMax: number): IncrementalWork<Buffer> {
-    try {
-      if (stored.length <= fastCodecBytesMax) {
-        const content = decompress(codec, stored, { bytesMax: Math.min(bytesMax, fastCodecBytesMax), borrow: true });
-        this.#memory = this.#tools.takeMemory(content.length);
-        this.#memory.bytes.set(content);
-      }
-    } catch (error) {
-      if (!(error instanceof DecompressedSizeError) || bytesMax <= fastCodecBytesMax) throw error;
-    }
+  *#decodeOnLoop(codec: Compression, stored: Buffer, bytesMax: number): IncrementalWork<Buffer> {
+    const content = decompress(codec, stored, { bytesMax, borrow: true });
+    this.#memory = this.#tools.takeMemory(content.length);
+    this.#memory.bytes.set(content);
     yield eventLoopPause;
-    if (this.#memory !== undefined) return this.#memory.bytes;
-    this.#inflated = yield* onThread(({ batchThreads }, done) =>
-      batchThreads.decompress(stored, { codec, bytesMax }, done),
-    );
+    return this.#memory.bytes;
+  }
+
+  *#decodeOnThread(codec: Compression, stored: Buffer, bytesMax: number): IncrementalWork<Buffer> {
+    this.#inflated = yield* codec === compression.GZIP || codec === compression.ZSTD
+      ? elsewhere(createDecompressionTask(codec, stored, bytesMax))
+      : onThread(({ batchThreads }, done) => batchThreads.decompress(stored, { codec, bytesMax }, done));
     return this.#inflated;
   }
 
@@ -200,6 +197,7 @@ export function* compressIncrementally(
   level: number | undefined,
   bytes: Buffer,
 ): IncrementalWork<Buffer> {
+  if (bytes.length <= syncCompressionBytesMax) return compress(codec, level, [bytes]);
   const work = createCompressionTask(codec, level, bytes);
   if ("start" in work) return yield* elsewhere(work);
   for (;;) {

@@ -12,10 +12,12 @@
 import {
   batchWithoutRecords,
   CompactedBatchBuilder,
+  compress,
   compression,
   type RecordView,
   recordBatch,
 } from "@samsa/protocol/records";
+import { syncCompressionBytesMax } from "../batches/batch-decompression.ts";
 import {
   compressIncrementally,
   type IncrementalWork,
@@ -61,6 +63,8 @@ export class BatchCleaner {
   #canDiscard = false;
   /** The batch must be kept even without records, because of its offset or its producer's sequence. */
   #staysEmpty = false;
+  /** The retained records, if `clean` has left only their compression to `cleanInSteps`. */
+  #uncompressed: Buffer | undefined;
   readonly #inspect = (record: RecordView): void => {
     const isRetained = !this.#discardsRecords && (this.#isControl || this.#isNeeded(record));
     this.#retained.visit(record, isRetained);
@@ -78,21 +82,31 @@ export class BatchCleaner {
   clean(b: Buffer, at: number): Buffer | undefined | typeof batchTooLargeToCleanInline {
     if (!this.#begin(b, at)) return undefined;
     this.#retained.begin();
+    this.#uncompressed = undefined;
     if (!tryVisitRecordsSync(b, at, this.#inspect)) return batchTooLargeToCleanInline;
     const kept = this.#kept(b, at);
-    return kept === rebuilt ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
+    if (kept !== rebuilt) return kept;
+    const codec = recordBatch.compression(b, at);
+    if (codec === compression.NONE) return this.#retained.rebuild(b, at, this.#horizonMs);
+    this.#uncompressed = this.#retained.plain(this.#horizonMs);
+    if (this.#uncompressed.length > syncCompressionBytesMax) return batchTooLargeToCleanInline;
+    return this.#retained.rebuildAround(compress(codec, undefined, [this.#uncompressed]), b, at, this.#horizonMs);
   }
 
   /** Returns what remains of the batch that was last passed to `clean`. */
   *cleanInSteps(batch: Buffer, memory: LargeBatchMemory): IncrementalWork<Buffer | undefined> {
     const retained = this.#retained;
-    // Twice the memory, because the batch may be rewritten.
-    yield* visitRecordsIncrementally(batch, yield* memory.records(batch, 2), this.#inspect);
-    const kept = this.#kept(batch, 0);
-    if (kept !== rebuilt) return kept;
     const codec = recordBatch.compression(batch, 0);
-    if (codec === compression.NONE) return retained.rebuild(batch, 0, this.#horizonMs);
-    const compressed = yield* compressIncrementally(codec, undefined, retained.plain(this.#horizonMs));
+    let uncompressed = this.#uncompressed;
+    if (uncompressed === undefined) {
+      // Twice the memory, because the batch may be rewritten.
+      yield* visitRecordsIncrementally(batch, yield* memory.records(batch, 2), this.#inspect);
+      const kept = this.#kept(batch, 0);
+      if (kept !== rebuilt) return kept;
+      if (codec === compression.NONE) return retained.rebuild(batch, 0, this.#horizonMs);
+      uncompressed = retained.plain(this.#horizonMs);
+    }
+    const compressed = yield* compressIncrementally(codec, undefined, uncompressed);
     return retained.rebuildAround(compressed, batch, 0, this.#horizonMs);
   }
 

@@ -7,8 +7,9 @@
 import type { WorkerProgram } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { type Compression, decompress, recordBatch, validateRecords } from "@samsa/protocol/records";
+import { declaredContentBytes } from "../batches/batch-decompression.ts";
 
-/** The most that one job validates, so that a few extreme batches do not delay the jobs behind them. */
+/** A job ends after this much, and before a batch with more, so that extreme batches do not delay the jobs behind it. */
 const jobDecompressedBytesMax = 14 * 1024 * 1024;
 
 export interface DecompressRequest {
@@ -23,7 +24,7 @@ export type BatchResponse = number[] | Uint8Array | string;
 
 /** Describes a batch with a valid CRC and well-formed records. */
 export interface BatchSummary {
-  readonly recordsBytes: number;
+  readonly largestRecordBytes: number;
   readonly minTimestamp: number;
   readonly maxTimestamp: number;
   readonly hasAllKeys: boolean;
@@ -39,15 +40,15 @@ export const batchProgram: WorkerProgram<BatchRequest, BatchResponse> = {
 function summarize(batches: Buffer): number[] {
   const numbers: number[] = [];
   const options = { decompressedBytesMax: jobDecompressedBytesMax, requireKeys: true };
-  for (
-    let at = 0;
-    at < batches.length && recordBatch.isCrcValid(batches, at);
-    at += recordBatch.sizeInBytes(batches, at)
-  ) {
-    const { ok, error, recordsBytes, minTimestamp, maxTimestamp } = validateRecords(batches, at, options);
+  for (let at = 0, total = 0; at < batches.length && total < jobDecompressedBytesMax; ) {
+    const batch = batches.subarray(at, at + recordBatch.sizeInBytes(batches, at));
+    if (!recordBatch.isCrcValid(batch, 0) || declaredContentBytes(batch) > jobDecompressedBytesMax) break;
+    const walk = validateRecords(batch, 0, options);
+    const { ok, error, minTimestamp, maxTimestamp } = walk;
     if ((!ok && error !== "null-key") || typeof minTimestamp !== "number" || typeof maxTimestamp !== "number") break;
-    numbers.push(recordsBytes, minTimestamp, maxTimestamp, ok ? 1 : 0);
-    options.decompressedBytesMax -= recordsBytes;
+    numbers.push(walk.largestRecordBytes, minTimestamp, maxTimestamp, ok ? 1 : 0);
+    at += batch.length;
+    total += walk.recordsBytes;
   }
   return numbers;
 }
@@ -57,7 +58,7 @@ export function readBatchSummary(numbers: readonly number[], index: number): Bat
   const at = index * 4;
   if (at >= numbers.length) return undefined;
   return {
-    recordsBytes: numbers[at] as number,
+    largestRecordBytes: numbers[at] as number,
     minTimestamp: numbers[at + 1] as number,
     maxTimestamp: numbers[at + 2] as number,
     hasAllKeys: numbers[at + 3] === 1,

@@ -92,12 +92,14 @@ test("a small batch of an idle partition stays on the event loop while the threa
   assert.deepStrictEqual([threads.shouldValidate(small, true), threads.shouldValidate(small, false)], [false, true]);
 });
 
-test("without a spare core, small batches of lz4 and snappy stay on the event loop, and all others leave it", async () => {
+test("without a spare core, a batch leaves the event loop if its decompression costs more than handing it over", async () => {
   const threads = new BatchThreads((await TestLog.open()).world);
   threads.workers.shouldOffload = (_, isCheap) => isCheap !== true;
   const offloaded = (value: string) =>
     codecs.filter((codec) => threads.shouldValidate(buildTestBatch({ values: [value], compression: codec }), false));
-  assert.deepStrictEqual(offloaded("a"), [compression.GZIP, compression.ZSTD]);
+  const { GZIP, SNAPPY, ZSTD } = compression;
+  assert.deepStrictEqual(offloaded(randomBytes(1000).toString("hex")), [GZIP, ZSTD]);
+  assert.deepStrictEqual(offloaded(randomBytes(10_000).toString("hex")), [GZIP, SNAPPY, ZSTD]);
   assert.deepStrictEqual(offloaded(randomBytes(40_000).toString("hex")), codecs);
 });
 
@@ -106,7 +108,7 @@ test("a real thread confirms batches of every codec, and decompresses a large on
   context.after(() => threads.workers.close());
   const batches = codecs.map((codec) => buildTestBatch({ values: ["a", "b"], compression: codec }));
   const summaries = await Promise.all(batches.map((batch) => new Promise((done) => threads.validate(batch, done))));
-  const expected = { recordsBytes: 16, minTimestamp: 1000, maxTimestamp: 1001, hasAllKeys: false };
+  const expected = { largestRecordBytes: 7, minTimestamp: 1000, maxTimestamp: 1001, hasAllKeys: false };
   assert.deepStrictEqual(summaries, [expected, expected, expected, expected]);
   assert.strictEqual(threads.validatedBatches, 4);
 

@@ -7,7 +7,7 @@
 import { type Clock, type ThreadPoolCallback, toError, type WorkerThreads, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { batchCompression, isFastCodec } from "../batches/batch-decompression.ts";
+import { decompressionMs } from "../batches/batch-decompression.ts";
 import {
   type BatchRequest,
   type BatchResponse,
@@ -22,8 +22,9 @@ import {
 const jobBytes = 128 * 1024;
 /** The default `batch.size` of Java's producer. */
 const smallBatchBytesMax = 16 * 1024;
-/** Up to this size, a thread saves the event loop a quarter of its time for lz4 and snappy, for a fifth more CPU. */
-const cheapBatchBytesMax = 32 * 1024;
+/** The CPU that a thread adds: waiting and messages for each batch, and two copies through cold caches. */
+const handOverMs = 0.005;
+const handOverBytesPerMs = 1216 * 1024;
 
 /** `summary` is undefined if the event loop must validate the batch. */
 type Validated = (summary: BatchSummary | undefined) => void;
@@ -96,6 +97,7 @@ export class BatchThreads {
   }
 }
 
+/** The content is left out, because a frame of lz4 or zstd may declare a hundred times its real size. */
 function isCheap(batch: Buffer): boolean {
-  return batch.length <= cheapBatchBytesMax && isFastCodec(batchCompression(batch));
+  return decompressionMs(batch, 0) <= handOverMs + batch.length / handOverBytesPerMs;
 }

@@ -164,6 +164,7 @@ test("validateRecords gives the right result for a valid batch after it has reje
       maxTimestamp: 30,
       offsetDeltaOfMaxTimestamp: 1,
       recordsBytes: 37,
+      largestRecordBytes: 12,
     },
   );
 });

@@ -59,6 +59,8 @@ export interface RecordValidationResult {
   readonly offsetDeltaOfMaxTimestamp: number;
   /** The decompressed size of the records. */
   readonly recordsBytes: number;
+  /** The size of the largest record, without its length field. */
+  readonly largestRecordBytes: number;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -107,6 +109,7 @@ export class IncrementalRecordValidator {
     maxTimestamp: noTimestamp,
     offsetDeltaOfMaxTimestamp: -1,
     recordsBytes: 0,
+    largestRecordBytes: 0,
   };
   #batch = nothing;
   #batchAt = 0;
@@ -132,6 +135,7 @@ export class IncrementalRecordValidator {
     walk.recordCount = 0;
     walk.firstBadIndex = -1;
     walk.recordsBytes = end - start;
+    walk.largestRecordBytes = 0;
     this.#batch = b;
     this.#batchAt = batchAt;
     this.#requireKeys = requireKeys;
@@ -227,6 +231,7 @@ export class IncrementalRecordValidator {
 
   #conclude(): void {
     const { firstWrongOffset, firstNullKey, count } = this.#found;
+    this.#walk.largestRecordBytes = this.#found.largestRecordBytes;
     const lastOffsetDelta = recordBatch.lastOffsetDelta(this.#batch, this.#batchAt);
     if (firstWrongOffset >= 0) {
       this.#fail("offsets", `records[${firstWrongOffset}]: its offset delta is not consecutive`, firstWrongOffset);
@@ -255,6 +260,7 @@ class Findings {
   /** For the record at `index`: the number of headers that are not parsed yet, and the end of the record. */
   headersLeft = 0;
   recordEnd = 0;
+  largestRecordBytes = 0;
   firstNullKey = -1;
   firstWrongOffset = -1;
   /** Ignores `noTimestampDelta`. */
@@ -272,6 +278,7 @@ class Findings {
     this.at = start;
     this.index = 0;
     this.headersLeft = 0;
+    this.largestRecordBytes = 0;
     this.firstNullKey = -1;
     this.firstWrongOffset = -1;
     this.minTimestampDelta = Number.POSITIVE_INFINITY;
@@ -304,6 +311,7 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
       at = second < 0x80 ? at + 1 : varintCursor.position;
     }
     if (length < 0 || length > end - at) throw malformedRecordError(index, "its length");
+    if (length > found.largestRecordBytes) found.largestRecordBytes = length;
     const recordEnd = at + length;
     at++;
     byte = bytes[at++] as number;
