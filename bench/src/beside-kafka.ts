@@ -33,7 +33,9 @@ export async function compareWithKafka(
 }
 
 export function bundleSamsa(): void {
-  execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
+  execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], {
+    stdio: ["ignore", process.stderr, "inherit"],
+  });
 }
 
 /** Returns the figures without their limits, as Markdown. The exit code is 1 if a limit is missed. */

@@ -10,7 +10,7 @@ import { Broker } from "./brokers.ts";
 const loadScript = join(import.meta.dirname, "..", "clients", "load.py");
 
 export interface WorkloadSizes {
-  /** The warm-up load of Apache Kafka; Samsa gets a tenth. */
+  /** One step of Apache Kafka's warm-up; Samsa gets a tenth. */
   readonly warmBytes: number;
   readonly produceBytes: number;
   readonly singleRequests: number;
@@ -107,7 +107,7 @@ export async function createBenchTopic(
 export async function warmUpBroker(broker: Broker, scale: WorkloadSizes): Promise<void> {
   await createBenchTopic(broker, "warm", { "retention.bytes": "200000000", "segment.bytes": "100000000" });
   const bytes = broker.kind === "samsa" ? scale.warmBytes / 10 : scale.warmBytes;
-  await runLoad("produce", broker.setup.bootstrap, "warm", Math.floor(bytes), 1024);
+  await broker.warmUp(() => runLoad("produce", broker.setup.bootstrap, "warm", Math.floor(bytes), 1024));
 }
 
 /**

@@ -10,6 +10,7 @@ import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import type { BrokerKind, NodeSetup } from "@samsa/interop-tests/targets";
 import { cpuSecondsOf, type MemoryField, memoryMbOf } from "./cpu.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
+import { warmUp } from "./warm-up.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const stopMsMax = 300_000;
@@ -61,6 +62,11 @@ export class Broker {
     const before = this.cpuSeconds();
     const result = await work();
     return [result, this.cpuSeconds() - before];
+  }
+
+  /** Repeats `work` until the broker's CPU for it has stopped falling. */
+  warmUp(work: (index: number) => Promise<unknown>): Promise<void> {
+    return warmUp(this.kind, async (index) => (await this.cpuOf(() => work(index)))[1]);
   }
 
   /**

@@ -12,12 +12,13 @@ import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { median } from "./report.ts";
 import { clusterRows } from "./rows.ts";
+import { warmUp } from "./warm-up.ts";
 
 const recordBytes = 1024;
 
 interface Size {
   readonly rounds: number;
-  /** The warm-up load, which the JVM's compiler needs. */
+  /** One step of the warm-up. */
   readonly warmBytes: number;
   readonly bytes: number;
   /** The number of kills of each kind of node. */
@@ -29,7 +30,7 @@ interface Size {
   readonly fillsMemory: boolean;
 }
 
-const full: Size = { rounds: 3, warmBytes: 5e9, bytes: 3e9, kills: 5, fillsMemory: true };
+const full: Size = { rounds: 3, warmBytes: 1.7e9, bytes: 3e9, kills: 5, fillsMemory: true };
 const quick: Size = { rounds: 1, warmBytes: 300e6, bytes: 300e6, kills: 1, fillsMemory: false };
 
 export async function runClusterBench(name: "quick" | "full"): Promise<void> {
@@ -80,8 +81,14 @@ async function measureLoad(cluster: NodeCluster, size: Size, figures: Measuremen
   const consume = (topics: readonly string[], produced: readonly TransferResult[]) =>
     Promise.all(topics.map((topic, at) => runLoad("consume", cluster.bootstrap, topic, produced[at]?.records ?? 0)));
 
-  const warm = await topicsLed("warm");
-  await consume(warm, await produce(warm, size.warmBytes));
+  await warmUp(cluster.kind, async (step) => {
+    const warm = await topicsLed(`warm${step}`);
+    const before = cluster.cpuSeconds();
+    await consume(warm, await produce(warm, size.warmBytes));
+    const cpuSeconds = cluster.cpuSeconds() - before;
+    for (const topic of warm) await cluster.removeTopic(topic);
+    return cpuSeconds;
+  });
   const topics = await topicsLed("measured");
   const before = cluster.cpuSeconds();
   const produced = await produce(topics, size.bytes);
@@ -92,5 +99,5 @@ async function measureLoad(cluster: NodeCluster, size: Size, figures: Measuremen
   figures.set("clusterCpu", (cluster.cpuSeconds() - before) / gigabytes);
   figures.set("clusterMemory", cluster.residentMb());
   // A killed node reads its logs again.
-  await cluster.deleteTopics([...warm, ...topics]);
+  await cluster.deleteTopics(topics);
 }

@@ -11,6 +11,7 @@ import { type OrdersTable, type SourceDatabase, startMysql, startPostgres } from
 import { cpuSecondsOf } from "./cpu.ts";
 import { median } from "./report.ts";
 import { useTemporaryDirectory } from "./temporary-directory.ts";
+import { warmUp } from "./warm-up.ts";
 
 const sizes = {
   full: { rounds: 5, rows: 200_000 },
@@ -20,8 +21,7 @@ const databases = [
   { title: "PostgreSQL", start: startPostgres, neededShare: 0.5 },
   { title: "MySQL", start: startMysql, neededShare: 0.3 },
 ] as const;
-/** Debezium's code is compiled by then. */
-const warmUpRows = 100_000;
+const warmUpStepRows = 100_000;
 const sides = ["samsa", "debezium"] as const;
 type Side = (typeof sides)[number];
 
@@ -59,7 +59,7 @@ async function measure(server: SourceDatabase, name: keyof typeof sizes): Promis
           : await startKafkaWorker(setup, "debezium", { isMeasured: true });
       try {
         const run = await Run.start(await server.create(side, setup.bootstrap), worker, kafka);
-        await run.insert(warmUpRows);
+        await warmUp(side, () => run.insert(warmUpStepRows));
         for (let round = 1; round <= rounds; round++) {
           const each = ((await run.insert(rows)) * 1e6) / rows;
           measured[side].push(each);

@@ -39,7 +39,6 @@ async function coordinate(broker: Broker, size: Size, figures: Measurements): Pr
   await note(broker, "transactions", transactions, transact, figures);
 }
 
-/** A third of the work is warm-up and not counted. */
 async function note(
   broker: Broker,
   name: string,
@@ -47,7 +46,7 @@ async function note(
   work: (count: number) => Promise<void>,
   figures: Measurements,
 ): Promise<void> {
-  await work(Math.ceil(count / 3));
+  await broker.warmUp(() => work(Math.ceil(count / 3)));
   const startedMs = performance.now();
   const [, cpuSeconds] = await broker.cpuOf(() => work(count));
   figures.set(`${name}Rate`, count / ((performance.now() - startedMs) / 1000));

@@ -11,8 +11,8 @@ import { install, paths } from "@samsa/interop-tests/install";
 import { TableFixture } from "@samsa/interop-tests/table-place";
 import { cpuSecondsOf, memoryMbOf } from "./cpu.ts";
 import { median } from "./report.ts";
+import { warmUp } from "./warm-up.ts";
 
-/** The first round is a warm-up. */
 const sizes = { full: { rounds: 5, records: 2_000_000 }, quick: { rounds: 2, records: 1_000_000 } } as const;
 const neededShare = 0.7;
 const sentAtOnce = 10_000;
@@ -48,20 +48,26 @@ export async function runLakeBench(name: keyof typeof sizes): Promise<void> {
 /** Returns the CPU-µs for a record until it is in the table, and until the writer is idle. */
 async function measure(fixture: TableFixture, writer: Writer, { rounds, records }: (typeof sizes)[keyof typeof sizes]) {
   const [written, merged]: [number[], number[]] = [[], []];
+  let sent = 0;
+  const write = async (): Promise<[written: number, merged: number]> => {
+    const before = cpuSecondsOf(writer.pid);
+    const used = () => ((cpuSecondsOf(writer.pid) - before) * 1e6) / records;
+    await send(fixture, writer.topic, sent, records);
+    sent += records;
+    while ((await writer.rows()) < sent) await sleep(100);
+    const each = used();
+    if (writer.merges) await untilIdle(writer.pid);
+    return [each, used()];
+  };
   try {
-    for (let round = 0; round <= rounds; round++) {
-      const before = cpuSecondsOf(writer.pid);
-      const used = () => ((cpuSecondsOf(writer.pid) - before) * 1e6) / records;
-      await send(fixture, writer.topic, round * records, records);
-      while ((await writer.rows()) < (round + 1) * records) await sleep(100);
-      const each = used();
-      if (writer.merges) await untilIdle(writer.pid);
+    await warmUp(writer.name, async () => (await write())[0]);
+    for (let round = 1; round <= rounds; round++) {
+      const [each, whole] = await write();
       const memoryMb = Math.round(memoryMbOf(writer.pid, "VmHWM"));
-      const figures = `${each.toFixed(1)} CPU-µs a record, ${used().toFixed(1)} until it is idle`;
+      const figures = `${each.toFixed(1)} CPU-µs a record, ${whole.toFixed(1)} until it is idle`;
       console.log(`${writer.name}, round ${round}: ${figures}; peak memory ${memoryMb} MB`);
-      if (round === 0) continue;
       written.push(each);
-      merged.push(used());
+      merged.push(whole);
     }
   } finally {
     await writer.close();

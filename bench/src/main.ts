@@ -5,6 +5,7 @@
  *   npm run bench -- side-by-side quick   a smaller one, a few minutes; nothing is written
  *   npm run bench -- side-by-side load rounds=1   one group of work, one round
  *   npm run bench -- production       compressed JSON to 100 partitions, beside Apache Kafka; [quick]
+ *   npm run bench -- sweep            each kind of record, codec and batch size, beside Apache Kafka and releases; [--short]
  *   npm run bench -- steady           latency at a fixed rate while the disk is busy, beside Apache Kafka; see README.md
  *   npm run bench -- against COMMIT   the hot path beside that of another commit; [kafka]
  *   npm run bench -- compaction       the same keyed records cleaned by both; [quick]
@@ -47,6 +48,12 @@ switch (name) {
     const { runProductionBench } = await import("./production/production.ts");
     useTemporaryDirectory();
     await runProductionBench(words);
+    break;
+  }
+  case "sweep": {
+    const { runSweepBench } = await import("./sweep/sweep.ts");
+    useTemporaryDirectory();
+    await runSweepBench(words);
     break;
   }
   case "steady": {
@@ -238,7 +245,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are steady, nexmark [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

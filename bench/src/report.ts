@@ -33,6 +33,10 @@ export function median(values: readonly number[]): number {
   return below === undefined || above === undefined ? Number.NaN : (below + above) / 2;
 }
 
+export function geometricMean(values: readonly number[]): number {
+  return Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+}
+
 const overRounds = {
   median,
   sum: (values: readonly number[]) => measured(values).reduce((a, b) => a + b, 0),

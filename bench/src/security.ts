@@ -15,8 +15,8 @@ import { securityRows } from "./rows.ts";
 
 const recordBytes = 1024;
 const sizes = {
-  full: { rounds: 3, warmBytes: 2e9, bytes: 3e9 },
-  quick: { rounds: 1, warmBytes: 1e9, bytes: 1e9 },
+  full: { rounds: 3, warmBytes: 1e9, bytes: 3e9 },
+  quick: { rounds: 1, warmBytes: 3e8, bytes: 1e9 },
 } as const;
 
 export async function runSecurityBench(name: keyof typeof sizes): Promise<void> {
@@ -83,7 +83,7 @@ async function measure(
   };
   try {
     await broker.ready();
-    await moveAll("warm", warmBytes);
+    await broker.warmUp((step) => moveAll(`warm${step}`, warmBytes));
     return await moveAll("encrypted", bytes);
   } finally {
     await broker.stop();

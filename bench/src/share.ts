@@ -11,7 +11,6 @@ import type { Broker } from "./brokers.ts";
 import { shareRows } from "./rows.ts";
 
 const recordBytes = 100;
-/** A third as many are sent before as warm-up. */
 const sizes = { full: { rounds: 3, records: 3_000_000 }, quick: { rounds: 1, records: 600_000 } } as const;
 
 export async function runShareBench(name: keyof typeof sizes): Promise<void> {
@@ -25,7 +24,7 @@ export async function runShareBench(name: keyof typeof sizes): Promise<void> {
 async function share(broker: Broker, records: number, figures: Measurements): Promise<void> {
   await createBenchTopic(broker, "shared");
   await runLoad("produce", broker.setup.bootstrap, "shared", records * recordBytes, recordBytes);
-  await consume(broker, "warm", Math.ceil(records / 3));
+  await broker.warmUp((step) => consume(broker, `warm${step}`, Math.ceil(records / 3)));
   const startedMs = performance.now();
   const [, cpuSeconds] = await broker.cpuOf(() => consume(broker, "counted", records));
   figures.set("shareRate", records / ((performance.now() - startedMs) / 1000));

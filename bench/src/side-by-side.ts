@@ -34,7 +34,7 @@ const root = join(import.meta.dirname, "..", "..");
 const noisyCpuPerGb = 3.5;
 
 const full: WorkloadSizes & LimitsScale = {
-  warmBytes: 5_000_000_000,
+  warmBytes: 1_700_000_000,
   produceBytes: 2_000_000_000,
   singleRequests: 50_000,
   latencySeconds: 15,
@@ -57,7 +57,7 @@ const full: WorkloadSizes & LimitsScale = {
 
 /** For a quick look in a few minutes: one round with less load, and with Kafka only partly warmed up. */
 const quick: WorkloadSizes & LimitsScale = {
-  warmBytes: 800_000_000,
+  warmBytes: 300_000_000,
   produceBytes: 300_000_000,
   singleRequests: 10_000,
   latencySeconds: 2,

@@ -17,6 +17,8 @@ import {
   startBroker,
 } from "@samsa/interop-tests/targets";
 import { cpuSecondsOf, memoryMbOf } from "./cpu.ts";
+import { median } from "./report.ts";
+import { warmUp } from "./warm-up.ts";
 
 /** The numbers of records in the two backlogs. */
 const backlogs = { full: [1e6, 5e6], quick: [4e5, 12e5] } as const;
@@ -42,10 +44,12 @@ export async function runStandbyBench(name: keyof typeof backlogs): Promise<void
     await fill(source.kafka, small);
     await measureCopy("`samsa standby`", follow, source, small);
     await fill(source.kafka, large - small);
-    const own = await measureCopy("`samsa standby`", follow, source, large);
-    const theirs = await measureCopy("MirrorMaker 2", mirrorMaker, source, large);
-    console.log(`\nThe follower needs ${(own / theirs).toFixed(2)} × the CPU time of MirrorMaker 2.`);
+    await measureCopy("`samsa standby`", follow, source, large);
+    await measureCopy("MirrorMaker 2", mirrorMaker, source, large);
   });
+  const own = await measureWarm("samsa standby", follow, small);
+  const theirs = await measureWarm("MirrorMaker 2", mirrorMaker, small);
+  console.log(`\nWhen both are warm, the follower needs ${(own / theirs).toFixed(2)} × the CPU time of MirrorMaker 2.`);
   await withCluster((source) => withCluster((target) => measureLag(source, target)));
 }
 
@@ -130,8 +134,32 @@ async function untilCopied(
   throw new Error(`${topic} was not copied:\n${copier.output().slice(-4000)}`);
 }
 
-/** Resolves with the CPU seconds, which include the start of the process. */
-function measureCopy(title: string, start: Copier, source: Cluster, count: number): Promise<number> {
+/** Resolves with the CPU seconds for copying `count` records while they are written, as the median of three rounds. */
+function measureWarm(title: string, start: Copier, count: number): Promise<number> {
+  const measure = async (source: Cluster, target: Cluster): Promise<number> => {
+    await source.kafka.admin().topics.create([{ name: "records", partitions }]);
+    const copier = start(source, target);
+    const { pid = 0 } = copier.process;
+    let sent = 0;
+    const copy = async (): Promise<number> => {
+      const before = cpuSecondsOf(pid);
+      await fill(source.kafka, count);
+      sent += count;
+      await untilCopied(target, copier, "records", partitions, sent);
+      return cpuSecondsOf(pid) - before;
+    };
+    try {
+      await warmUp(title, copy);
+      return median([await copy(), await copy(), await copy()]);
+    } finally {
+      await copier.end("SIGKILL");
+    }
+  };
+  return withCluster((source) => withCluster((target) => measure(source, target)));
+}
+
+/** The figures include the start of the process. */
+function measureCopy(title: string, start: Copier, source: Cluster, count: number): Promise<void> {
   return withCluster(async (target) => {
     const startMs = performance.now();
     const copier = start(source, target);
@@ -142,7 +170,6 @@ function measureCopy(title: string, start: Copier, source: Cluster, count: numbe
       console.log(
         `| ${title} | ${count} | ${seconds.toFixed(1)} | ${cpu.toFixed(1)} | ${memoryMbOf(pid, "VmHWM").toFixed(0)} MB |`,
       );
-      return cpu;
     } finally {
       await copier.end("SIGKILL");
     }

@@ -47,7 +47,9 @@ export function measureThroughput(
     let last: PreparedTopic | undefined;
     for (const [size, records] of Object.entries(batchRecords)) {
       ballast.fill();
-      await produce(broker, await prepare(broker, `warm${size}`, records, scale.produceBytes / 2));
+      await broker.warmUp(async (step) =>
+        produce(broker, await prepare(broker, `warm${size}${step}`, records, scale.produceBytes / 4)),
+      );
       ballast.fill();
       const prepared = await prepare(broker, size, records, scale.produceBytes / 2);
       const [seconds, cpu] = await broker.cpuOf(() => produce(broker, prepared));

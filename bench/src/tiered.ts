@@ -25,7 +25,6 @@ const readers = { count: 100, megabytesPerSecond: 0.3 } as const;
 /** They read for longer than the latency is measured. */
 const readersAheadSeconds = 5;
 const latencyRate = 200;
-/** A third as much is copied and read before as warm-up. */
 const sizes = { full: { rounds: 3, bytes: 2e9, seconds: 60 }, quick: { rounds: 1, bytes: 5e8, seconds: 15 } } as const;
 
 export async function runTieredBench(name: keyof typeof sizes): Promise<void> {
@@ -46,7 +45,7 @@ async function measure(kind: BrokerKind, { bytes, seconds }: Size): Promise<Meas
   await using kafka = new Kafka({ brokers: setup.bootstrap });
   try {
     await broker.ready();
-    await copyAndRead(broker, kafka, "warm", bytes / 3);
+    await broker.warmUp((step) => copyAndRead(broker, kafka, `warm${step}`, bytes / 3));
     const { copied, read, copyCpu, readCpu } = await copyAndRead(broker, kafka, "counted", bytes);
     const records = copied / recordBytes;
     await createBenchTopic(broker, "local", { "segment.bytes": String(segmentBytes) });

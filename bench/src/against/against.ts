@@ -7,27 +7,27 @@ import { install } from "@samsa/interop-tests/install";
 import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
+import { prepareBatches } from "../production/batches.ts";
 import { type Load, preparedLoad } from "../production/loads.ts";
-import { fillLedPartitions } from "../raw-load.ts";
 import { apacheKafka } from "../report.ts";
 import type { BenchmarkRow } from "../rows.ts";
 import { buildClients, LoadedBroker } from "../steady/loaded-broker.ts";
 import { type PhaseContext, phases } from "../steady/phases.ts";
 import { runPhase } from "../steady/steady.ts";
+import { warmUp } from "../warm-up.ts";
 import { buildCommit } from "./earlier-build.ts";
 
 /** In shorter rounds the data is deleted before the kernel writes it, so only a broker that syncs pays for the disk. */
 const defaultSeconds = 25;
-const partitionCount = 100;
 /** The JVM's compilers need longer than V8's. */
-const warmUpSeconds = { samsa: 2, "apache-kafka": 8 };
+const warmUpStepSeconds = { samsa: 2, "apache-kafka": 8 };
 
 type Measure = (context: PhaseContext) => Promise<Record<string, number>>;
 
 const fullSpeedLoads: Readonly<Record<string, Measure>> = {
-  "lz4-10": atFullSpeed(preparedLoad("lz4", 10)),
-  "lz4-100": atFullSpeed(preparedLoad("lz4", 100)),
-  single: atFullSpeed(preparedLoad("none", 1, 1)),
+  "lz4-10": atFullSpeed(preparedLoad(prepareBatches("orders", "lz4", 10))),
+  "lz4-100": atFullSpeed(preparedLoad(prepareBatches("orders", "lz4", 100))),
+  single: atFullSpeed(preparedLoad(prepareBatches("orders", "none", 1), 1)),
 };
 const defaultLoads = [...Object.keys(fullSpeedLoads), "bulk-100"];
 const usage = `against takes: COMMIT kafka rounds=N seconds=N loads=${defaultLoads.join()} (or phases of steady)`;
@@ -53,16 +53,22 @@ export async function runAgainstBench([commit, ...words]: readonly string[]): Pr
   if (hasKafka) nodes.set(apacheKafka.key, started.use(await LoadedBroker.start("apache-kafka", {})));
   using ballast = new PageCacheBallast(tmpdir());
   const rounds = Array.from({ length: Number(options.rounds ?? 3) }, () => new Map<string, Measurements>());
-  // The first round only warms up.
-  for (const [round, figures] of [new Map<string, Measurements>(), ...rounds].entries()) {
+  for (const [key, node] of nodes)
+    for (const name of names)
+      await warmUp(`${name}: ${key}`, async () => {
+        const seconds = warmUpStepSeconds[node.broker.kind];
+        const { cpu, cores } = await measure(name, { node, ballast, seconds, bulkMegabytesPerSecond: 150 });
+        return cpu ?? cores!;
+      });
+  const seconds = Number(options.seconds ?? defaultSeconds);
+  for (const [round, figures] of rounds.entries()) {
     for (const name of names) {
       for (const [key, node] of round % 2 === 0 ? nodes : [...nodes].reverse()) {
-        const seconds = round === 0 ? warmUpSeconds[node.broker.kind] : Number(options.seconds ?? defaultSeconds);
         const measured = Object.entries(await measure(name, { node, ballast, seconds, bulkMegabytesPerSecond: 150 }));
         const all = figures.get(key) ?? new Map();
         for (const [figure, value] of measured) figures.set(key, all.set(`${name}: ${figure}`, value));
         const summary = measured.map(([figure, value]) => `${figure} ${value.toFixed(3)}`).join(", ");
-        console.log(`${round === 0 ? "warm-up" : `round ${round}`}: ${name}: ${key}: ${summary}`);
+        console.log(`round ${round + 1}: ${name}: ${key}: ${summary}`);
       }
     }
   }
@@ -75,18 +81,7 @@ async function measure(name: string, context: PhaseContext): Promise<Record<stri
 }
 
 function atFullSpeed(load: Load): Measure {
-  return async ({ node, ballast, seconds }) => {
-    const { bootstrap } = node.broker.setup;
-    const topic = await node.createTopic(partitionCount);
-    const partitions = Array.from({ length: partitionCount }, (_, index) => index);
-    await fillLedPartitions(bootstrap, topic, partitions);
-    ballast.fill();
-    const [sent, cpuSeconds] = await node.broker.cpuOf(() =>
-      load(topic, new Map([[bootstrap, partitions]]), seconds * 1000),
-    );
-    await node.removeTopics();
-    return { rate: sent.records / sent.seconds / 1e6, cpu: (cpuSeconds * 1e6) / sent.records };
-  };
+  return async ({ node, ballast, seconds }) => (await node.measureAtFullSpeed([load], seconds * 1000, ballast))[0]!;
 }
 
 function rowsOf(

@@ -16,7 +16,7 @@ export function buildCommit(commit: string): string {
     mkdirSync(folder, { recursive: true });
     execFileSync("tar", ["-x"], { cwd: folder, input: git("archive", id) });
     const bundle = ["tools/run.mjs", "packages/samsa/tools/bundle.ts"];
-    execFileSync(process.execPath, bundle, { cwd: folder, stdio: "inherit" });
+    execFileSync(process.execPath, bundle, { cwd: folder, stdio: ["ignore", process.stderr, "inherit"] });
     writeFileSync(stamp, "");
   }
   return join(folder, "dist/samsa.js");

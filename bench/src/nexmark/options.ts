@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { nexmarkQueries } from "@samsa/interop-tests/nexmark-queries";
+import { choose, parseCount } from "../arguments.ts";
 import { type EngineName, engineNames } from "./engine.ts";
 
 export interface NexmarkOptions {
@@ -38,16 +39,4 @@ export function parseNexmarkOptions(args: readonly string[]): NexmarkOptions {
     isJson: values.json ?? false,
     out: values.out ?? (isWhole ? join(import.meta.dirname, "../../results/nexmark") : undefined),
   };
-}
-
-function choose<Name extends string>(all: readonly Name[], list: string = all.join()): Name[] {
-  const names = list.split(",");
-  const unknown = names.find((name) => !all.some((each) => each === name));
-  if (unknown !== undefined) throw new Error(`"${unknown}" is none of ${all.join(", ")}`);
-  return all.filter((name) => names.includes(name));
-}
-
-function parseCount(name: string, text: string, least: number): number {
-  if (!/^\d+$/.test(text) || Number(text) < least) throw new Error(`--${name} needs a whole number from ${least} on`);
-  return Number(text);
 }

@@ -1,19 +1,11 @@
-/** The two ways to send orders: prepared requests, which leave the cores to the broker, and real clients. */
+/** The two ways to send records: prepared requests, which leave the cores to the broker, and real clients. */
 import assert from "node:assert/strict";
-import { compression } from "@samsa/protocol/records";
+import { recordBatch } from "@samsa/protocol/records";
 import { runLoad } from "../broker-turn.ts";
 import type { PartitionsByLeader } from "../node-cluster.ts";
 import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
-import { Orders, writeOrdersFile } from "./orders.ts";
-
-const codecs = {
-  none: compression.NONE,
-  lz4: compression.LZ4,
-  snappy: compression.SNAPPY,
-  zstd: compression.ZSTD,
-  gzip: compression.GZIP,
-};
-export type CodecName = keyof typeof codecs;
+import type { CodecName } from "./batches.ts";
+import { writeOrdersFile } from "./orders.ts";
 
 export type Load = (
   topic: string,
@@ -23,17 +15,15 @@ export type Load = (
 
 const connectionsPerNode = 4;
 const requestsInFlight = 3;
+const silenceMsMax = 120_000;
 /** The default `max.request.size` of Java's producer. */
-const requestBytesMax = 1024 * 1024;
+export const requestBytesMax = 1024 * 1024;
 /** About what the clients send and read on two cores. */
 const clientRecordsPerMs = 70;
 
-export function preparedLoad(codec: CodecName, batchRecords: number, batchesPerRequestMax = 25): Load {
-  const orders = new Orders();
-  // With fewer different records, the processor would learn their branches.
-  const batches = Array.from({ length: Math.ceil(5000 / batchRecords) }, () =>
-    orders.batch(batchRecords, codecs[codec]),
-  );
+/** All batches must have the same number of records. */
+export function preparedLoad(batches: readonly Buffer[], batchesPerRequestMax = 25): Load {
+  const batchRecords = recordBatch.recordCount(batches[0]!, 0);
   const perRequest = Math.min(batchesPerRequestMax, Math.floor(requestBytesMax / batches[0]!.length));
   return async (topic, leaders, durationMs) => {
     const nodes = Array.from(leaders, ([address, partitions]) => {
@@ -51,17 +41,18 @@ export function preparedLoad(codec: CodecName, batchRecords: number, batchesPerR
       );
       return { address, partitions, frames };
     });
+    const before = await Promise.all(nodes.map((node) => countPartitionRecords(node.address, topic, node.partitions)));
     const startMs = performance.now();
     let records = 0;
     await Promise.all(
-      nodes.map(async ({ address, partitions, frames }) => {
+      nodes.map(async ({ address, partitions, frames }, node) => {
         const senders = Array.from({ length: connectionsPerNode }, (_, first) =>
           sendUntil(startMs + durationMs, address, (index) => frames[(first + index) % frames.length]!),
         );
         const sent = (await Promise.all(senders)).reduce((sum, requests) => sum + requests) * perRequest * batchRecords;
         assert.equal(
           await countPartitionRecords(address, topic, partitions),
-          partitions.length + sent,
+          before[node]! + sent,
           "all records are in the log",
         );
         records += sent;
@@ -78,6 +69,7 @@ async function sendUntil(endMs: number, address: string, frameAt: (index: number
   let done = 0;
   await new Promise<void>((resolve, reject) => {
     sender.socket.once("close", () => reject(new Error(`${address} has closed the connection`)));
+    sender.socket.setTimeout(silenceMsMax, () => reject(new Error(`${address} does not respond`)));
     sender.onResponse = () => {
       if (performance.now() < endMs) sender.socket.write(frameAt(sent++));
       if (++done === sent) resolve();

@@ -2,16 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { constants, zstdCompressSync } from "node:zlib";
 import { SeededPrng } from "@samsa/env/simulated";
-import {
-  buildRecordBatch,
-  type Compression,
-  compression,
-  type RecordToWrite,
-  recordBatch,
-  recordBatchHeaderBytes,
-} from "@samsa/protocol/records";
+import type { RecordToWrite } from "@samsa/protocol/records";
 
 export class Orders {
   readonly #random = new SeededPrng(1);
@@ -47,20 +39,6 @@ export class Orders {
       value: Buffer.from(this.json()),
       headers: [{ key: "source", value: Buffer.from(this.#text(1)) }],
     }));
-  }
-
-  /** zstd frames have no content size, as from Java's producer. */
-  batch(count: number, codec: Compression): Buffer {
-    const records = this.records(count);
-    if (codec !== compression.ZSTD) return buildRecordBatch({ records, compression: codec });
-    const plain = buildRecordBatch({ records });
-    const params = { [constants.ZSTD_c_contentSizeFlag]: 0 };
-    const frame = zstdCompressSync(plain.subarray(recordBatchHeaderBytes), { params });
-    const batch = Buffer.concat([plain.subarray(0, recordBatchHeaderBytes), frame]);
-    recordBatch.setSizeInBytes(batch, 0, batch.length);
-    recordBatch.setCompression(batch, 0, codec);
-    recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
-    return batch;
   }
 
   #text(words: number): string {

@@ -11,14 +11,17 @@ import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { NodeCluster } from "../node-cluster.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
+import { geometricMean } from "../report.ts";
 import type { BenchmarkRow } from "../rows.ts";
-import { type CodecName, clientLoad, type Load, preparedLoad } from "./loads.ts";
+import { warmUp } from "../warm-up.ts";
+import { type CodecName, prepareBatches } from "./batches.ts";
+import { clientLoad, type Load, preparedLoad } from "./loads.ts";
 
 const codecs: readonly CodecName[] = ["lz4", "snappy", "zstd", "gzip"];
 const partitionCount = 100;
 const measuredMs = 1500;
 /** For each node, over all workloads. The JVM's compilers need longer than V8's. */
-const warmUpMs = { samsa: 5000, "apache-kafka": 25_000 };
+const warmUpStepMs = { samsa: 2500, "apache-kafka": 10_000 };
 
 interface Workload {
   readonly nodes: number;
@@ -52,16 +55,15 @@ export async function runProductionBench(words: readonly string[]): Promise<void
     await using samsa = await NodeCluster.start("samsa", nodes);
     await using kafka = await NodeCluster.start("apache-kafka", nodes);
     const loads = new Map(group.map((workload) => [nameOf(workload), loadOf(workload)]));
-    // The first round only warms up.
-    for (const [round, figures] of [new Map<BrokerKind, Measurements>(), ...rounds].entries()) {
+    for (const cluster of [samsa, kafka]) await warmUpCluster(cluster, nodes, [...loads.values()], ballast);
+    for (const [round, figures] of rounds.entries()) {
       for (const [name, load] of loads) {
         for (const cluster of round % 2 === 0 ? [samsa, kafka] : [kafka, samsa]) {
-          const durationMs = round === 0 ? (warmUpMs[cluster.kind] * nodes) / loads.size : measuredMs;
-          const measured = Object.entries(await measure(cluster, load, durationMs, ballast));
+          const measured = Object.entries(await measure(cluster, load, measuredMs, ballast));
           const all = figures.get(cluster.kind) ?? new Map();
           for (const [figure, value] of measured) figures.set(cluster.kind, all.set(`${name}: ${figure}`, value));
           const summary = measured.map(([figure, value]) => `${figure} ${value.toFixed(2)}`).join(", ");
-          console.log(`${round === 0 ? "warm-up" : `round ${round}`}: ${name}: ${cluster.kind}: ${summary}`);
+          console.log(`round ${round + 1}: ${name}: ${cluster.kind}: ${summary}`);
         }
       }
     }
@@ -70,8 +72,17 @@ export async function runProductionBench(words: readonly string[]): Promise<void
   if (words.length === 0) writeFileSync(join(import.meta.dirname, "../../results/production.md"), figures);
 }
 
+function warmUpCluster(cluster: NodeCluster, nodes: number, loads: Load[], ballast: PageCacheBallast): Promise<void> {
+  const durationMs = (warmUpStepMs[cluster.kind] * nodes) / loads.length;
+  return warmUp(cluster.kind, async () => {
+    const costs: number[] = [];
+    for (const load of loads) costs.push((await measure(cluster, load, durationMs, ballast)).cpu!);
+    return geometricMean(costs);
+  });
+}
+
 function loadOf({ codec, batch }: Workload): Load {
-  return batch === "clients" ? clientLoad(codec) : preparedLoad(codec, batch);
+  return batch === "clients" ? clientLoad(codec) : preparedLoad(prepareBatches("orders", codec, batch));
 }
 
 let topicCount = 0;

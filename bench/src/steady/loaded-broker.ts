@@ -9,6 +9,9 @@ import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { Broker } from "../brokers.ts";
+import type { PageCacheBallast } from "../page-cache-ballast.ts";
+import type { Load } from "../production/loads.ts";
+import { fillLedPartitions } from "../raw-load.ts";
 import { tlsNodeProperties, writeCertificate } from "../security.ts";
 import type { MeasuredSecond } from "./latency.ts";
 
@@ -80,6 +83,26 @@ export class LoadedBroker implements AsyncDisposable {
     await deleteTopics(bootstrap, this.#topics.splice(0));
     await until(() => !readdirSync(logDirectory).some((entry) => entry.startsWith("load")));
     await run("sync", ["--file-system", logDirectory]);
+  }
+
+  /** Sends the loads in turn to a new topic. Resolves with their million records a second and CPU-µs for a record. */
+  async measureAtFullSpeed(
+    loads: readonly Load[],
+    durationMs: number,
+    ballast: PageCacheBallast,
+  ): Promise<{ rate: number; cpu: number }[]> {
+    const { bootstrap } = this.broker.setup;
+    const partitions = Array.from({ length: 100 }, (_, index) => index);
+    const topic = await this.createTopic(partitions.length);
+    await fillLedPartitions(bootstrap, topic, partitions);
+    ballast.fill();
+    const figures = [];
+    for (const load of loads) {
+      const [sent, cpu] = await this.broker.cpuOf(() => load(topic, new Map([[bootstrap, partitions]]), durationMs));
+      figures.push({ rate: sent.records / sent.seconds / 1e6, cpu: (cpu * 1e6) / sent.records });
+    }
+    await this.removeTopics();
+    return figures;
   }
 
   /** Resolves with the client's own figures. */

@@ -8,10 +8,11 @@ export interface SteadyOptions {
   readonly kinds: readonly BrokerKind[];
   /** Replaces the duration of each phase. */
   readonly seconds: number | undefined;
+  /** Of each step. */
   readonly warmUpSeconds: number;
   readonly runs: number;
   readonly bulkMegabytesPerSecond: number;
-  /** The path of the results without its extension. Only a whole benchmark has one by default. */
+  /** The path of the results without its extension. Only a whole benchmark with three runs has one by default. */
   readonly out: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
 }
@@ -28,13 +29,13 @@ export function parseSteadyOptions(words: readonly string[]): SteadyOptions | un
   const phaseNames = names?.split(",") ?? allNames.filter((name) => name !== "soak");
   if (!words.every((word) => validWord.test(word)) || !phaseNames.every((name) => allNames.includes(name)))
     return undefined;
-  const isWhole = words.every((word) => word.startsWith("runs="));
+  const isWhole = words.every((word) => word.startsWith("runs=")) && Number(runs ?? 3) >= 3;
   return {
     phaseNames,
     kinds: (["samsa", "apache-kafka"] as const).filter((kind) => kind === (broker ?? kind)),
     seconds: seconds === undefined ? undefined : Number(seconds),
     warmUpSeconds: Number(warm ?? warmUpPhase.seconds),
-    runs: Number(runs ?? 1),
+    runs: Number(runs ?? (isWhole ? 3 : 1)),
     bulkMegabytesPerSecond: Number(bulk ?? 150),
     out: out ?? (isWhole ? join(import.meta.dirname, "../../results/steady") : undefined),
     settings,

@@ -88,7 +88,7 @@ async function mixed(context: PhaseContext): Promise<Work> {
   return async () => (await Promise.all([main(), ...others.map((work) => work())]))[0];
 }
 
-export const warmUpPhase: Phase = { seconds: 25, prepare: mixed };
+export const warmUpPhase: Phase = { seconds: 20, prepare: mixed };
 
 /** Those with many files come last, because ext4 is slower for minutes after they were removed. */
 export const phases: Readonly<Record<string, Phase>> = {

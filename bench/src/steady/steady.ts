@@ -12,6 +12,7 @@ import type { Measurements } from "../broker-turn.ts";
 import { cpuSecondsOf } from "../cpu.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Rounds } from "../report.ts";
+import { warmUp } from "../warm-up.ts";
 import { drawLatencyChart, type LatencySeries } from "./chart.ts";
 import { driftFigures, latencyFigures, rowsOfPhase } from "./figures.ts";
 import { type MeasuredSecond, percentileMs } from "./latency.ts";
@@ -56,15 +57,17 @@ async function measureBroker(
   if (names.length === 0) return measurements;
   await using node = await LoadedBroker.start(kind, options.settings);
   const { bulkMegabytesPerSecond, warmUpSeconds } = options;
-  if (warmUpSeconds > 0)
-    await runPhase(warmUpPhase, {
-      node,
-      ballast,
-      seconds: warmUpSeconds,
-      bulkMegabytesPerSecond: bulkMegabytesPerSecond / 3,
-    });
+  const warming = { node, ballast, seconds: warmUpSeconds, bulkMegabytesPerSecond: bulkMegabytesPerSecond / 3 };
+  const warmUpWith = (phase: Phase): Promise<void> =>
+    warmUp(kind, async () => (await runPhase(phase, warming)).figures.cores!);
+  if (warmUpSeconds > 0) {
+    // The mixed load can saturate the cores, which would hide a fall.
+    await runPhase(warmUpPhase, warming);
+    await warmUpWith(phases.quiet!);
+  }
   for (const name of names) {
     const phase = phases[name]!;
+    if (warmUpSeconds > 0 && phase.load === "tls") await warmUpWith(phase);
     const context = { node, ballast, seconds: options.seconds ?? phase.seconds, bulkMegabytesPerSecond };
     const { figures, seconds } = await runPhase(phase, context);
     const all = Object.entries({ ...figures, ...(name === "soak" && driftFigures(seconds)) });

@@ -1,0 +1,13 @@
+/** Parses the values of a benchmark's options. Each function throws if its value is invalid. */
+
+export function choose<Name extends string>(all: readonly Name[], list: string = all.join()): Name[] {
+  const names = list.split(",");
+  const unknown = names.find((name) => !all.some((each) => each === name));
+  if (unknown !== undefined) throw new Error(`"${unknown}" is none of ${all.join(", ")}`);
+  return all.filter((name) => names.includes(name));
+}
+
+export function parseCount(name: string, text: string, least: number): number {
+  if (!/^\d+$/.test(text) || Number(text) < least) throw new Error(`--${name} needs a whole number from ${least} on`);
+  return Number(text);
+}
