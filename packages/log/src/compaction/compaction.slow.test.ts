@@ -130,6 +130,8 @@ for (const codec of Object.values(compression)) {
     await append(0, 100, 40_000);
     await append(50, 50, 40_000);
     await append(50, 10, 40_000);
+    // This one is read at once, but too much of it remains to compress it at once.
+    await append(1000, 5000, 6000);
     t.log.updateConfig({ ...compacted, segmentBytes: 200 });
     // The active segment is not compacted.
     for (let time = 0; time < 2; time++) await append(200, 1, 1);
