@@ -13,7 +13,7 @@ export interface Sample extends Figures {
   readonly round: number;
 }
 
-export interface Cell extends Pick<Sample, "kind" | "codec" | "size"> {
+interface Cell extends Pick<Sample, "kind" | "codec" | "size"> {
   readonly medians: Partial<Record<BrokerName, Figures>>;
   /** Samsa's figure divided by the peer's in the same round, as the median of the rounds. */
   readonly ratios: Partial<Record<BrokerName, Figures>>;

@@ -31,7 +31,7 @@ interface Results {
 export async function runSweepBench(words: readonly string[]): Promise<void> {
   const [options, allSeries] = planOrExit(words);
   mkdirSync(dirname(options.out), { recursive: true });
-  if (options.brokers.includes("kafka")) install(["kafka"]);
+  if (options.brokers.includes("kafka")) install(["kafka"], console.error);
   bundleSamsa();
   using ballast = new PageCacheBallast(tmpdir());
   await using started = new AsyncDisposableStack();
