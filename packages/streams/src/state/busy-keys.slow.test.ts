@@ -158,3 +158,38 @@ test("all open windows are found on disk after a scan has removed the expired on
   assert.equal([...(fixture.task.store("counts") as WindowStore<string, number>).windows()].length, keys.length);
   await state.close();
 });
+
+test("scans pass deleted rows on disk only once, and find those that are set again or reverted", async () => {
+  const state = await storage.openTask(`0_${taskCount++}`);
+  const definition = { key: text, value: text, changelog: { cleanup: "compact" }, open: () => ({}) } as const;
+  const rows = state.openRows("rows", { ...definition, groupBytes: () => 0 });
+  const row = { value: Buffer.of(1), timestamp: 0 };
+  const between = (first: number, last: number): unknown[] =>
+    rows.between(Buffer.of(first), Buffer.of(last)).map(([key]) => key[0]);
+  const ends = (): unknown[] => [between(1, 200)[0], rows.lastBetween(Buffer.of(0), Buffer.of(199))?.[0][0]];
+  const merge = async (): Promise<void> => {
+    state.commit(new Map());
+    await state.room();
+  };
+  const deleteAndScan = (): void => {
+    for (let key = 1; key < 200; key++) rows.set(Buffer.of(key), null);
+    assert.deepEqual(ends(), [200, 0]);
+  };
+  for (let key = 0; key <= 200; key++) rows.set(Buffer.of(key), row);
+  await merge();
+  deleteAndScan();
+  work.lookups = 0;
+  assert.deepEqual([ends(), between(1, 50)], [[200, 0], []]);
+  assert.ok(work.lookups < 30, `${work.lookups} lookups`);
+  state.abort();
+  rows.set(Buffer.of(1), null);
+  assert.deepEqual(ends(), [2, 199]);
+  deleteAndScan();
+  rows.set(Buffer.of(100), row);
+  assert.deepEqual(ends(), [100, 100]);
+  rows.set(Buffer.of(1), row);
+  await merge();
+  rows.set(Buffer.of(1), null);
+  assert.deepEqual(ends(), [100, 100]);
+  await state.close();
+});

@@ -5,8 +5,9 @@
 
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyPrefixLengthFunction, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
+import { DeletedRuns, type ScannedRow } from "./deleted-runs.ts";
 import { DiskKeyBounds } from "./disk-key-bounds.ts";
-import type { CountedRange, LmdbStoreTable } from "./disk-table.ts";
+import type { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import { SortedKeyIndex } from "./key-order.ts";
 import { RowHashTable } from "./row-table.ts";
@@ -44,6 +45,7 @@ export interface Expiry {
 export class DiskStoreRows implements StoreRows {
   readonly disk: LmdbStoreTable;
   readonly #groupBytes: KeyPrefixLengthFunction;
+  readonly #deletedRuns: DeletedRuns;
   readonly #hash: KeyHashFunction;
   readonly #pace: DiskStoreRowsContext["pace"];
   #changes: RowHashTable;
@@ -67,6 +69,7 @@ export class DiskStoreRows implements StoreRows {
     this.disk = disk;
     this.#groupBytes = groupBytes;
     this.#bounds = disk.count === 0 ? new DiskKeyBounds(groupBytes) : undefined;
+    this.#deletedRuns = new DeletedRuns(disk, (key) => this.#isDeleted(key));
     this.#hash = hash;
     this.#pace = pace;
     this.#changes = new RowHashTable(hash);
@@ -115,7 +118,7 @@ export class DiskStoreRows implements StoreRows {
       (order) => order.range(range),
       range,
       () => true,
-      !this.#isDiskVoid,
+      this.#isDiskVoid ? [] : this.disk.range(range),
     );
   }
 
@@ -133,6 +136,7 @@ export class DiskStoreRows implements StoreRows {
     this.#changes.revert();
     this.#uncommittedExpiry = undefined;
     this.#order.forget();
+    this.#deletedRuns.forget();
   }
 
   clear(): void {
@@ -178,6 +182,7 @@ export class DiskStoreRows implements StoreRows {
 
   /** Called when the sealed changes are on disk. */
   arrived({ clears }: RowsBeingFlushed): void {
+    this.#deletedRuns.forget();
     this.#clearsOnDisk = clears;
     this.#isSealedOnDisk = true;
   }
@@ -215,31 +220,30 @@ export class DiskStoreRows implements StoreRows {
     const isInGroup = (key: Buffer): boolean =>
       this.#groupBytes(key) === groupBytes && key.compare(first, 0, groupBytes, 0, groupBytes) === 0;
     const range = { from: first, to: last, isReversed, countMax };
-    return this.#merged((order) => order.inGroup(first, range), range, isInGroup, !this.#diskLacks(first));
+    const onDisk = this.#diskLacks(first) ? [] : this.#deletedRuns.scan(range);
+    return this.#merged((order) => order.inGroup(first, range), range, isInGroup, onDisk);
   }
 
   /** `keysOf` returns the keys whose rows in memory may differ from those on disk. It may omit deleted ones. */
   *#merged(
     keysOf: (order: SortedKeyIndex) => Iterable<string>,
-    range: CountedRange,
+    range: KeyRange,
     isMeant: (key: Buffer) => boolean,
-    readsDisk: boolean,
+    onDisk: Iterable<ScannedRow>,
   ): Generator<StoreRow, void, undefined> {
     const changed = keysOf(this.#order);
     const keys = (this.#isSealedOnDisk ? changed : union(changed, keysOf(this.#sealedOrder), range))[Symbol.iterator]();
     let next = keys.next();
-    if (readsDisk) {
-      for (const row of this.disk.range(range)) {
-        if (!isMeant(row[0])) continue;
-        const id = row[0].toString("latin1");
-        for (; !next.done && isBefore(next.value, id, range); next = keys.next()) yield* this.#row(next.value);
-        if (next.done || next.value !== id) {
-          if (!this.#isDeleted(row[0])) yield row;
-          continue;
-        }
-        yield* this.#row(id);
-        next = keys.next();
+    for (const [key, row, isDeleted] of onDisk) {
+      if (!isMeant(key)) continue;
+      const id = key.toString("latin1");
+      for (; !next.done && isBefore(next.value, id, range); next = keys.next()) yield* this.#row(next.value);
+      if (next.done || next.value !== id) {
+        if (!(isDeleted ?? this.#isDeleted(key))) yield [key, row];
+        continue;
       }
+      yield* this.#row(id);
+      next = keys.next();
     }
     for (; !next.done; next = keys.next()) yield* this.#row(next.value);
   }
