@@ -68,3 +68,13 @@ test("neighbouring entries share changelog records, and single changes soon writ
   }
   assert.ok(written.bytes < 2000 * 500, `${written.bytes} bytes`);
 });
+
+test("a change of a small entry does not write its large neighbours", () => {
+  const { store, written } = openStore();
+  for (const key of "abcd") store.put(groupPrefix(key), ["x".repeat("bd".includes(key) ? 100_000 : 1)]);
+  store.save();
+  written.bytes = 0;
+  for (const key of "ac") store.put(groupPrefix(key), ["y"]);
+  store.save();
+  assert.ok(written.bytes < 100, `${written.bytes} bytes`);
+});

@@ -116,11 +116,24 @@ export class Page {
       out.truncate(0);
       out.byte(rowBytesVersion);
       writeKey(bound);
-      do this.#writeEntry(index++);
-      while (index < keys.length && out.length < bytesMax);
+      index = this.#writeEntries(index, bytesMax);
       bound = index < keys.length ? this.#boundBefore(index) : this.upTo;
       write(storeKeyOf(bound), out.take());
     }
+  }
+
+  /** Returns the position after them. A large entry gets its own page, so its neighbours' changes do not rewrite it. */
+  #writeEntries(first: number, bytesMax: number): number {
+    this.#writeEntry(first);
+    let index = first + 1;
+    for (; index < this.keys.length && out.length < bytesMax; index++) {
+      const before = out.length;
+      this.#writeEntry(index);
+      if (out.length - before <= pageBytes.max) continue;
+      out.truncate(before);
+      break;
+    }
+    return index;
   }
 
   #writeEntry(index: number): void {
