@@ -9,7 +9,7 @@ import { setFlagsFromString } from "node:v8";
 const neverMs = 2_000_000_000;
 /** The flag exists since Node 26. */
 const hasReducerDelay = Number.parseInt(process.versions.node, 10) >= 26;
-const busyFlags = [
+const flags = [
   // The young generation is small: the main thread collects it in a millisecond, while helper threads would first have
   // to be scheduled.
   "--no-parallel-scavenge",
@@ -17,8 +17,6 @@ const busyFlags = [
   // after an idle period causes fewer cache misses.
   "--max-inlined-bytecode-size=1000",
   "--max-inlined-bytecode-size-cumulative=3000",
-];
-const idleFlags = [
   // When the process is idle, V8 collects garbage to reduce its memory. It then discards the hidden classes of objects
   // that have no live instance, such as requests and responses, and with them all code optimized for these. The next
   // requests are slower for half a minute. The delay of three weeks disables this.
@@ -27,10 +25,19 @@ const idleFlags = [
 ];
 
 export function setV8FlagsForServer(): void {
-  for (const flag of [...busyFlags, ...idleFlags]) setFlagsFromString(flag);
+  for (const flag of flags) setFlagsFromString(flag);
 }
 
-/** A backlog leaves a large heap behind, so an idle SQL server still reduces its memory. */
+/** Each of these keeps optimized code valid, while queries start, end and pause. */
+const sqlServerFlags = [
+  // Rows live until the next commit, so V8 keeps changing its mind about their generation, and compiles again each time.
+  "--no-allocation-site-pretenuring",
+  // Between two commits no page or buffered change is alive.
+  "--retain-maps-for-n-gc=100",
+  // A backlog leaves a large heap behind, so an idle server still reduces its memory, but not in a short pause.
+  ...(hasReducerDelay ? ["--memory-reducer-delay-ms=60000"] : []),
+];
+
 export function setV8FlagsForSqlServer(): void {
-  for (const flag of busyFlags) setFlagsFromString(flag);
+  for (const flag of sqlServerFlags) setFlagsFromString(flag);
 }
