@@ -5,7 +5,6 @@ import { defineCommand as definePrompt } from "@samsa/commands/sql";
 import type { Terminal } from "@samsa/commands/terminal";
 import { defineCommand as defineServer } from "@samsa/servers/sql-command";
 import type { Command } from "commander";
-import { setV8FlagsForSqlServer } from "../process/engine-flags.ts";
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   defineServer(
@@ -13,7 +12,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       example: "samsa sql server --port 8088",
       refuses: ["--file", "--execute"],
     }).description("run a ksqlDB-compatible SQL server"),
-    setV8FlagsForSqlServer,
   );
   definePrompt(command, terminal);
 }

@@ -18,10 +18,9 @@ function stderrOf(module: string, call: string): string {
   return stderr;
 }
 
-test("V8 accepts all flags of a node and of a SQL server", () => {
+test("V8 accepts all flags that setV8FlagsForServer sets", () => {
   assert.match(stderrOf("node:v8", `setFlagsFromString("--no-such-flag")`), /no-such-flag/, "it would be seen");
   assert.equal(stderrOf("./engine-flags.ts", "setV8FlagsForServer()"), "");
-  assert.equal(stderrOf("./engine-flags.ts", "setV8FlagsForSqlServer()"), "");
 });
 
 test("V8 accepts the flag that sets heap growth", () => {

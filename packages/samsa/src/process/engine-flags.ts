@@ -27,17 +27,3 @@ const flags = [
 export function setV8FlagsForServer(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }
-
-/** Each of these keeps optimized code valid, while queries start, end and pause. */
-const sqlServerFlags = [
-  // Rows live until the next commit, so V8 keeps changing its mind about their generation, and compiles again each time.
-  "--no-allocation-site-pretenuring",
-  // Between two commits no page or buffered change is alive.
-  "--retain-maps-for-n-gc=100",
-  // A backlog leaves a large heap behind, so an idle server still reduces its memory, but not in a short pause.
-  ...(hasReducerDelay ? ["--memory-reducer-delay-ms=60000"] : []),
-];
-
-export function setV8FlagsForSqlServer(): void {
-  for (const flag of sqlServerFlags) setFlagsFromString(flag);
-}

@@ -11,8 +11,7 @@ export interface SqlServerOptions extends SqlSettings, Pick<ServerCommandOptions
   readonly connect?: string;
 }
 
-/** `opened` is called when the server's code is loaded. */
-export function defineCommand(command: Command, opened: () => void = () => {}): void {
+export function defineCommand(command: Command): void {
   command
     .option(
       "--service-id <id>",
@@ -29,9 +28,7 @@ export function defineCommand(command: Command, opened: () => void = () => {}): 
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>
       resolveFromCallerDirectory(path),
     );
-  defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) => {
-    const server = await (await import("./open.ts")).openServer(context, options);
-    opened();
-    return server;
-  });
+  defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) =>
+    (await import("./open.ts")).openServer(context, options),
+  );
 }

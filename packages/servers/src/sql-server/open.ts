@@ -10,6 +10,7 @@ import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
+import { setV8FlagsForSqlServer } from "./engine-flags.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
 import { createQueryForwarder } from "./sql-requester.ts";
@@ -44,6 +45,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     engine,
     authenticate: sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor }),
   });
+  setV8FlagsForSqlServer();
   return {
     listen: (address) => listenOnAddress(server, address),
     ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: sessions !== undefined }),
