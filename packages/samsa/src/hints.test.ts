@@ -16,6 +16,8 @@ const printers: readonly (readonly [files: RegExp, commands: readonly string[]])
   [/console\/(command|clusters-file)/, ["console"]],
   [/registry-server\/(command|open)/, ["registry"]],
   [/sql-server\/command/, ["sql server"]],
+  // Its options are those of V8, and no command prints them.
+  [/sql-server\/engine-flags/, []],
   [/connect-server\/command/, ["connect worker"]],
   [/connect-server\/(allowed|custom-connectors)|^connect\//, ["start", "connect worker"]],
   [/server-setup\/|api-server/, ["registry", "sql server", "connect worker"]],
