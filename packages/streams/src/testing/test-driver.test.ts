@@ -79,7 +79,6 @@ test("regrouping a table moves a row from its old group to its new one, even if 
   assert.deepEqual(
     driver.read("sizes").map(({ key, value }) => [key, value]),
     [
-      ["0", null],
       ["1", 1],
       ["1", 0],
       ["2", 1],
