@@ -16,12 +16,14 @@ import { type Expectation, increment, type Program, writeInput } from "./streams
 const titles: Record<Program, string> = { count: "count", hopping: "hopping count", join: "join of streams" };
 const programs = Object.keys(titles) as Program[];
 const sizes = { full: { rounds: 3, events: 200_000 }, quick: { rounds: 1, events: 100_000 } } as const;
-/** The cache has the default size of Kafka Streams' own. The JVM needs longer to warm up. */
+/** The cache has the default size of Kafka Streams' own. */
 const sides = [
-  { name: "uncached", cacheBytes: 0, warmRounds: 1 },
-  { name: "cached", cacheBytes: 10 * 1024 * 1024, warmRounds: 1 },
-  { name: "kafka-streams", cacheBytes: undefined, warmRounds: 3 },
+  { name: "uncached", cacheBytes: 0 },
+  { name: "cached", cacheBytes: 10 * 1024 * 1024 },
+  { name: "kafka-streams", cacheBytes: undefined },
 ] as const;
+/** The CPU of both engines falls for about this many rounds. */
+const warmRounds = 3;
 const timeoutMs = 900_000;
 /** The time of a compiler thread that has ended could not be subtracted. */
 const javaOptions = ["-Xmx1g", "-XX:-UseDynamicNumberOfCompilerThreads"];
@@ -82,7 +84,7 @@ export async function runStreamsBench(size: keyof typeof sizes): Promise<void> {
 /** Returns the median of the CPU-µs for a record, for each program. Rounds of the warm-up are printed in brackets. */
 async function measure(
   { kafka, brokers, directory, classPath, rounds, expectations }: Testbed,
-  { name, cacheBytes, warmRounds }: (typeof sides)[number],
+  { name, cacheBytes }: (typeof sides)[number],
 ): Promise<number[]> {
   const jobs = Array.from({ length: warmRounds + rounds }, (_, round) =>
     programs.map((program) => ({
