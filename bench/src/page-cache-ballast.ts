@@ -13,6 +13,7 @@ import { join } from "node:path";
 
 /** Stays free: the kernel starts to reclaim pages below a part of that. */
 const freeBytesLeft = 400e6;
+const refillMs = 50;
 const block = Buffer.alloc(16 * 1024 * 1024);
 
 export class PageCacheBallast implements Disposable {
@@ -36,6 +37,12 @@ export class PageCacheBallast implements Disposable {
       readSync(this.#file, block, 0, block.length, this.#at);
       this.#at = (this.#at + block.length) % this.#sizeBytes;
     }
+  }
+
+  /** Takes the pages that `work` frees before the host does, after which the next `fill` would take seconds. */
+  async fillDuring(work: Promise<void>): Promise<void> {
+    const timer = setInterval(() => this.fill(), refillMs);
+    await work.finally(() => clearInterval(timer));
   }
 
   [Symbol.dispose](): void {

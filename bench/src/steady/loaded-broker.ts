@@ -101,7 +101,7 @@ export class LoadedBroker implements AsyncDisposable {
       const [sent, cpu] = await this.broker.cpuOf(() => load(topic, new Map([[bootstrap, partitions]]), durationMs));
       figures.push({ rate: sent.records / sent.seconds / 1e6, cpu: (cpu * 1e6) / sent.records });
     }
-    await this.removeTopics();
+    await ballast.fillDuring(this.removeTopics());
     return figures;
   }
 
