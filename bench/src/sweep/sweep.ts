@@ -45,12 +45,12 @@ export async function runSweepBench(words: readonly string[]): Promise<void> {
     for (const series of allSeries)
       for (const broker of round % 2 === 1 ? brokers : brokers.toReversed()) {
         const outcome = await takeTurn(broker, series, round, options.cellMs, results);
-        writeResults(options, results);
         done++;
+        writeResults(options, results, turns - done);
         const minutesLeft = Math.ceil((((performance.now() - startMs) / done) * (turns - done)) / 60_000);
         console.error(`[${done}/${turns}, ${minutesLeft} min left] ${outcome}`);
       }
-  console.log(writeResults(options, results));
+  console.log(writeResults(options, results, 0));
   console.error(`Wrote ${options.out}.md, .json, -rate.svg and -cpu.svg`);
   if (results.failures.length > 0 || summarize(results.samples).missed.length > 0) process.exitCode = 1;
 }
@@ -103,10 +103,11 @@ async function takeTurn(
 }
 
 /** Returns the text for the standard output. */
-function writeResults({ out, cellMs, isJson }: SweepOptions, results: Results): string {
+function writeResults({ out, cellMs, isJson }: SweepOptions, results: Results, turnsLeft: number): string {
   const summary = summarize(results.samples);
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
-  const caption = `sweep, ${results.samples.at(-1)?.round ?? 0} × ${cellMs} ms for each cell, ${machine}`;
+  const title = turnsLeft === 0 ? "sweep" : `unfinished sweep (turns left: ${turnsLeft})`;
+  const caption = `${title}, ${results.samples.at(-1)?.round ?? 0} × ${cellMs} ms for each cell, ${machine}`;
   const markdown = `${formatSummary(summary, results.failures)}\n\n${caption}`;
   const rounded = (_: string, value: unknown): unknown =>
     typeof value === "number" ? Number(value.toFixed(4)) : value;
