@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { paths } from "@samsa/interop-tests/install";
-import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
+import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import type { BrokerKind, NodeSetup } from "@samsa/interop-tests/targets";
 import { cpuSecondsOf, type MemoryField, memoryMbOf } from "./cpu.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
@@ -65,8 +65,10 @@ export class Broker {
   }
 
   /** Repeats `work` until the broker's CPU for it has stopped falling. */
-  warmUp(work: (index: number) => Promise<unknown>): Promise<void> {
-    return warmUp(this.kind, async (index) => (await this.cpuOf(() => work(index)))[1]);
+  async warmUp(work: (index: number) => Promise<unknown>): Promise<void> {
+    await warmUp(this.kind, async (index) => (await this.cpuOf(() => work(index)))[1]);
+    // Otherwise the broker that needed more steps would be measured beside more writeback.
+    await run("sync", ["--file-system", this.setup.logDirectory]);
   }
 
   /**

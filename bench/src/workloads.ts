@@ -94,10 +94,10 @@ async function produceWork(broker: Broker, scale: WorkloadSizes, figures: Measur
   const orders = writeOrdersFile();
   for (const codec of ["lz4", "zstd", "snappy", "gzip"]) {
     await createBenchTopic(broker, codec);
-    const bytes = Math.floor(scale.produceBytes / 4);
-    const [moved, cpu] = await broker.cpuOf(() =>
-      runLoad<TransferResult>("produce", bootstrap, codec, bytes, orders, `compression.type=${codec}`),
-    );
+    const produce = (bytes: number): Promise<TransferResult> =>
+      runLoad("produce", bootstrap, codec, Math.floor(bytes), orders, `compression.type=${codec}`);
+    await broker.warmUp(() => produce(scale.produceBytes / 12));
+    const [moved, cpu] = await broker.cpuOf(() => produce(scale.produceBytes / 4));
     figures.set(codec, cpu / (moved.bytes / 1e9));
   }
 }
@@ -114,6 +114,7 @@ async function rateWork(broker: Broker, scale: WorkloadSizes, figures: Measureme
 
 async function javaWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   await createBenchTopic(broker, "java");
+  await broker.warmUp(() => runProducerPerformance(broker, "java", Math.ceil(scale.javaRecords / 4)));
   const [result, cpu] = await broker.cpuOf(() => runProducerPerformance(broker, "java", scale.javaRecords));
   const last = result.stdout.toString().trim().split("\n").at(-1) ?? "";
   const rate = /\(([\d.]+) MB\/sec\)/.exec(last)?.[1];
@@ -129,9 +130,10 @@ async function tailWork(broker: Broker, scale: WorkloadSizes, figures: Measureme
   ] as const) {
     const name = `tail${consumers}`;
     await createBenchTopic(broker, name);
-    const [moved, cpu] = await broker.cpuOf(() =>
-      runLoad<{ delivered: number }>("tail", broker.setup.bootstrap, name, consumers, mbPerSecond, scale.tailSeconds),
-    );
+    const tail = (seconds: number): Promise<{ delivered: number }> =>
+      runLoad("tail", broker.setup.bootstrap, name, consumers, mbPerSecond, seconds);
+    await broker.warmUp(() => tail(Math.ceil(scale.tailSeconds / 3)));
+    const [moved, cpu] = await broker.cpuOf(() => tail(scale.tailSeconds));
     figures.set(name, cpu / (moved.delivered / 1e9));
   }
 }
