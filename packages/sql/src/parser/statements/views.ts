@@ -11,7 +11,7 @@ import { standardDialect } from "../standard/expressions.ts";
 import { readColumnNames } from "../standard/from.ts";
 import { readQuery } from "../standard/query.ts";
 import type { Query } from "../standard/query-tree.ts";
-import { refuseUnsupported } from "../standard/words.ts";
+import { refuseUnsupported, takePhrase } from "../standard/words.ts";
 import { type Reading, TokenReader } from "../token-reader.ts";
 import type { Identifier, SyntaxNode, TextRange, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 
@@ -39,7 +39,12 @@ export interface StandardSelect extends SyntaxNode, EmittedQuery {
 /** Parses what follows CREATE, if that is a view. */
 export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView> | undefined {
   refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
-  refuseUnsupported(reader, ["OR REPLACE MATERIALIZED VIEW"]);
+  const { start } = reader.next;
+  if (takePhrase(reader, "OR REPLACE MATERIALIZED VIEW"))
+    reader.refuse(
+      "OR REPLACE MATERIALIZED VIEW is not supported. DROP the view first, or create the new one under another name",
+      start,
+    );
   if (!reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
   const ifNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   if (!reader.isName()) reader.fail();
