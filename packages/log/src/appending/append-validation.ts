@@ -29,8 +29,8 @@ import {
   decompressionMs,
   isCompressedBatch,
   syncBatchRecordsMax,
-  syncCompressionBytesMax,
   syncContentBytesMax,
+  syncConversionBytesMax,
   wouldDecompressionBlock,
 } from "../batches/batch-decompression.ts";
 import type { LogConfig } from "../log-config.ts";
@@ -142,7 +142,7 @@ function validateAtOnce(b: Buffer, context: AppendValidationContext): ValidBatch
   }
   const target = targetCompression(b, context.config);
   if (target === undefined) return finishBatchValidation(b, undefined, walk, context);
-  if (walk.recordsBytes > syncCompressionBytesMax) return undefined;
+  if (walk.recordsBytes > syncConversionBytesMax(b)) return undefined;
   const converted = compress(target, configuredCompressionLevel(target, context.config), [bytes.subarray(start)]);
   return finishBatchValidation(b, rebuildBatchWithCodec(b, target, converted), walk, context);
 }
@@ -162,7 +162,7 @@ function spend({ turns }: AppendValidationContext, b: Buffer, contentBytes: numb
 
 function isLong(b: Buffer, config: LogConfig): boolean {
   if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax || wouldDecompressionBlock(b)) return true;
-  return targetCompression(b, config) !== undefined && declaredContentBytes(b) > syncCompressionBytesMax;
+  return targetCompression(b, config) !== undefined && declaredContentBytes(b) > syncConversionBytesMax(b);
 }
 
 export function requiresRecordKeys({ origin, config }: AppendValidationContext): boolean {

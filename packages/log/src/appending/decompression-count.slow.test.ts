@@ -8,6 +8,7 @@ import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protoco
 import { tryVisitRecordsSync } from "../batches/large-batch.ts";
 import type { LogConfig } from "../log-config.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
+import { validateAppend } from "./append-validation.ts";
 
 const session = new Session();
 session.connect();
@@ -86,4 +87,18 @@ test("a stored batch is either visited at once, or left to other threads without
     assert.strictEqual(await takeDecompressions(), isVisited ? 1 : 0, name);
     if (recordBatch.recordCount(batch, 0) > 4096) assert(!isVisited, name);
   }
+});
+
+test("a small batch gets the topic's codec in one step, although its frame allows a whole block", () => {
+  const { valid } = validateAppend(zstdWithoutSize(["a line".repeat(100)]), {
+    topic: "logs",
+    partition: 0,
+    config: { ...smallTestLogConfig, compressionType: "lz4" },
+    origin: "client",
+    leaderEpoch: 0,
+    baseOffset: 0,
+    nowMs: 1000,
+    turns: { spend() {} },
+  });
+  assert.strictEqual(valid, true);
 });

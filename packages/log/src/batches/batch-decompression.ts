@@ -19,6 +19,7 @@ export const decompressedBatchBytesMax = 256 * 1024 * 1024;
 export const appendDecompressedBytesMax = 64 * 1024 * 1024;
 /** The most bytes that are compressed at once. */
 export const syncCompressionBytesMax = 64 * 1024;
+const smallBatch = { storedBytesMax: 4096, contentBytesMax: 256 * 1024 };
 /** The most records that are parsed at once. */
 export const syncBatchRecordsMax = 32 * 1024;
 /** The longest decompression on the event loop. */
@@ -67,6 +68,14 @@ export function declaredContentBytes(b: Buffer): number {
 /** The most bytes that the event loop decompresses of this batch, whatever it declares. */
 export function syncContentBytesMax(b: Buffer): number {
   return decoderSpeeds[batchCompression(b)].contentBytesPerMs * syncDecompressionMsMax;
+}
+
+/**
+ * The most content that gets another codec at once. The frames of a small batch usually allow far more than it has.
+ * If it does have that much, the content repeats itself and compresses quickly.
+ */
+export function syncConversionBytesMax(b: Buffer): number {
+  return b.length <= smallBatch.storedBytesMax ? smallBatch.contentBytesMax : syncCompressionBytesMax;
 }
 
 export function wouldDecompressionBlock(b: Buffer): boolean {
