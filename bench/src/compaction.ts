@@ -17,6 +17,7 @@ import { fillingProperties, KeyedLoad, type KeyedLoadSize, keyedTopics } from "@
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
+import { jvmCompilerSecondsOf, keepCompilerThreads } from "./cpu.ts";
 import { Orders } from "./production/orders.ts";
 import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 import { compactionRows } from "./rows.ts";
@@ -127,12 +128,13 @@ async function copyOf(source: NodeSetup): Promise<NodeSetup> {
 }
 
 async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> {
-  const broker = new Broker(kind, setup);
+  const broker = new Broker(kind, setup, { commandPrefix: ["env", `JDK_JAVA_OPTIONS=${keepCompilerThreads}`] });
   try {
     await broker.ready();
     await sleep(settleMs);
     const idleMb = broker.memoryMb("RssAnon");
-    const cpuBefore = broker.cpuSeconds();
+    const cpuSeconds = (): number => broker.cpuSeconds() - jvmCompilerSecondsOf(broker.pid);
+    const cpuBefore = cpuSeconds();
     let peakMb = idleMb;
     const startedMs = performance.now();
     await alterTopics(setup.bootstrap, keyedTopics, due);
@@ -143,7 +145,7 @@ async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> 
     }
     return new Map([
       ["compactionSeconds", (performance.now() - startedMs) / 1000],
-      ["compactionCpu", broker.cpuSeconds() - cpuBefore],
+      ["compactionCpu", cpuSeconds() - cpuBefore],
       ["compactionMemory", peakMb - idleMb],
       ["compactionIdle", idleMb],
     ]);

@@ -1,6 +1,6 @@
 /** The CPU time and the memory of a process as reported by Linux. The time has ticks of a hundredth of a second. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 const clockTicksPerSecond = Number(execFileSync("getconf", ["CLK_TCK"]).toString());
 
@@ -10,6 +10,23 @@ export function cpuSecondsOf(pid: number, threadId?: number): number {
     .replace(/^.*\) /, "")
     .split(" ");
   return (Number(fields[11]) + Number(fields[12])) / clockTicksPerSecond;
+}
+
+/** An option of the JVM. The time of a compiler thread that has ended could not be read. */
+export const keepCompilerThreads = "-XX:-UseDynamicNumberOfCompilerThreads";
+
+/** Returns 0 for a process that is no JVM. */
+export function jvmCompilerSecondsOf(pid: number): number {
+  let seconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      if (/^C\d Compiler/.test(readFileSync(`/proc/${pid}/task/${thread}/comm`, "utf8")))
+        seconds += cpuSecondsOf(pid, Number(thread));
+    } catch {
+      // The thread has just ended.
+    }
+  }
+  return seconds;
 }
 
 export type MemoryField = "VmRSS" | "VmHWM" | "RssAnon";

@@ -10,6 +10,7 @@ import { Kafka, text } from "@samsa/client";
 import { install, paths } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
 import { startNode } from "samsa";
+import { keepCompilerThreads } from "./cpu.ts";
 import { median } from "./report.ts";
 import { type Expectation, increment, type Program, writeInput } from "./streams-input.ts";
 
@@ -25,8 +26,7 @@ const sides = [
 /** The CPU of both engines falls for about this many rounds. */
 const warmRounds = 3;
 const timeoutMs = 900_000;
-/** The time of a compiler thread that has ended could not be subtracted. */
-const javaOptions = ["-Xmx1g", "-XX:-UseDynamicNumberOfCompilerThreads"];
+const javaOptions = ["-Xmx1g", keepCompilerThreads];
 
 interface Testbed {
   readonly kafka: Kafka;

@@ -1,11 +1,11 @@
 /** Apache Flink in one JVM, which runs each query as a job. Its side is `tests/interop/clients/flink`. */
-import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Admin } from "@samsa/client";
 import { paths } from "@samsa/interop-tests/install";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
-import { cpuSecondsOf } from "../cpu.ts";
+import { jvmCompilerSecondsOf, keepCompilerThreads } from "../cpu.ts";
 import { type Engine, type Run, stepMsMax, topicOf, UnsupportedQueryError } from "./engine.ts";
 import { flinkColumns, flinkKeys, flinkSelectOf } from "./flink-queries.ts";
 import { partitionCount, type Source } from "./input.ts";
@@ -43,8 +43,7 @@ export class Flink implements Engine {
     const libraries = join(paths.flink, "libs");
     const options = [
       `-Xmx${Math.ceil(events / eventsPerHeapGb)}g`,
-      // The time of a compiler thread that has ended could not be read.
-      "-XX:-UseDynamicNumberOfCompilerThreads",
+      keepCompilerThreads,
       `-Djava.io.tmpdir=${this.#directory}`,
     ];
     this.daemon = startDaemon("java", [...options, "-cp", `${libraries}:${libraries}/*`, "FlinkJobs"], {
@@ -102,16 +101,7 @@ export class Flink implements Engine {
   }
 
   compilerSeconds(): number {
-    const pid = this.daemon.process.pid ?? 0;
-    const compilers = readdirSync(`/proc/${pid}/task`).filter((thread) => {
-      try {
-        return /^C\d Compiler/.test(readFileSync(`/proc/${pid}/task/${thread}/comm`, "utf8"));
-      } catch {
-        // The thread has just ended.
-        return false;
-      }
-    });
-    return compilers.reduce((sum, thread) => sum + cpuSecondsOf(pid, Number(thread)), 0);
+    return jvmCompilerSecondsOf(this.daemon.process.pid ?? 0);
   }
 
   /** The source ends with its last record. Flink then closes all windows, and commits with a checkpoint. */

@@ -96,7 +96,9 @@ public class StreamsCost {
             });
     }
 
+    /** Leaves out the JIT compiler, which may still be busy after the warm-up. */
     private static long cpuNanos() {
-        return ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
+        long process = ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
+        return process - ManagementFactory.getCompilationMXBean().getTotalCompilationTime() * 1_000_000;
     }
 }
