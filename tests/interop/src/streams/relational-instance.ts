@@ -16,8 +16,11 @@ const articles = builder.table("in-article", values);
 const comments = builder.table("in-comment", values);
 const counts = comments.groupBy((comment) => [articleOf(comment), 1], { key: int32, value: int16 }).count();
 articles.leftJoin(counts, withCount, values).toStream().to("out-augmented-article");
+// After a kill, a comment that precedes its article can get a tombstone, which the driver cannot read. The filter of a
+// stored table drops only tombstones that delete nothing, so a wrong deletion still fails the test.
 comments
-  .join(articles, withPrefix, { ...values, on: articleOf })
+  .join(articles, withPrefix, { ...values, on: articleOf, store: "augmented" })
+  .filter(() => true)
   .toStream()
   .to("out-augmented-comment");
 
