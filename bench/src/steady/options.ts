@@ -1,7 +1,7 @@
 /** The words after `npm run bench -- steady`. */
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
-import { phases, warmUpPhase } from "./phases.ts";
+import { phases } from "./phases.ts";
 
 export interface SteadyOptions {
   readonly phaseNames: readonly string[];
@@ -34,7 +34,7 @@ export function parseSteadyOptions(words: readonly string[]): SteadyOptions | un
     phaseNames,
     kinds: (["samsa", "apache-kafka"] as const).filter((kind) => kind === (broker ?? kind)),
     seconds: seconds === undefined ? undefined : Number(seconds),
-    warmUpSeconds: Number(warm ?? warmUpPhase.seconds),
+    warmUpSeconds: Number(warm ?? 20),
     runs: Number(runs ?? (isWhole ? 3 : 1)),
     bulkMegabytesPerSecond: Number(bulk ?? 150),
     out: out ?? (isWhole ? join(import.meta.dirname, "../../results/steady") : undefined),

@@ -22,20 +22,28 @@ export interface Phase {
   /** It writes gigabytes, so the page cache is filled first, as on a broker that has run for hours. */
   readonly isBulk?: true;
   readonly isSamsaOnly?: true;
+  /** The phase that warms a broker up for this one, if not this one. It has a fixed load, and runs the same code. */
+  readonly warmedBy?: string;
   readonly prepare: (context: PhaseContext) => Promise<Work>;
 }
 
 const valueBytes = 10_000;
+/** As a rate of the load client. */
+const unlimited = 0;
 const manyPartitions = 3000;
 const bulkRetention = { "retention.bytes": String(2 ** 30) };
 
 const recordsPerSecond = (megabytes: number): number => Math.round((megabytes * 1e6) / valueBytes);
 const idle = async (): Promise<Work> => async () => ({});
 
-async function bulk({ node, seconds, bulkMegabytesPerSecond }: PhaseContext, partitions: number): Promise<Work> {
+async function bulk(
+  { node, seconds, bulkMegabytesPerSecond }: PhaseContext,
+  partitions: number,
+  share = 1,
+): Promise<Work> {
   const topic = await node.createTopic(partitions, bulkRetention);
   return () =>
-    node.runClient("produce", { topic, seconds, valueBytes, rate: recordsPerSecond(bulkMegabytesPerSecond) });
+    node.runClient("produce", { topic, seconds, valueBytes, rate: recordsPerSecond(share * bulkMegabytesPerSecond) });
 }
 
 async function replay({ node, seconds, bulkMegabytesPerSecond }: PhaseContext): Promise<Work> {
@@ -88,18 +96,17 @@ async function mixed(context: PhaseContext): Promise<Work> {
   return async () => (await Promise.all([main(), ...others.map((work) => work())]))[0];
 }
 
-export const warmUpPhase: Phase = { seconds: 20, prepare: mixed };
-
 /** Those with many files come last, because ext4 is slower for minutes after they were removed. */
 export const phases: Readonly<Record<string, Phase>> = {
   quiet: { seconds: 15, prepare: idle },
   "bulk-3": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 3) },
+  "half-bulk-100": { seconds: 48, isBulk: true, warmedBy: "bulk-100", prepare: (context) => bulk(context, 100, 0.5) },
   "bulk-100": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 100) },
   replay: { seconds: 12, prepare: replay },
   compaction: { seconds: 20, prepare: compaction },
   connect: { seconds: 10, prepare: connect },
   tls: { seconds: 15, load: "tls", prepare: idle },
-  sustained: { seconds: 60, load: "none", prepare: (context) => bulk({ ...context, bulkMegabytesPerSecond: 0 }, 3) },
+  sustained: { seconds: 60, load: "none", warmedBy: "bulk-3", prepare: (context) => bulk(context, 3, unlimited) },
   create: { seconds: 10, prepare: create },
   metadata: { seconds: 10, prepare: metadata },
   metrics: { seconds: 10, isSamsaOnly: true, prepare: metrics },

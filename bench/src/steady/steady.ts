@@ -18,7 +18,7 @@ import { driftFigures, latencyFigures, rowsOfPhase } from "./figures.ts";
 import { type MeasuredSecond, percentileMs } from "./latency.ts";
 import { buildClients, LoadedBroker } from "./loaded-broker.ts";
 import { parseSteadyOptions, type SteadyOptions, steadyUsage } from "./options.ts";
-import { type Phase, type PhaseContext, phases, warmUpPhase } from "./phases.ts";
+import { type Phase, type PhaseContext, phases } from "./phases.ts";
 
 /** Reached within the first sixth of a soak. */
 const measuredRetention = { "segment.bytes": String(2 ** 23), "retention.bytes": String(2 ** 23) };
@@ -57,17 +57,15 @@ async function measureBroker(
   if (names.length === 0) return measurements;
   await using node = await LoadedBroker.start(kind, options.settings);
   const { bulkMegabytesPerSecond, warmUpSeconds } = options;
+  // The full load can saturate the cores, which would hide a fall.
   const warming = { node, ballast, seconds: warmUpSeconds, bulkMegabytesPerSecond: bulkMegabytesPerSecond / 3 };
-  const warmUpWith = (phase: Phase): Promise<void> =>
-    warmUp(kind, async () => (await runPhase(phase, warming)).figures.cores!);
-  if (warmUpSeconds > 0) {
-    // The mixed load can saturate the cores, which would hide a fall.
-    await runPhase(warmUpPhase, warming);
-    await warmUpWith(phases.quiet!);
-  }
+  const warmed = new Set<string>();
   for (const name of names) {
     const phase = phases[name]!;
-    if (warmUpSeconds > 0 && phase.load === "tls") await warmUpWith(phase);
+    const { warmedBy = name } = phase;
+    if (warmUpSeconds > 0 && !warmed.has(warmedBy))
+      await warmUp(`${kind}: ${warmedBy}`, async () => (await runPhase(phases[warmedBy]!, warming)).figures.cores!);
+    warmed.add(warmedBy);
     const context = { node, ballast, seconds: options.seconds ?? phase.seconds, bulkMegabytesPerSecond };
     const { figures, seconds } = await runPhase(phase, context);
     const all = Object.entries({ ...figures, ...(name === "soak" && driftFigures(seconds)) });
