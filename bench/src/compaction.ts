@@ -17,10 +17,10 @@ import { fillingProperties, KeyedLoad, type KeyedLoadSize, keyedTopics } from "@
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
-import { jvmCompilerSecondsOf, keepCompilerThreads } from "./cpu.ts";
 import { Orders } from "./production/orders.ts";
 import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 import { compactionRows } from "./rows.ts";
+import { warmUp } from "./warm-up.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const page = join(root, "bench", "results", "compaction.md");
@@ -51,7 +51,9 @@ const quick: Size = {
 /** Topic settings with which a log needs no compaction, and with which it does. */
 const atRest = { "min.cleanable.dirty.ratio": "1" };
 const due = { "min.cleanable.dirty.ratio": "0.01" };
-const cleanerProperties = { "log.cleaner.backoff.ms": "100" };
+const cleanerProperties = { ...fillingProperties, "log.cleaner.backoff.ms": "100" };
+/** Of the second set of topics, which a broker compacts when it is warm. */
+const timedPrefix = "timed-";
 const settleMs = 3000;
 const sampleMs = 10;
 const cleaningMsMax = 600_000;
@@ -80,6 +82,15 @@ export async function runCompactionBench(name: "quick" | "full"): Promise<void> 
 async function fill(size: Size): Promise<NodeSetup> {
   const setup = await setUpNode({ formatBy: "apache-kafka", quorum: "static" });
   const broker = await startBroker("apache-kafka", setup, fillingProperties);
+  console.log("Apache Kafka is given the records");
+  for (const prefix of ["", timedPrefix]) await fillTopics(setup, size, prefix);
+  await broker.stop();
+  return setup;
+}
+
+const topicsOf = (prefix: string): string[] => keyedTopics.map((topic) => prefix + topic);
+
+async function fillTopics({ bootstrap }: NodeSetup, size: Size, prefix: string): Promise<void> {
   const configs = {
     "cleanup.policy": "compact",
     "segment.bytes": String(size.segmentBytes),
@@ -87,14 +98,11 @@ async function fill(size: Size): Promise<NodeSetup> {
     ...atRest,
   };
   await createTopics(
-    setup.bootstrap,
-    keyedTopics.map((name) => ({ name, configs })),
+    bootstrap,
+    topicsOf(prefix).map((name) => ({ name, configs })),
   );
-  console.log("Apache Kafka is given the records");
   const orders = new Orders();
-  await new KeyedLoad({ ...size, nextValue: () => orders.json() }).fill(setup.bootstrap);
-  await broker.stop();
-  return setup;
+  await new KeyedLoad({ ...size, nextValue: () => orders.json() }, prefix).fill(bootstrap);
 }
 
 async function cleanByBoth(source: NodeSetup, round: number) {
@@ -128,24 +136,23 @@ async function copyOf(source: NodeSetup): Promise<NodeSetup> {
 }
 
 async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> {
-  const broker = new Broker(kind, setup, { commandPrefix: ["env", `JDK_JAVA_OPTIONS=${keepCompilerThreads}`] });
+  const broker = new Broker(kind, setup);
   try {
     await broker.ready();
     await sleep(settleMs);
     const idleMb = broker.memoryMb("RssAnon");
-    const cpuSeconds = (): number => broker.cpuSeconds() - jvmCompilerSecondsOf(broker.pid);
-    const cpuBefore = cpuSeconds();
-    let peakMb = idleMb;
-    const startedMs = performance.now();
-    await alterTopics(setup.bootstrap, keyedTopics, due);
-    while (!isClean(setup)) {
-      assert(performance.now() - startedMs < cleaningMsMax, `${kind} has not cleaned everything`);
-      peakMb = Math.max(peakMb, broker.memoryMb("RssAnon"));
-      await sleep(sampleMs);
-    }
+    // Only the first compaction shows the memory, because a process keeps what it has allocated.
+    const { peakMb } = await compact(broker, "");
+    await warmUp(kind, async (step) => {
+      const prefix = `warm-up-${step}-`;
+      await fillTopics(setup, quick, prefix);
+      return (await compact(broker, prefix)).cpuSeconds;
+    });
+    await sleep(settleMs);
+    const { seconds, cpuSeconds } = await compact(broker, timedPrefix);
     return new Map([
-      ["compactionSeconds", (performance.now() - startedMs) / 1000],
-      ["compactionCpu", cpuSeconds() - cpuBefore],
+      ["compactionSeconds", seconds],
+      ["compactionCpu", cpuSeconds],
       ["compactionMemory", peakMb - idleMb],
       ["compactionIdle", idleMb],
     ]);
@@ -154,16 +161,30 @@ async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> 
   }
 }
 
-/** Whether all topics have been compacted, according to the cleaner's checkpoint. */
-function isClean(setup: NodeSetup): boolean {
+async function compact(broker: Broker, prefix: string): Promise<Record<"seconds" | "cpuSeconds" | "peakMb", number>> {
+  const topics = topicsOf(prefix);
+  const [startedMs, cpuBefore] = [performance.now(), broker.cpuSeconds()];
+  let peakMb = broker.memoryMb("RssAnon");
+  await alterTopics(broker.setup.bootstrap, topics, due);
+  while (checkpointsOf(broker.setup, topics).includes(0)) {
+    assert(performance.now() - startedMs < cleaningMsMax, `${broker.kind} has not cleaned everything`);
+    peakMb = Math.max(peakMb, broker.memoryMb("RssAnon"));
+    await sleep(sampleMs);
+  }
+  return { seconds: (performance.now() - startedMs) / 1000, cpuSeconds: broker.cpuSeconds() - cpuBefore, peakMb };
+}
+
+/** The cleaner's checkpoint of each topic, or 0 before its first compaction. */
+function checkpointsOf(setup: NodeSetup, topics: readonly string[]): number[] {
   const cleaned = cleanedOffsets(setup.logDirectory);
-  return keyedTopics.every((topic) => (cleaned.get(topic) ?? 0) > 0);
+  return topics.map((topic) => cleaned.get(topic) ?? 0);
 }
 
 function compareAll(kafka: NodeSetup, samsa: NodeSetup): ComparedLogs {
-  assert.deepEqual(cleanedOffsets(samsa.logDirectory), cleanedOffsets(kafka.logDirectory));
+  const topics = topicsOf(timedPrefix);
+  assert.deepEqual(checkpointsOf(samsa, topics), checkpointsOf(kafka, topics));
   const sum: ComparedLogs = { batches: 0, exact: 0, empty: 0, horizons: 0, sizeInBytes: 0 };
-  for (const topic of keyedTopics) {
+  for (const topic of topics) {
     const compared = compareCompactedLogs(kafka.logDirectory, samsa.logDirectory, topic);
     for (const key of Object.keys(sum) as (keyof ComparedLogs)[]) sum[key] += compared[key];
   }

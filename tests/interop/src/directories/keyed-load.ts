@@ -44,13 +44,15 @@ const plainProducer = 103;
 
 export class KeyedLoad {
   readonly #size: KeyedLoadSize;
+  readonly #topicPrefix: string;
   readonly #sequences = new Map<number, number>();
   #seed = 12345;
   #timestamp = 1_700_000_000_000;
 
-  constructor(size: KeyedLoadSize) {
+  constructor(size: KeyedLoadSize, topicPrefix = "") {
     assert(size.valueBytesMax > valueBytesMin && size.valueBytesMax <= valueBytesLimit);
     this.#size = size;
+    this.#topicPrefix = topicPrefix;
   }
 
   /**
@@ -76,15 +78,17 @@ export class KeyedLoad {
 
   async #fillTransactional(connection: RawConnection): Promise<void> {
     const open = new Set<number>();
+    const end = (producerId: number): Promise<unknown> =>
+      endTransaction(connection, `${this.#topicPrefix}transactional`, producerId, this.#random(2) === 0);
     for (let bytes = 0; bytes < this.#size.bytes.transactional; ) {
       const producerId = this.#pick(transactionalProducers);
       const isTransactional = producerId !== plainProducer;
       bytes += await this.#send(connection, { topic: "transactional", countMax: 120, producerId, isTransactional });
       if (isTransactional) open.add(producerId);
       const ending = this.#pick(transactionalProducers);
-      if (open.delete(ending)) await endTransaction(connection, "transactional", ending, this.#random(2) === 0);
+      if (open.delete(ending)) await end(ending);
     }
-    for (const producerId of open) await endTransaction(connection, "transactional", producerId, this.#random(2) === 0);
+    for (const producerId of open) await end(producerId);
   }
 
   async #fillCodecs(connection: RawConnection): Promise<void> {
@@ -96,7 +100,7 @@ export class KeyedLoad {
 
   async #send(connection: RawConnection, shape: BatchShape): Promise<number> {
     const records = this.#batch(shape);
-    await produce(connection, shape.topic, records);
+    await produce(connection, this.#topicPrefix + shape.topic, records);
     return records.length;
   }
 
