@@ -47,6 +47,16 @@ export const mysqlCases: Cases = {
     await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
   },
 
+  async "without TLS, a MySQL source logs in with a password that the server has not cached"(services) {
+    const user = "CREATE USER plain@localhost IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO plain@localhost";
+    const shop = await Shop.create(services, "plain", `${keyed("t", 1)} ${user}`);
+    const url = services.server.url("plain").replace("root", "plain:secret");
+    await shop.add({ url, "database.ssl.mode": "disabled" });
+    const changes = await shop.follow("t");
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2"]);
+  },
+
   async "without locks, the MySQL source's status says that a snapshot can miss a commit, unless it has GTIDs"(
     services,
   ) {

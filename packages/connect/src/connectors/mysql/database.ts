@@ -40,6 +40,8 @@ export function mysqlConnectionOptions({ host, port, user, password, sslMode, ca
     enableKeepAlive: true,
     ...(password === undefined ? {} : { password }),
     ...(sslMode === "disabled" ? {} : { ssl }),
+    // Without TLS, a user's first login after a restart of MySQL encrypts the password with the server's RSA key.
+    allowPublicKeyRetrieval: true,
     dateStrings: true,
     jsonStrings: true,
     supportBigNumbers: true,
