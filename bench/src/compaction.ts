@@ -20,7 +20,6 @@ import { Broker } from "./brokers.ts";
 import { Orders } from "./production/orders.ts";
 import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 import { compactionRows } from "./rows.ts";
-import { warmUp } from "./warm-up.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const page = join(root, "bench", "results", "compaction.md");
@@ -143,12 +142,11 @@ async function clean(kind: BrokerKind, setup: NodeSetup): Promise<Measurements> 
     const idleMb = broker.memoryMb("RssAnon");
     // Only the first compaction shows the memory, because a process keeps what it has allocated.
     const { peakMb } = await compact(broker, "");
-    await warmUp(kind, async (step) => {
+    await broker.warmUp(async (step) => {
       const prefix = `warm-up-${step}-`;
       await fillTopics(setup, quick, prefix);
-      return (await compact(broker, prefix)).cpuSeconds;
+      await compact(broker, prefix);
     });
-    await sleep(settleMs);
     const { seconds, cpuSeconds } = await compact(broker, timedPrefix);
     return new Map([
       ["compactionSeconds", seconds],
