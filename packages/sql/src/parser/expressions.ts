@@ -120,3 +120,7 @@ function readIs(reader: TokenReader, value: Expression): WithoutTextRange<Predic
   reader.expectWord("DISTINCT", "FROM");
   return { type: "is distinct", value, from: readExpression(reader, comparisonPrecedence + 1) };
 }
+
+export function takeCondition(reader: TokenReader, word: string): Expression | undefined {
+  return reader.takeWord(word) ? readExpression(reader) : undefined;
+}

@@ -4,8 +4,9 @@
  *     SELECT item, … FROM source [JOIN …] [WINDOW …] [WHERE …] [PARTITION BY …] [GROUP BY …] [HAVING …]
  *     [ORDER BY …] [EMIT CHANGES | FINAL] [LIMIT number]
  */
+
 import type { Expression } from "./expression-tree.ts";
-import { readExpression } from "./expressions.ts";
+import { readExpression, takeCondition } from "./expressions.ts";
 import {
   type AliasedSource,
   type JoinClause,
@@ -20,6 +21,7 @@ import { memberAccessPrecedence, precedenceOf } from "./operators.ts";
 import { printExpression, printExpressions } from "./print-expression.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, SyntaxNode } from "./tree.ts";
+import { present } from "./tree.ts";
 import { printWindow, tryReadWindow, type WindowClause } from "./windows.ts";
 
 export interface SelectStatement extends SyntaxNode {
@@ -97,11 +99,6 @@ export function readSelect(reader: TokenReader): SelectStatement {
   };
 }
 
-/** Returns an object with that property; without it if the value is undefined. */
-export function present<Key extends string, Value>(key: Key, value: Value | undefined): { [name in Key]?: Value } {
-  return value === undefined ? {} : ({ [key]: value } as { [name in Key]?: Value });
-}
-
 function readItem(reader: TokenReader): SelectItem {
   const { start } = reader.next;
   if (reader.takeSymbol("*")) return { type: "all columns", at: reader.since(start) };
@@ -120,10 +117,6 @@ function readItem(reader: TokenReader): SelectItem {
     return { type: "all fields", of: value, at: reader.since(start) };
   }
   return { type: "value", value, ...present("alias", reader.takeAlias()), at: reader.since(start) };
-}
-
-export function takeCondition(reader: TokenReader, word: string): Expression | undefined {
-  return reader.takeWord(word) ? readExpression(reader) : undefined;
 }
 
 /** `a, b`, or the same in parentheses. */

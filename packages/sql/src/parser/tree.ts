@@ -47,3 +47,8 @@ export interface TextLiteral extends SyntaxNode {
 
 /** A node without its position. */
 export type WithoutTextRange<Type> = Type extends SyntaxNode ? Omit<Type, "at"> : never;
+
+/** Returns an object with that property; without it if the value is undefined. */
+export function present<Key extends string, Value>(key: Key, value: Value | undefined): { [name in Key]?: Value } {
+  return value === undefined ? {} : ({ [key]: value } as { [name in Key]?: Value });
+}

@@ -4,7 +4,6 @@ import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { createExpressionCompiler } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
-import { standardResults } from "../expressions/standard/differences.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -93,7 +92,7 @@ export function planAggregateCall(call: FunctionCall, scope: ColumnScope, contex
     text,
     type: types.result,
     arguments: values.slice(0, firstConstant).map((value) => withText(value, text)),
-    standardResult: standardResults.get(definition.name),
+    name: definition.name,
     aggregator: created(call, () => definition.create(types, constants)) as unknown as AggregateCall["aggregator"],
   };
 }

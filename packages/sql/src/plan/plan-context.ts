@@ -4,7 +4,7 @@ import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { ColumnScope } from "../expressions/scope.ts";
-import { type ExpressionUse, withDifferenceWarning } from "../expressions/standard/differences.ts";
+import type { ExpressionUse, withDifferenceWarning } from "../expressions/standard/differences.ts";
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -24,7 +24,7 @@ export interface PlanContext {
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
   /** Reports the results that differ in standard SQL. */
-  readonly warnsOfDifferences?: true;
+  readonly withDifferenceWarning?: typeof withDifferenceWarning;
 }
 
 export function compileForPlan(
@@ -34,7 +34,7 @@ export function compileForPlan(
   use: ExpressionUse = "value",
 ): CompiledExpression {
   const compiled = compileExpression(expression, scope, context);
-  return context.warnsOfDifferences ? withDifferenceWarning(compiled, expression, scope, context, use) : compiled;
+  return context.withDifferenceWarning?.(compiled, expression, scope, context, use) ?? compiled;
 }
 
 /** Compiles an expression. Throws StatementError if it is invalid. */

@@ -1,4 +1,5 @@
 /** Plans a pull query, which also has ORDER BY and LIMIT. */
+import { withDifferenceWarning } from "../expressions/standard/differences.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import { StatementError } from "../statement-error.ts";
@@ -14,7 +15,7 @@ export interface PlannedPullQuery extends PlannedQuery {
 }
 
 export function planPullQuery(select: SelectStatement, given: PlanContext): PlannedPullQuery {
-  const context: PlanContext = { ...given, warnsOfDifferences: true };
+  const context: PlanContext = { ...given, withDifferenceWarning };
   const { window, partitionBy, orderBy, joins } = select;
   if (window !== undefined)
     throw new StatementError(window, "WINDOW is not allowed in pull queries: add EMIT CHANGES at the end.");

@@ -3,7 +3,6 @@
  * streams graph from it.
  */
 
-import type { StandardResult } from "../expressions/standard/differences.ts";
 import type { Aggregator, TableFunction } from "../functions/sql-function.ts";
 import type { DataSource, KeyWindow } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -105,7 +104,8 @@ export interface AggregateCall {
   readonly type: SqlType;
   readonly arguments: readonly PlannedExpression[];
   readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
-  readonly standardResult?: StandardResult | undefined;
+  /** That of the function. */
+  readonly name: string;
 }
 
 export type AggregationWindow =

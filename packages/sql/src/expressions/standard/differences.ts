@@ -20,7 +20,7 @@ import { isVolatile } from "./volatile.ts";
 export const dialectHint = "For that, run SET 'samsa.sql.dialect' = 'standard';";
 
 /** The standard's result of an aggregate function, from ksqlDB's and the number of values that were not NULL. */
-export type StandardResult = (result: SqlValue, count: number) => SqlValue;
+type StandardResult = (result: SqlValue, count: number) => SqlValue;
 
 export const standardResults: ReadonlyMap<string, StandardResult> = new Map<string, StandardResult>([
   ["SUM", (sum, count) => (count === 0 ? null : sum)],

@@ -1,7 +1,8 @@
 /** Parses what follows FROM in standard SQL: tables, subqueries, windows, UNNEST and joins. */
-import { present } from "../select.ts";
+
 import type { TokenReader } from "../token-reader.ts";
 import type { Identifier } from "../tree.ts";
+import { present } from "../tree.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { operatorCall, rowItems } from "./nodes.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";

@@ -1,7 +1,7 @@
 /** Parses ORDER BY, OVER and WINDOW. */
 import type { Expression } from "../expression-tree.ts";
-import { present } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
+import { present } from "../tree.ts";
 import { replaceSubexpressions, visitExpression } from "../visit.ts";
 import { precedences, readExpressions, readStandardExpression } from "./expressions.ts";
 import type { FrameBound, OverClause, QuerySelect, SortItem } from "./query-tree.ts";

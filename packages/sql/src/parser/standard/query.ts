@@ -1,7 +1,9 @@
 /** Parses a query in standard SQL: WITH, set operations, SELECT, VALUES, ORDER BY and LIMIT. */
+
 import type { Expression } from "../expression-tree.ts";
-import { present, takeCondition } from "../select.ts";
+import { takeCondition } from "../expressions.ts";
 import type { TokenReader } from "../token-reader.ts";
+import { present } from "../tree.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { readColumnNames, readFrom } from "./from.ts";
 import { rowItems } from "./nodes.ts";

@@ -4,9 +4,10 @@
  *     CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)] AS query [EMIT FINAL | CHANGES] [WITH DATA]
  *     query [EMIT CHANGES | FINAL [LIMIT number]]
  */
+
 import { readTokens, type Token } from "../lexer.ts";
 import { printIdentifier, printProperties, readProperties } from "../names.ts";
-import { present, readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../select.ts";
+import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../select.ts";
 import { standardDialect } from "../standard/expressions.ts";
 import { readColumnNames } from "../standard/from.ts";
 import { readQuery } from "../standard/query.ts";
@@ -14,6 +15,7 @@ import type { Query } from "../standard/query-tree.ts";
 import { refuseUnsupported, takePhrase } from "../standard/words.ts";
 import { type Reading, TokenReader } from "../token-reader.ts";
 import type { Identifier, SyntaxNode, TextRange, WithClauseProperty, WithoutTextRange } from "../tree.ts";
+import { present } from "../tree.ts";
 
 interface EmittedQuery {
   readonly query: Query;

@@ -3,7 +3,7 @@
  * streams: groups, joins and tables are kept in memory.
  */
 
-import { dialectHint, standardRows } from "../../expressions/standard/differences.ts";
+import { dialectHint, standardResults, standardRows } from "../../expressions/standard/differences.ts";
 import { rowValueType } from "../../formats/row-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
 import { createGroupAggregator, nullGroupKeyReason } from "../../graph/group-aggregator.ts";
@@ -105,7 +105,7 @@ async function* aggregated(step: AggregateStep, context: PullQueryContext): RowB
 function rowOfGroup({ by, rowCount, nullCounts }: Group, results: Row, { calls }: AggregateStep): Row {
   const row = [...by, ...results];
   const standard = results.map((result, index) => {
-    const convert = calls[index]?.standardResult;
+    const convert = standardResults.get(calls[index]?.name ?? "");
     return convert === undefined ? result : convert(result, rowCount - (nullCounts?.[index] ?? 0));
   });
   if (standard.some((value, index) => value !== results[index])) standardRows.set(row, [...by, ...standard]);
