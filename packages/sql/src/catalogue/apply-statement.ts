@@ -3,18 +3,18 @@
  * that apply the same statements in the same order have the same catalogue.
  */
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { printStatement } from "../parser/print-statement.ts";
-import type { Statement } from "../parser/statement.ts";
-import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
-import type { CreateSource } from "../parser/statements/create-source.ts";
-import type { CreateType, DropType } from "../parser/statements/custom-types.ts";
-import type { InsertSelect } from "../parser/statements/insert.ts";
-import type { QueryControlStatement } from "../parser/statements/running-queries.ts";
-import type { CreateView } from "../parser/statements/views.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError } from "../statement-error.ts";
+import type { AlterSource, DropSource } from "../statements/change-source.ts";
+import type { CreateSource } from "../statements/create-source.ts";
+import type { CreateType, DropType } from "../statements/custom-types.ts";
+import type { InsertSelect } from "../statements/insert.ts";
+import { printStatement } from "../statements/print-statement.ts";
+import type { QueryControlStatement } from "../statements/running-queries.ts";
+import type { Statement } from "../statements/statement.ts";
+import type { CreateView } from "../statements/views.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";

@@ -1,10 +1,11 @@
 /** ALTER and DROP of streams and tables. */
-import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { pseudoColumnNames } from "../plan/read-source.ts";
+
+import type { PlanContext } from "../planning/plan-context.ts";
+import { pseudoColumnNames } from "../planning/read-source.ts";
 import type { DataSource, SourceColumn } from "../sources/source.ts";
 import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import type { AlterSource, DropSource } from "../statements/change-source.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";

@@ -1,5 +1,5 @@
 /** TERMINATE, PAUSE and RESUME. */
-import type { QueryControlStatement } from "../parser/statements/running-queries.ts";
+import type { QueryControlStatement } from "../statements/running-queries.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findQuery, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 

@@ -1,19 +1,20 @@
 /** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
-import { printStatement } from "../parser/print-statement.ts";
-import type { SelectStatement } from "../parser/select.ts";
-import type { CreateSource } from "../parser/statements/create-source.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { planSelect } from "../plan/plan-select.ts";
+
+import type { SelectStatement } from "../ksqldb/parser/select.ts";
+import { planSelect } from "../ksqldb/plan/plan-select.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { outputTopicPrefixOf } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import type { CreateSource } from "../statements/create-source.ts";
+import { printStatement } from "../statements/print-statement.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
-import { outputTopicPrefixOf } from "./settings.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
 
 export function createSource(

@@ -1,23 +1,24 @@
 /** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
-import { printStatement } from "../parser/print-statement.ts";
-import type { CreateView } from "../parser/statements/views.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { pseudoColumnNames, relationOfSource } from "../plan/read-source.ts";
+
+import type { PlanContext } from "../planning/plan-context.ts";
+import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
+import { planEventTime } from "../postgresql/binding/event-time.ts";
+import { spelling } from "../postgresql/binding/scope.ts";
+import { buildViewDataflow, storesResult } from "../postgresql/dataflow/build-dataflow.ts";
+import { storeNames } from "../postgresql/dataflow/steps.ts";
+import { planStandardQuery, type ResultField, type StandardPlan } from "../postgresql/plan-query.ts";
+import { outputTopicPrefixOf, viewTasksOf } from "../settings/settings.ts";
 import { type DataSource, eventTimeColumnOf, generatedKeyName, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
+import { printStatement } from "../statements/print-statement.ts";
+import type { CreateView } from "../statements/views.ts";
 import { varcharType } from "../values/sql-type.ts";
-import { planEventTime } from "../views/binding/event-time.ts";
-import { spelling } from "../views/binding/scope.ts";
-import { buildViewDataflow, storesResult } from "../views/dataflow/build-dataflow.ts";
-import { storeNames } from "../views/dataflow/steps.ts";
-import { planStandardQuery, type ResultField, type StandardPlan } from "../views/plan-query.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
-import { outputTopicPrefixOf, viewTasksOf } from "./settings.ts";
 
 const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS"];
 /** Each has a changelog, and all may be in one task. */

@@ -5,16 +5,16 @@ import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { RegistrySubject } from "../formats/registry/subject.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
-import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { pseudoColumnNames, relationOfSource } from "../plan/read-source.ts";
-import { planTimestampColumn } from "../plan/row-time.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
+import { planTimestampColumn } from "../planning/row-time.ts";
+import { matchingName } from "../postgresql/binding/scope.ts";
 import { columnsWithRole, type DataSource, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
+import type { CreateSource } from "../statements/create-source.ts";
 import { bigintType, formatSqlType, varcharType } from "../values/sql-type.ts";
-import { matchingName } from "../views/binding/scope.ts";
 
 export function defineSource(
   create: CreateSource,

@@ -1,15 +1,15 @@
 /** The targets of CREATE STREAM and CREATE TABLE … AS SELECT, and of INSERT INTO … SELECT. */
-import type { SelectStatement } from "../parser/select.ts";
-import type { CreateSource } from "../parser/statements/create-source.ts";
-import type { InsertSelect } from "../parser/statements/insert.ts";
+import type { SelectStatement } from "../ksqldb/parser/select.ts";
+import { type PlannedQuery, planSelect, type ResultColumn, readsChangeEvents } from "../ksqldb/plan/plan-select.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { type PlannedQuery, planSelect, type ResultColumn, readsChangeEvents } from "../plan/plan-select.ts";
-import { planTimestampColumn } from "../plan/row-time.ts";
-import type { PlannedExpression } from "../plan/steps.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { planTimestampColumn } from "../planning/row-time.ts";
+import type { PlannedExpression } from "../planning/steps.ts";
 import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
+import type { CreateSource } from "../statements/create-source.ts";
+import type { InsertSelect } from "../statements/insert.ts";
 import { findCast, identityConversion, type ValueConversion } from "../values/casts.ts";
 import { typeOfDecimal } from "../values/decimals.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";

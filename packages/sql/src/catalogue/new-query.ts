@@ -1,9 +1,9 @@
 /** Creates a persistent query from its plan. */
 
-import type { PlanStep } from "../plan/steps.ts";
+import type { PlanStep } from "../planning/steps.ts";
+import { autoOffsetResetSetting } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
-import { autoOffsetResetSetting } from "./settings.ts";
 
 export function createPersistentQuery({
   starts,

@@ -2,9 +2,10 @@
  * The streams and tables whose statement this server could not execute, for example without a user-defined function.
  * Its catalogue differs from that of other servers there, so no query that depends on the difference may run.
  */
-import { parseStatements } from "../parser/read-statements.ts";
-import type { Statement } from "../parser/statement.ts";
+
 import { StatementError } from "../statement-error.ts";
+import { parseStatements } from "../statements/read-statements.ts";
+import type { Statement } from "../statements/statement.ts";
 import { idOfInsertIntoQuery } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
 

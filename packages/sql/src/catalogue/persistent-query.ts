@@ -1,11 +1,11 @@
 /** A query that runs until it is terminated, and writes its result to a stream or table. */
 
-import type { PlannedQuery } from "../plan/plan-select.ts";
-import type { PlannedExpression } from "../plan/steps.ts";
+import type { PlannedQuery } from "../ksqldb/plan/plan-select.ts";
+import type { PlannedExpression } from "../planning/steps.ts";
+import type { StandardPlan } from "../postgresql/plan-query.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { StatementAuthor } from "../users/user.ts";
-import type { StandardPlan } from "../views/plan-query.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 

@@ -1,7 +1,7 @@
 /** Which changes CREATE OR REPLACE allows: columns may be appended or widened, and the filter may change. */
 
 import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlanStep } from "../plan/steps.ts";
+import type { PlanStep } from "../planning/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { isSameType, type SqlType } from "../values/sql-type.ts";

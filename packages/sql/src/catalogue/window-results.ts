@@ -1,6 +1,6 @@
 /** What the WINDOW clause of a persistent query means for its result. */
-import type { SelectStatement } from "../parser/select.ts";
-import { defaultGraceMs } from "../plan/plan-groups.ts";
+import type { SelectStatement } from "../ksqldb/parser/select.ts";
+import { defaultGraceMs } from "../ksqldb/plan/plan-groups.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { durationToMs } from "../values/durations.ts";

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SqlError } from "../parser/sql-error.ts";
-import { evaluateSqlWithType } from "./evaluate-sql.ts";
+import { evaluateSqlWithType } from "../testing/evaluate-sql.ts";
 
 const directory = join(import.meta.dirname, "testdata");
 

@@ -1,9 +1,9 @@
 /** Unsupported columns are refused before the first row, and KAFKA has the bytes of Kafka's own serializers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseFormatColumns } from "../testing/parse-columns.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { createRowFormat, parseFormatName } from "./create-format.ts";
-import { parseFormatColumns } from "./parse-columns.ts";
 import type { FormatSettings } from "./row-format.ts";
 
 test("SQL format names are case-insensitive", () => {

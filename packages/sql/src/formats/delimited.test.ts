@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { parseFormatColumns } from "../testing/parse-columns.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { createRowFormat } from "./create-format.ts";
-import { parseFormatColumns } from "./parse-columns.ts";
 
 function delimited(columns: string, delimiter?: string) {
   const settings = delimiter === undefined ? {} : { delimiter };

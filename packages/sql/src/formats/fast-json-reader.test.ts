@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseIsoTimestamp } from "@samsa/values";
 import fc from "fast-check";
+import { parseFormatColumns } from "../testing/parse-columns.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { fastJsonRowReader } from "./fast-json-reader.ts";
 import { jsonFormat } from "./json.ts";
-import { parseFormatColumns } from "./parse-columns.ts";
 
 const columns = parseFormatColumns("s STRING, i INT, b BIGINT, d DOUBLE, m DECIMAL(6, 2), f BOOLEAN, t TIMESTAMP");
 const general = jsonFormat(columns, true);

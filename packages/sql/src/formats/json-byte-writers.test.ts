@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { parseFormatColumns } from "../testing/parse-columns.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import { jsonFieldsByteWriter } from "./json-byte-writers.ts";
 import { jsonFieldsWriter } from "./json-writers.ts";
-import { parseFormatColumns } from "./parse-columns.ts";
 
 test("JSON that is written as bytes equals its text, also at the edges of numbers and with escapes", () => {
   const columns = parseFormatColumns("`é` STRING, b BIGINT, t TIMESTAMP, d DOUBLE");

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseType } from "@samsa/values";
+import { parseFormatColumns } from "../testing/parse-columns.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { createRowFormat } from "./create-format.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { jsonValueReader } from "./json-readers.ts";
-import { parseFormatColumns } from "./parse-columns.ts";
 
 function read(columns: string, json: string, isWrapped?: boolean): Row {
   const settings = { name: "JSON", ...(isWrapped === undefined ? {} : { isWrapped }) } as const;

@@ -1,7 +1,7 @@
 /** The results of the functions for numbers, arrays, maps and NULL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateSqlWithType } from "../expressions/evaluate-sql.ts";
+import { evaluateSqlWithType } from "../testing/evaluate-sql.ts";
 
 function check(table: Readonly<Record<string, string>>): void {
   const shown = (expression: string) => {

@@ -1,6 +1,7 @@
 /** The nodes of expressions. */
+
+import type { CallClauses, SubqueryExpression } from "../postgresql/parser/query-tree.ts";
 import type { DataType } from "./data-types.ts";
-import type { CallClauses, SubqueryExpression } from "./standard/query-tree.ts";
 import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
 export type Expression =

@@ -1,7 +1,7 @@
 /** Line ends in SQL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseStatements } from "./read-statements.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 
 test("LF, CRLF and CR each end a comment, and count as one line in errors", () => {
   for (const end of ["\n", "\r\n", "\r"]) {

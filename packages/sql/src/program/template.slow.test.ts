@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { printStatement } from "../parser/print-statement.ts";
-import { parseStatements } from "../parser/read-statements.ts";
+import { printStatement } from "../statements/print-statement.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { type Parameter, parseSqlTemplate } from "./template.ts";
 
 function written(pieces: TemplateStringsArray, ...values: Parameter[]): string {

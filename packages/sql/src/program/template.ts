@@ -3,9 +3,9 @@
  * separately, and a value becomes a literal token, so no value can inject SQL.
  */
 import { readTokens, type Token } from "../parser/lexer.ts";
-import { parseStatements } from "../parser/read-statements.ts";
 import { SqlError } from "../parser/sql-error.ts";
-import type { Statement } from "../parser/statement.ts";
+import { parseStatements } from "../statements/read-statements.ts";
+import type { Statement } from "../statements/statement.ts";
 import { isDate } from "../values/time-text.ts";
 
 /** The types of values that become literals. An array is an ARRAY, or a list after IN. */

@@ -8,14 +8,14 @@ import { createRowFormat, nullValueSkippedWarning, type RecordPart } from "../fo
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import type { InsertValues } from "../parser/statements/insert.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { formatDidYouMeanHint } from "../plan/relation.ts";
-import { scopeOfRelation } from "../plan/stage.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { formatDidYouMeanHint } from "../planning/relation.ts";
+import { scopeOfRelation } from "../planning/stage.ts";
 import { columnsAsWritten } from "../sources/field-names.ts";
 import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import type { InsertValues } from "../statements/insert.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { bigintType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";

@@ -1,6 +1,6 @@
 /** Reads the end of a topic, from which its formats and columns are inferred. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { RecordHeader } from "../graph/row-reader.ts";
+import type { RecordHeader } from "../records/row-reader.ts";
 import { type OffsetRanges, readTopicRecords } from "./topic-records.ts";
 
 export interface SampleRecord {

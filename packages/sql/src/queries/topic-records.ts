@@ -3,7 +3,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import { foregroundSliceMs, type Timer, TimeSlice } from "@samsa/env";
-import type { ProcessingLog } from "../graph/graph-context.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
 import type { MemoryAccount } from "./query-memory.ts";
 import { deletedRecordsError, recreatedTopicError } from "./running/deleted-records.ts";
 

@@ -1,9 +1,9 @@
 /** ASSERT [NOT EXISTS] TOPIC: waits until the topic matches, or until the timeout. */
 import type { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
-import type { AssertTopic } from "../parser/statements/assert-existence.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
+import type { AssertTopic } from "../statements/assert-existence.ts";
 import { durationToMs } from "../values/durations.ts";
 import type { AssertionResult } from "./entities.ts";
 

@@ -1,7 +1,8 @@
 /** CREATE and DROP CONNECTOR, which a Connect worker carries out. */
-import type { CreateConnector, DropConnector } from "../parser/statements/connectors.ts";
+
 import type { Literal, WithClauseProperty } from "../parser/tree.ts";
 import { StatementError } from "../statement-error.ts";
+import type { CreateConnector, DropConnector } from "../statements/connectors.ts";
 import { ConnectApi, type ConnectRequestSender, missingConnectorErrorText } from "./connect-api.ts";
 import type { CreatedConnector, DroppedConnector, WarningEntity } from "./entities.ts";
 

@@ -8,15 +8,15 @@ import {
   isCatalogueStatement,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
-import { isSettingEffective, settingValueError } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
-import { printStatement } from "../parser/print-statement.ts";
-import { isQueryStatement, type Statement } from "../parser/statement.ts";
-import type { InsertValues } from "../parser/statements/insert.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
+import { isSettingEffective, settingValueError } from "../settings/settings.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
+import type { InsertValues } from "../statements/insert.ts";
+import { printStatement } from "../statements/print-statement.ts";
+import { isQueryStatement, type Statement } from "../statements/statement.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";

@@ -5,7 +5,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { buildQueryTopology } from "../graph/query-graph.ts";
+import { buildQueryTopology } from "../queries/query-graph.ts";
 import type { DataSource } from "../sources/source.ts";
 import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";

@@ -4,8 +4,8 @@ import { checkTopics } from "@samsa/streams";
 import type { SourceTopic } from "../catalogue/apply-statement.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { autoOffsetResetSetting } from "../catalogue/settings.ts";
-import { buildQueryTopology } from "../graph/query-graph.ts";
+import { buildQueryTopology } from "../queries/query-graph.ts";
+import { autoOffsetResetSetting } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 
 /** Rejects with an Error whose message is shown to the user. */

@@ -1,20 +1,20 @@
 /** Starts a pull or push query in either dialect. */
 import type { Clock } from "@samsa/env";
-import { autoOffsetResetSetting, isTableScanEnabled } from "../catalogue/settings.ts";
-import type { SelectStatement } from "../parser/select.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
-import { planPullQuery, rowLimitOf } from "../plan/plan-pull.ts";
-import { type PlannedQuery, planSelect } from "../plan/plan-select.ts";
-import type { ReadStep } from "../plan/steps.ts";
+import type { SelectStatement } from "../ksqldb/parser/select.ts";
+import { planPullQuery, rowLimitOf } from "../ksqldb/plan/plan-pull.ts";
+import { type PlannedQuery, planSelect } from "../ksqldb/plan/plan-select.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import type { ReadStep } from "../planning/steps.ts";
+import type { PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
+import { runStandardPull } from "../queries/postgresql/pull.ts";
+import { runStandardPush } from "../queries/postgresql/push.ts";
+import { createScanReader, requireKeyLookups } from "../queries/postgresql/scan-rows.ts";
 import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { createSourceReader, type SourceRowsOptions } from "../queries/pull/source-rows.ts";
 import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
-import type { PlannedStandardSelect } from "../queries/standard/plan-select.ts";
-import { runStandardPull } from "../queries/standard/pull.ts";
-import { runStandardPush } from "../queries/standard/push.ts";
-import { createScanReader, requireKeyLookups } from "../queries/standard/scan-rows.ts";
+import { autoOffsetResetSetting, isTableScanEnabled } from "../settings/settings.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { QueryResult, ResultRow } from "./engine.ts";
 

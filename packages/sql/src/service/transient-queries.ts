@@ -1,5 +1,5 @@
 /** The push and pull queries of this server that are currently being read. */
-import type { Statement } from "../parser/statement.ts";
+import type { Statement } from "../statements/statement.ts";
 
 export interface TransientQuery {
   readonly id: string;

@@ -2,9 +2,9 @@
 import { messageOf } from "@samsa/env";
 import { type Catalogue, queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import type { Statement } from "../parser/statement.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
+import type { Statement } from "../statements/statement.ts";
 import { isSameType } from "../values/sql-type.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";

@@ -1,6 +1,6 @@
 /** A stream or a table: a topic, and how its records are decoded. */
 import type { FormatSettings } from "../formats/row-format.ts";
-import type { SourceKind } from "../parser/statements/create-source.ts";
+import type { SourceKind } from "../statements/create-source.ts";
 import type { StatementAuthor } from "../users/user.ts";
 import type { SqlType } from "../values/sql-type.ts";
 

@@ -1,16 +1,16 @@
 /** For tests: calls an aggregate function as a query does. */
 
 import { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { parseFormatColumns } from "../formats/parse-columns.ts";
 import { rowValueType } from "../formats/row-bytes.ts";
 import { builtInFunctions } from "../functions/built-in.ts";
 import type { Aggregator } from "../functions/sql-function.ts";
-import { parseStatements } from "../parser/read-statements.ts";
-import { planAggregateCall as plannedCall } from "../plan/plan-calls.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
+import { planAggregateCall as plannedCall } from "../planning/plan-calls.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { parseFormatColumns } from "./parse-columns.ts";
 
 let nowMs = 1_000;
 const clock = { nowMs: () => nowMs++ } as Parameters<typeof builtInFunctions>[0]["clock"];

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { defaultUnavailablePlaceholder, typesHeaderName } from "@samsa/values";
-import { buildQueryTopology } from "../graph/query-graph.ts";
 import { decodeRecordsToRows, type RecordRowsOptions } from "../queries/pull/record-rows.ts";
+import { buildQueryTopology } from "../queries/query-graph.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
 import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
-import { printSourceDefinition } from "../sources/print-source.ts";
+import { printSourceDefinition } from "../statements/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

@@ -2,19 +2,19 @@
 
 import { createSimulation } from "@samsa/env/simulated";
 import { toBufferView } from "@samsa/values";
-import type { ProcessingError } from "../graph/graph-context.ts";
-import { parseStatements } from "../parser/read-statements.ts";
-import { planPullQuery } from "../plan/plan-pull.ts";
-import type { ResultColumn } from "../plan/plan-select.ts";
-import type { ReadStep } from "../plan/steps.ts";
+import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
+import type { ResultColumn } from "../ksqldb/plan/plan-select.ts";
+import type { ReadStep } from "../planning/steps.ts";
+import { chooseDialect } from "../queries/postgresql/plan-select.ts";
+import { runStandardPull } from "../queries/postgresql/pull.ts";
 import { lookupKeysOf } from "../queries/pull/key-lookup.ts";
 import type { StoredRecord } from "../queries/pull/latest-records.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { decodeRecordsToRows } from "../queries/pull/record-rows.ts";
 import { type MemoryAccount, QueryMemory } from "../queries/query-memory.ts";
-import { chooseDialect } from "../queries/standard/plan-select.ts";
-import { runStandardPull } from "../queries/standard/pull.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
 import { withSqlErrors } from "../statement-error.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
 

@@ -5,14 +5,14 @@
 import type { Random } from "@samsa/env";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
-import { defaultFormats, settingValueError } from "../catalogue/settings.ts";
-import { buildQueryTopology } from "../graph/query-graph.ts";
-import { parseStatements } from "../parser/read-statements.ts";
-import type { Statement } from "../parser/statement.ts";
-import { planPullQuery } from "../plan/plan-pull.ts";
-import { planSelect } from "../plan/plan-select.ts";
+import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
+import { planSelect } from "../ksqldb/plan/plan-select.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
+import { buildQueryTopology } from "../queries/query-graph.ts";
+import { defaultFormats, settingValueError } from "../settings/settings.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
+import { parseStatements } from "../statements/read-statements.ts";
+import type { Statement } from "../statements/statement.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import { createSourceStatements, validStatements } from "./valid-statements.ts";
 

@@ -1,8 +1,8 @@
 /** For suites that compare SQL with other programs: statements without a broker. */
 
-export { evaluateStandard, sampleColumns } from "../expressions/standard/evaluate-standard.ts";
 export { valueToJson } from "../values/json-text.ts";
 export { formatSqlValue } from "../values/value-text.ts";
+export { evaluateStandard, sampleColumns } from "./evaluate-standard.ts";
 export { queryFinalRows } from "./final-rows.ts";
 export { randomFuzzedStatement } from "./fuzzed-statements.ts";
 export { openTestService, runStatements } from "./open-test-service.ts";

@@ -2,7 +2,7 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
-import { parseStatements } from "../parser/read-statements.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { TestService } from "./test-service.ts";
 
 export function openTestService(functions: readonly SqlFunction[] = []): TestService {

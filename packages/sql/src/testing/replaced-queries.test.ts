@@ -4,9 +4,9 @@ import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { applyStatement } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { defaultFormats } from "../catalogue/settings.ts";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import { parseStatements } from "../parser/read-statements.ts";
+import { defaultFormats } from "../settings/settings.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 

@@ -10,7 +10,7 @@ import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { type SqlFunction, scalar } from "../functions/sql-function.ts";
-import { partitionOfKey } from "../graph/partition-samples.ts";
+import { partitionOfKey } from "../ksqldb/graph/partition-samples.ts";
 import { openSql } from "../program/open-sql.ts";
 
 const node = await startNode({

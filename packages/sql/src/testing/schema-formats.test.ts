@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import { printSourceDefinition } from "../sources/print-source.ts";
+import { printSourceDefinition } from "../statements/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { runSqlTest } from "./run-test.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";

@@ -11,19 +11,19 @@ import {
 import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import type { ProcessingError } from "../graph/graph-context.ts";
-import { buildQueryTopology } from "../graph/query-graph.ts";
-import type { Statement } from "../parser/statement.ts";
-import type { PlanContext } from "../plan/plan-context.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
 import { insertStatementToRecord, type RecordToInsert } from "../queries/insert-values.ts";
 import type { SampleRecord } from "../queries/newest-records.ts";
+import { buildQueryTopology } from "../queries/query-graph.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
 import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
+import { defaultFormats } from "../settings/settings.ts";
 import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
+import type { Statement } from "../statements/statement.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
 export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {

@@ -3,7 +3,7 @@
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { lateRowsTopicOf } from "../catalogue/settings.ts";
+import { lateRowsTopicOf } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { StatementAuthor, TopicAccess } from "./user.ts";
 

@@ -1,4 +1,5 @@
 /** Converts durations in statements to milliseconds. */
+
 import { SqlError } from "../parser/sql-error.ts";
 import { TokenReader } from "../parser/token-reader.ts";
 import type { SyntaxNode } from "../parser/tree.ts";

@@ -9,7 +9,10 @@ import { randomStandardExpression } from "./standard-expressions.ts";
 
 const seed = chosenSeed();
 const count = Number(process.env.SAMSA_QUERIES ?? 3_000);
-const transcript = new URL("../../../../packages/sql/src/expressions/standard/testdata/postgres.txt", import.meta.url);
+const transcript = new URL(
+  "../../../../packages/sql/src/postgresql/expressions/testdata/postgres.txt",
+  import.meta.url,
+);
 let postgres: Postgres;
 
 before(async () => {

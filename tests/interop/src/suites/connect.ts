@@ -102,7 +102,11 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    ["packages/sql/src/graph/views", "packages/connect/src/connectors/postgresql-sink", "packages/lake/src/values"],
+    [
+      "packages/sql/src/postgresql/graph",
+      "packages/connect/src/connectors/postgresql-sink",
+      "packages/lake/src/values",
+    ],
     [{ name: "view-readers", needs: ["postgres-server", "tables"], core: true }],
   ),
   ...covering(

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aggregate, type SqlFunction, scalar } from "../../functions/sql-function.ts";
-import { parseStatements } from "../../parser/read-statements.ts";
 import { withSqlErrors } from "../../statement-error.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
 import { compileExpression } from "../compile.ts";
 import { FunctionRegistry } from "./registry.ts";
 

@@ -1,7 +1,7 @@
 /** The results of the JSON functions; above all, numbers keep all their digits. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateSql } from "../../expressions/evaluate-sql.ts";
+import { evaluateSql } from "../../testing/evaluate-sql.ts";
 
 function check(table: Readonly<Record<string, string>>): void {
   const found = Object.fromEntries(Object.keys(table).map((expression) => [expression, evaluateSql(expression)]));

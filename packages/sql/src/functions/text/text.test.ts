@@ -1,7 +1,7 @@
 /** The results of the functions for text, bytes, patterns and URLs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateSql } from "../../expressions/evaluate-sql.ts";
+import { evaluateSql } from "../../testing/evaluate-sql.ts";
 
 function check(table: Readonly<Record<string, string>>): void {
   const found = Object.fromEntries(Object.keys(table).map((expression) => [expression, evaluateSql(expression)]));

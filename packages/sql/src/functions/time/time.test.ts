@@ -1,7 +1,7 @@
 /** The results of the functions for dates and times. The patterns have a test of their own. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateSql } from "../../expressions/evaluate-sql.ts";
+import { evaluateSql } from "../../testing/evaluate-sql.ts";
 import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
 import { takeValueLosses } from "../../values/value-losses.ts";
 

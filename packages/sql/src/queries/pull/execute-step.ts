@@ -3,12 +3,12 @@
  * streams: groups, joins and tables are kept in memory.
  */
 
-import { dialectHint, standardResults, standardRows } from "../../expressions/standard/differences.ts";
 import { rowValueType } from "../../formats/row-bytes.ts";
-import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
-import { createGroupAggregator, nullGroupKeyReason } from "../../graph/group-aggregator.ts";
-import { expandTableFunctionRows } from "../../graph/row-steps.ts";
-import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../plan/steps.ts";
+import { dialectHint, standardResults, standardRows } from "../../ksqldb/differences.ts";
+import { createGroupAggregator, nullGroupKeyReason } from "../../ksqldb/graph/group-aggregator.ts";
+import { expandTableFunctionRows } from "../../ksqldb/graph/row-steps.ts";
+import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../planning/steps.ts";
+import { evaluateOrLog, type ProcessingLog } from "../../records/graph-context.ts";
 import { withSortedMaps } from "../../values/maps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";

@@ -3,11 +3,11 @@
  * client: the caller passes the function that sends the request.
  */
 
-import { variableSubstitutionSetting } from "../../catalogue/settings.ts";
 import { readJsonWithExactRetry } from "../../formats/json-digits.ts";
 import { jsonValueReader } from "../../formats/json-readers.ts";
 import { printIdentifier } from "../../parser/names.ts";
-import { relationOfSource } from "../../plan/read-source.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { variableSubstitutionSetting } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { LookupKey } from "./key-lookup.ts";

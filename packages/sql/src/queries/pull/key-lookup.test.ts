@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import { emptyCatalogue } from "../../catalogue/catalogue.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
-import { parseStatements } from "../../parser/read-statements.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
 import { bigintType, intType, varcharType } from "../../values/sql-type.ts";
 import { lookupKeysOf, requireKeyLookup } from "./key-lookup.ts";
 

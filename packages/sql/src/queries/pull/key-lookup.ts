@@ -1,12 +1,13 @@
 /** The keys that a WHERE condition restricts a query to: `id = 5`, `id IN (5, 6)`. Only their rows are read. */
+
+import type { SelectStatement } from "../../ksqldb/parser/select.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { printIdentifier } from "../../parser/names.ts";
 import { printExpression } from "../../parser/print-expression.ts";
-import type { SelectStatement } from "../../parser/select.ts";
-import { type PlanContext, planExpression } from "../../plan/plan-context.ts";
-import { relationOfSource } from "../../plan/read-source.ts";
-import { findColumnIndex, type Relation } from "../../plan/relation.ts";
-import { scopeOfRelation } from "../../plan/stage.ts";
+import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { findColumnIndex, type Relation } from "../../planning/relation.ts";
+import { scopeOfRelation } from "../../planning/stage.ts";
 import { StatementError } from "../../statement-error.ts";
 import { findCast } from "../../values/casts.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";

@@ -1,5 +1,5 @@
 /** The latest record or row of each key of a table, in the order of their last updates. */
-import type { RecordHeader } from "../../graph/row-reader.ts";
+import type { RecordHeader } from "../../records/row-reader.ts";
 import { entryBytes } from "../../values/value-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-step.ts";

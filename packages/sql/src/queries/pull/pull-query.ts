@@ -1,5 +1,5 @@
 /** Runs a pull query over the current rows, with ORDER BY and LIMIT. */
-import type { PlannedPullQuery } from "../../plan/plan-pull.ts";
+import type { PlannedPullQuery } from "../../ksqldb/plan/plan-pull.ts";
 import { compareValues } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";

@@ -1,19 +1,23 @@
 /** The current rows of a stream or table, from all its records. */
 import { messageOf } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
-import type { SerializedKey } from "../../graph/flow.ts";
-import type { ProcessingLog } from "../../graph/graph-context.ts";
-import { createKeyReader } from "../../graph/key-writer.ts";
-import { keyWithoutWindow, loadRecordSchemas, serializedKeyType } from "../../graph/row-reader.ts";
+import type { ReadStep } from "../../planning/steps.ts";
+import type { SerializedKey } from "../../records/flow.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { createKeyReader } from "../../records/key-writer.ts";
+import { keyWithoutWindow, loadRecordSchemas, serializedKeyType } from "../../records/row-reader.ts";
 import {
   isRowDeletedByTruncate,
   keylessRowWarning,
   type PartitionAndTimestamp,
   type RowChange,
   SourceChangeDecoder,
-} from "../../graph/source-changes.ts";
-import { createKeyNormalizer, hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../graph/source-keys.ts";
-import type { ReadStep } from "../../plan/steps.ts";
+} from "../../records/source-changes.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  sourceKeyFormatAndColumns,
+} from "../../records/source-keys.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { isSameValue } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";

@@ -1,12 +1,12 @@
 /** The current rows of a stream or table: from the store of the query that writes the table, or else from the topic. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
-import { createRowReader } from "../../graph/row-reader.ts";
-import { expressionsOfSelect, type SelectStatement } from "../../parser/select.ts";
+import { expressionsOfSelect, type SelectStatement } from "../../ksqldb/parser/select.ts";
 import { visitExpression } from "../../parser/visit.ts";
-import type { PlanContext } from "../../plan/plan-context.ts";
-import type { ReadStep } from "../../plan/steps.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import type { ReadStep } from "../../planning/steps.ts";
+import { evaluateOrLog, type ProcessingLog } from "../../records/graph-context.ts";
+import { createRowReader } from "../../records/row-reader.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { createCompactionCheck } from "../running/compacted-topics.ts";

@@ -1,9 +1,9 @@
 /** Reads the rows of a table from the stores of the query that writes it, and those on other servers from there. */
 import { KafkaError } from "@samsa/streams";
-import type { SerializedKey } from "../../graph/flow.ts";
-import type { MaterializedRows } from "../../graph/query-graph.ts";
+import type { SerializedKey } from "../../records/flow.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
+import type { MaterializedRows } from "../query-graph.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import type { RemoteKeyLookup } from "./forward-query.ts";
 import type { LookupKey } from "./key-lookup.ts";

@@ -4,7 +4,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
-import type { ProcessingLog } from "../../graph/graph-context.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
 
 const checkIntervalMs = 60_000;
 const reason =

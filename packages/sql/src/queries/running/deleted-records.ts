@@ -3,7 +3,7 @@ import type { DeletedRecords, Kafka } from "@samsa/client";
 import { findLateStarts, lateStartDetail } from "@samsa/health/problems";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import type { ProcessingError } from "../../graph/graph-context.ts";
+import type { ProcessingError } from "../../records/graph-context.ts";
 
 export const deletedRecordsError = ({ topic, partition, offset, nextOffset }: DeletedRecords): ProcessingError => ({
   code: "records-missed",

@@ -1,6 +1,6 @@
 /** Samples the keys of a joined table from its topic, because a restarted query has its rows and does not read them. */
 import type { Kafka } from "@samsa/client";
-import type { PartitionSample } from "../../graph/partition-samples.ts";
+import type { PartitionSample } from "../../ksqldb/graph/partition-samples.ts";
 import { readTopicRecords } from "../topic-records.ts";
 
 const offsetsPerPartition = 50;

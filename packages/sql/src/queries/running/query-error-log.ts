@@ -4,7 +4,7 @@
  */
 import type { Clock, Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter, problemKey } from "@samsa/health/problems";
-import type { ProcessingError, ProcessingLog } from "../../graph/graph-context.ts";
+import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { escapeControlCharacters } from "../../values/readable-text.ts";
 
 export interface RecordedQueryError extends ProcessingError {

@@ -1,7 +1,7 @@
 /** Converts the properties of a session to options of a streams application. */
 import type { InternalRunOptions } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { settingValueOf } from "../../catalogue/settings.ts";
+import { settingValueOf } from "../../settings/settings.ts";
 
 /** One change of a view can have very many results, which belong to one transaction. */
 const viewTransactionTimeoutMs = 60_000;

@@ -6,12 +6,12 @@ import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import { runWithStateStorage } from "@samsa/streams/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
+import { buildQueryTopology, type QueryTopology } from "../query-graph.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
 import {

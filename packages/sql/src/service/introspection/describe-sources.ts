@@ -1,8 +1,8 @@
 /** DESCRIBE for streams and tables. With EXTENDED it also has metrics from the brokers and the state of the queries. */
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { printSourceDefinition } from "../../sources/print-source.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { printSourceDefinition } from "../../statements/print-source.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";

@@ -1,8 +1,8 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
 import { findSource } from "../../catalogue/catalogue.ts";
-import type { ExplainStatement, Statement } from "../../parser/statement.ts";
-import type { DescribeFunctionOrConnector, DescribeStatement } from "../../parser/statements/describe.ts";
-import type { ShowStatement } from "../../parser/statements/show.ts";
+import type { DescribeFunctionOrConnector, DescribeStatement } from "../../statements/describe.ts";
+import type { ShowStatement } from "../../statements/show.ts";
+import type { ExplainStatement, Statement } from "../../statements/statement.ts";
 import type { KsqlEntityBody, SourceDescriptions } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import { explainStatement } from "./explain.ts";

@@ -1,11 +1,11 @@
 /** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { viewTasksOf } from "../../catalogue/settings.ts";
-import { buildQueryTopology } from "../../graph/query-graph.ts";
-import { printPlanSteps } from "../../plan/print-steps.ts";
-import { buildViewDataflow } from "../../views/dataflow/build-dataflow.ts";
-import { printDataflow } from "../../views/dataflow/steps.ts";
+import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
+import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import { printDataflow } from "../../postgresql/dataflow/steps.ts";
+import { buildQueryTopology } from "../../queries/query-graph.ts";
+import { viewTasksOf } from "../../settings/settings.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
 import { toFieldInfos } from "./schema-info.ts";

@@ -1,7 +1,8 @@
 /** SHOW CONNECTORS, SHOW CONNECTOR PLUGINS and DESCRIBE CONNECTOR. */
-import type { DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
-import type { ShowStatement } from "../../parser/statements/show.ts";
+
 import { StatementError } from "../../statement-error.ts";
+import type { DescribeFunctionOrConnector } from "../../statements/describe.ts";
+import type { ShowStatement } from "../../statements/show.ts";
 import { ConnectApi, missingConnectorErrorText } from "../connect-api.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, ConnectorsEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";

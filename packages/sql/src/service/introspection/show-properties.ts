@@ -1,5 +1,5 @@
 /** SHOW PROPERTIES: all properties, with their values in the session. */
-import { normalizeSettingName, sessionSettings } from "../../catalogue/settings.ts";
+import { normalizeSettingName, sessionSettings } from "../../settings/settings.ts";
 import type { PropertiesEntity } from "../entities.ts";
 
 export function showProperties(session: ReadonlyMap<string, string>): PropertiesEntity {

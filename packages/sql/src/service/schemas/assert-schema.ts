@@ -1,8 +1,8 @@
 /** ASSERT [NOT EXISTS] SCHEMA: waits until the registry has the schema, or until the timeout. */
 import { sleep, type World } from "@samsa/env";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
-import type { AssertSchema } from "../../parser/statements/assert-existence.ts";
 import { StatementError } from "../../statement-error.ts";
+import type { AssertSchema } from "../../statements/assert-existence.ts";
 import { durationToMs } from "../../values/durations.ts";
 import type { AssertionResult } from "../entities.ts";
 

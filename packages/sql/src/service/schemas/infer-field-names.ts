@@ -1,9 +1,9 @@
 /** The spelling of the fields of an inferred stream or table of JSON, so that INSERT writes what consumers expect. */
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { hasWrappedColumns, type RecordPart } from "../../formats/create-format.ts";
-import type { CreateSource } from "../../parser/statements/create-source.ts";
 import { findFieldNames } from "../../sources/field-names.ts";
 import { readSourceProperties } from "../../sources/source-properties.ts";
+import type { CreateSource } from "../../statements/create-source.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import type { DetectedKeyOrValueType } from "./topic-types.ts";
 

@@ -17,8 +17,6 @@ import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields, sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
-import type { Statement } from "../../parser/statement.ts";
-import type { CreateSource } from "../../parser/statements/create-source.ts";
 import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
 import { tryDecodePrintableText } from "../../queries/detected-format.ts";
 import type { SampleRecord } from "../../queries/newest-records.ts";
@@ -26,6 +24,8 @@ import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.t
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import type { SqlSemanticsVersion } from "../../sources/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
+import type { CreateSource } from "../../statements/create-source.ts";
+import type { Statement } from "../../statements/statement.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import { inferFieldNames } from "./infer-field-names.ts";

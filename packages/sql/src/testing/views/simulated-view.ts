@@ -3,12 +3,12 @@ import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { viewTasksProperty } from "../../catalogue/settings.ts";
-import type { ProcessingError } from "../../graph/graph-context.ts";
-import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
+import { groupPrefixLength, OperatorStore, type StoreEntry } from "../../postgresql/state/operator-store.ts";
+import { buildQueryTopology, type QueryTopology } from "../../queries/query-graph.ts";
+import type { ProcessingError } from "../../records/graph-context.ts";
+import { viewTasksProperty } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { groupPrefixLength, OperatorStore, type StoreEntry } from "../../views/state/operator-store.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 
 export interface SimulatedInput {

@@ -1,0 +1,63 @@
+/** What the planner needs besides the statement, and how it compiles expressions. */
+
+import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import { compileExpression } from "../expressions/compile.ts";
+import type { CompiledExpression } from "../expressions/compiled.ts";
+import type { ColumnScope } from "../expressions/scope.ts";
+import type { ExpressionUse, withDifferenceWarning } from "../ksqldb/differences.ts";
+import type { DataType } from "../parser/data-types.ts";
+import type { Expression } from "../parser/expression-tree.ts";
+import { printExpression } from "../parser/print-expression.ts";
+import type { Identifier } from "../parser/tree.ts";
+import type { DataSource } from "../sources/source.ts";
+import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
+import { StatementError } from "../statement-error.ts";
+import type { SqlType } from "../values/sql-type.ts";
+import type { PlannedExpression } from "./steps.ts";
+
+export interface PlanContext {
+  /** Throws StatementError if there is no such stream or table. */
+  readonly source: (name: Identifier) => DataSource;
+  readonly functions: FunctionRegistry;
+  readonly resolveType: (type: DataType) => SqlType;
+  readonly version: SqlSemanticsVersion;
+  /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
+  readonly wideSums?: readonly ("INT" | "DECIMAL")[];
+  /** Reports the results that differ in standard SQL. */
+  readonly withDifferenceWarning?: typeof withDifferenceWarning;
+}
+
+export function compileForPlan(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use: ExpressionUse = "value",
+): CompiledExpression {
+  const compiled = compileExpression(expression, scope, context);
+  return context.withDifferenceWarning?.(compiled, expression, scope, context, use) ?? compiled;
+}
+
+/** Compiles an expression. Throws StatementError if it is invalid. */
+export function planExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use?: ExpressionUse,
+): PlannedExpression {
+  const { type, evaluate } = compileForPlan(expression, scope, context, use);
+  const text = printExpression(expression);
+  if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
+  return { text, type, evaluate };
+}
+
+export function planCondition(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  clause: string,
+): PlannedExpression {
+  const result = planExpression(expression, scope, context, "condition");
+  if (result.type.kind !== "BOOLEAN")
+    throw new StatementError(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
+  return result;
+}

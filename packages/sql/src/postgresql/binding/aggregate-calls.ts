@@ -1,0 +1,221 @@
+/** Binds the call of an aggregate function: the value that it takes from each row, and its accumulator. */
+import type { ColumnScope } from "../../expressions/scope.ts";
+import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { planAggregateCall } from "../../planning/plan-calls.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import { StatementError } from "../../statement-error.ts";
+import { booleanType, doubleType, formatSqlType, varcharType } from "../../values/sql-type.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { jsonbOf, jsonOf } from "../expressions/texts.ts";
+import { isInterval, types } from "../expressions/types.ts";
+import type { CountedValues } from "../functions/accumulator.ts";
+import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
+import { continuousPercentile, discretePercentile, listedTuples, mostFrequent } from "../functions/lists.ts";
+import { rowItems } from "../parser/nodes.ts";
+import type { AggregateCall } from "../relations/relation.ts";
+import {
+  columnScalar,
+  computedScalar,
+  constantScalar,
+  convertScalar,
+  type Scalar,
+  tupleScalar,
+  tupleType,
+  withoutRow,
+} from "../relations/scalar.ts";
+import { ascending, orderedKey, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
+import type { ExpressionBinder } from "./expression-binder.ts";
+
+type Bound = TypedAccumulator & { readonly value: Scalar };
+
+/** With their numbers of arguments. */
+const listFunctions: ReadonlyMap<string, number> = new Map([
+  ["STRING_AGG", 2],
+  ["ARRAY_AGG", 1],
+  ["JSON_AGG", 1],
+  ["JSONB_AGG", 1],
+]);
+const orderedSetFunctions: ReadonlyMap<string, (values: CountedValues, fraction: number) => SqlValue> = new Map([
+  ["PERCENTILE_CONT", continuousPercentile],
+  ["PERCENTILE_DISC", discretePercentile],
+  ["MODE", mostFrequent],
+]);
+
+/** Functions that are not built, or whose result would depend on the order of reading, with their replacements. */
+const unsupported: ReadonlyMap<string, string> = new Map([
+  ["LATEST_BY_OFFSET", "DISTINCT ON (key) … ORDER BY key, time DESC"],
+  ["EARLIEST_BY_OFFSET", "DISTINCT ON (key) … ORDER BY key, time"],
+  ["COUNT_DISTINCT", "count(DISTINCT …)"],
+]);
+
+export function isAggregateCall({ name: { name } }: FunctionCall, { functions }: PlanContext): boolean {
+  const isOwn = [unaryAggregates, listFunctions, orderedSetFunctions].some((names) => names.has(name));
+  const kind = functions.find(name)[0]?.kind;
+  return isOwn || kind === "aggregate" || (kind === undefined && unsupported.has(name));
+}
+
+export function bindAggregateCalls(calls: readonly FunctionCall[], binder: ExpressionBinder): AggregateCall[] {
+  // A subquery in any argument can bring retractions, which all accumulators must take.
+  const bound = calls.map((call) => bindAggregateCall(call, binder, false));
+  return binder.relation.isAppendOnly ? calls.map((call) => bindAggregateCall(call, binder, true)) : bound;
+}
+
+export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): AggregateCall {
+  const { name } = call.name;
+  if (unsupported.has(name))
+    throw new StatementError(call, `${name} is not supported in standard SQL. Use ${unsupported.get(name)}.`);
+  if (orderedSetFunctions.has(name) !== (call.withinGroup?.length === 1))
+    throw new StatementError(
+      call,
+      "WITHIN GROUP (ORDER BY value) belongs to percentile_cont, percentile_disc and mode.",
+    );
+  const condition = call.filter && convertScalar(call, binder.bind(call.filter), booleanType);
+  const { type, accumulator, value } = unaryAggregates.has(name)
+    ? bindUnary(call, binder, isAppendOnly)
+    : orderedSetFunctions.has(name)
+      ? bindOrderedSet(call, binder)
+      : bindList(call, binder);
+  return {
+    column: { name: binder.context.textOf(call), type },
+    accumulator,
+    value: condition ? filtered(value, condition) : value,
+  };
+}
+
+/** Throws StatementError unless the call has between `least` and `most` arguments. */
+export function argumentsOf(call: FunctionCall, least: number, most: number = least): readonly Expression[] {
+  const given = call.arguments === "*" ? [] : call.arguments;
+  if (given.length >= least && given.length <= most) return given;
+  const count = least === most ? String(least) : `${least} to ${most}`;
+  throw new StatementError(call, `${call.name.name} takes ${count} ${count === "1" ? "argument" : "arguments"}.`);
+}
+
+/** Throws StatementError unless the expression is a number that does not depend on the row. */
+export function constantNumber(expression: Expression, binder: ExpressionBinder): number {
+  const { isLiteral, evaluate } = withoutRow(convertScalar(expression, binder.bind(expression), doubleType));
+  const value = isLiteral ? evaluate([]) : null;
+  if (typeof value !== "number") throw new StatementError(expression, "This must be a constant number.");
+  return value;
+}
+
+/** The value is not evaluated for other rows, so the condition can guard a division. */
+export function filtered(value: Scalar, condition: Scalar): Scalar {
+  const { text, type } = value;
+  return {
+    text,
+    type,
+    inputs: [...value.inputs, ...condition.inputs],
+    compile(indexOf) {
+      const [holds, evaluate] = [condition.compile(indexOf).evaluate, value.compile(indexOf).evaluate];
+      return { type, evaluate: (row) => (holds(row) === true ? evaluate(row) : null) };
+    },
+  };
+}
+
+function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): Bound {
+  const { name } = call.name;
+  const nodes = name === "COUNT" ? argumentsOf(call, 0, 1).flatMap(rowItems) : argumentsOf(call, 1);
+  const parts = nodes.map((node) => binder.bind(node));
+  const value = parts.length > 1 ? tupleScalar(parts) : (parts[0] ?? constantScalar(booleanType, true));
+  const typed = unaryAggregates.get(name)?.(value.type, isAppendOnly);
+  if (typed === undefined) throw new StatementError(call, `${name} does not take ${formatSqlType(value.type)}.`);
+  const { type, accumulator: fold } = typed;
+  return {
+    type,
+    value,
+    accumulator: call.isDistinct && fold.kind === "fold" ? { kind: "distinct", keyOf: sortKey, fold } : fold,
+  };
+}
+
+function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
+  const { name } = call.name;
+  const [order] = call.withinGroup as [NonNullable<FunctionCall["withinGroup"]>[number]];
+  const [argument] = argumentsOf(call, name === "MODE" ? 0 : 1);
+  const fraction = argument === undefined ? 0 : constantNumber(argument, binder);
+  if (!(fraction >= 0 && fraction <= 1)) throw new StatementError(call, "A percentile must be between 0 and 1.");
+  const given = binder.bind(order.value);
+  const value = name === "PERCENTILE_CONT" && !isInterval(given.type) ? convertScalar(order, given, doubleType) : given;
+  const result = (values: CountedValues): SqlValue => orderedSetFunctions.get(name)?.(values, fraction) ?? null;
+  return { type: value.type, value, accumulator: { kind: "list", keyOf: (each) => orderedKey(each, order), result } };
+}
+
+/** The value of a row is a tuple of the arguments and the sort values. The arguments decide the remaining ties. */
+function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
+  const { name, orderBy = [], isDistinct = false } = call;
+  const count = listFunctions.get(name.name);
+  const nodes = argumentsOf(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
+  if (isDistinct && !orderBy.every(({ value }) => nodes.some((node) => binder.idOf(node) === binder.idOf(value))))
+    throw new StatementError(call, "With DISTINCT, ORDER BY can only have the function's arguments.");
+  const given = nodes.map((node) => binder.bind(node));
+  // The lists of one group have their rows in the same order.
+  const ties =
+    isDistinct || count === undefined
+      ? []
+      : [...binder.order, ...binder.relation.keys[0].map((column) => ({ column, ...ascending }))];
+  const sortValues = [
+    ...orderBy.map(({ value }) => binder.bind(value)),
+    ...ties.map(({ column }) => columnScalar(column)),
+  ];
+  const order = [...orderBy, ...ties].map((item, index) => ({ ...item, index: given.length + index }));
+  const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
+  const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
+    kind: "list",
+    keyOf,
+    result(values) {
+      const tuples = listedTuples(values, isDistinct);
+      return tuples.length === 0 ? null : compute(tuples);
+    },
+  });
+  if (name.name === "STRING_AGG") {
+    const parts = [...given.map((each) => convertScalar(call, each, varcharType)), ...sortValues];
+    const value = computedScalar(binder.context.textOf(call), tupleType, parts, (tuple) =>
+      tuple[0] === null ? null : tuple,
+    );
+    const joined = (tuples: readonly Row[]): string =>
+      tuples.map(([text, before], index) => `${index > 0 ? (before ?? "") : ""}${text}`).join("");
+    return { type: varcharType, value, accumulator: listed(joined) };
+  }
+  const value = tupleScalar([...given, ...sortValues]);
+  if (name.name === "ARRAY_AGG")
+    return {
+      type: { kind: "ARRAY", items: (given[0] as Scalar).type },
+      value,
+      accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
+    };
+  const json = (tuples: readonly Row[]): string =>
+    `[${tuples.map(([item = null]) => jsonOf(item, (given[0] as Scalar).type)).join(", ")}]`;
+  if (name.name === "JSON_AGG") return { type: types.json, value, accumulator: listed(json) };
+  if (name.name === "JSONB_AGG")
+    return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
+  const { type, result } = planOtherAggregate(call, given, binder.context.plan);
+  return { type, value, accumulator: { kind: "list", keyOf, result } };
+}
+
+/** ksqlDB's and users' functions get all values in order, so they need neither retractions nor an order of reading. */
+function planOtherAggregate(
+  call: FunctionCall,
+  given: readonly Scalar[],
+  plan: PlanContext,
+): Pick<Bound, "type"> & { result(values: CountedValues): SqlValue } {
+  const scope: ColumnScope = {
+    known(node) {
+      const index = call.arguments === "*" ? -1 : call.arguments.indexOf(node);
+      const scalar = given[index];
+      return scalar === undefined || scalar.inputs.length === 0 ? undefined : { index, type: scalar.type };
+    },
+    column(node) {
+      throw new StatementError(node, "This must be a constant.");
+    },
+  };
+  const { type, arguments: values, aggregator } = planAggregateCall(call, scope, plan);
+  return {
+    type,
+    result(tuples) {
+      let state = aggregator.initial();
+      for (const [tuple, count] of tuples)
+        for (let left = call.isDistinct ? 1 : count; left > 0; left--)
+          state = aggregator.add(state, ...values.map(({ evaluate }) => evaluate(tuple as Row)));
+      return aggregator.result(state);
+    },
+  };
+}

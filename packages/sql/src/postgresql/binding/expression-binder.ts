@@ -1,0 +1,292 @@
+/** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
+import type { ColumnScope } from "../../expressions/scope.ts";
+import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { replaceSubexpressions } from "../../parser/visit.ts";
+import { StatementError } from "../../statement-error.ts";
+import { booleanType, varcharType } from "../../values/sql-type.ts";
+import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
+import { isVolatile } from "../expressions/volatile.ts";
+import { rowItems } from "../parser/nodes.ts";
+import type { SortItem } from "../parser/query-tree.ts";
+import { withColumn } from "../relations/build.ts";
+import type { Relation, SortColumn } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  convertScalar,
+  type IndexOf,
+  isComparisonOperator,
+  isSubset,
+  type Scalar,
+  unifyScalars,
+  withoutRow,
+} from "../relations/scalar.ts";
+import { isAggregateCall } from "./aggregate-calls.ts";
+import {
+  type BindContext,
+  type BoundTable,
+  type Field,
+  fieldsOfTable,
+  findField,
+  unknownColumnError,
+} from "./scope.ts";
+import { bindSubquery } from "./subqueries.ts";
+
+const dayMs = 86_400_000;
+/** The types whose equal values have equal keys in every format. */
+const lookupKinds: ReadonlySet<string> = new Set([
+  "BOOLEAN",
+  "INT",
+  "BIGINT",
+  "DECIMAL",
+  "VARCHAR",
+  "DATE",
+  "TIME",
+  "TIMESTAMP",
+]);
+
+export class ExpressionBinder {
+  relation: Relation;
+  readonly fields: readonly Field[];
+  readonly context: BindContext;
+  /** That of the table, until its rows are grouped. */
+  order: readonly SortColumn[];
+  /** The expressions that the relation has as columns, by `idOf`. */
+  readonly #known = new Map<string, Column>();
+
+  constructor({ relation, fields, order = [] }: BoundTable, context: BindContext) {
+    this.relation = relation;
+    this.fields = fields;
+    this.order = order;
+    this.context = context;
+  }
+
+  bind(expression: Expression): Scalar {
+    return this.requireOwn(this.#bind(this.#withStructFields(expression)), expression);
+  }
+
+  /** Returns a column with the value. */
+  column(expression: Expression): Column {
+    const column = this.add(this.bind(expression));
+    // A literal stays one, because its type depends on where it is used.
+    if (column.definition?.inputs.length !== 0) this.remember(expression, column);
+    return column;
+  }
+
+  add(scalar: Scalar): Column {
+    const [relation, column] = withColumn(this.relation, scalar);
+    this.relation = relation;
+    return column;
+  }
+
+  sortColumn({ value, isDescending, areNullsFirst }: SortItem): SortColumn {
+    return { column: this.column(value), isDescending, areNullsFirst };
+  }
+
+  remember(expression: Expression, column: Column): void {
+    this.#known.set(this.idOf(this.#withStructFields(expression)), column);
+  }
+
+  /** Yields the operands of AND, which may refer to the outer query. */
+  *conditions(condition: Expression | undefined): Generator<Scalar, void, undefined> {
+    for (const node of condition === undefined ? [] : conjunctsOf(this.#withStructFields(condition))) {
+      const scalar = node.type === "subquery" ? columnScalar(bindSubquery(node, this, "false")) : this.#bind(node);
+      if (scalar.type.kind !== "BOOLEAN" && scalar.inputs.length > 0)
+        throw new StatementError(node, `${scalar.text} is not a condition.`);
+      const isNotNull = node.type === "prefix" && node.operand.type === "is null";
+      const strictIn = isNotNull ? this.#bind(node.operand.value).strictIn : scalar.strictIn;
+      yield {
+        ...convertScalar(node, scalar, booleanType),
+        strictIn,
+        comparison: this.#comparisonOf(node),
+        restriction: this.#restrictionOf(node),
+      };
+    }
+  }
+
+  /** Throws StatementError if the expression needs a column that the relation does not have. */
+  requireOwn(scalar: Scalar, node: Pick<Expression, "at">, others: readonly Column[] = []): Scalar {
+    const missing = scalar.inputs.find((column) => !this.relation.columns.includes(column) && !others.includes(column));
+    if (missing === undefined) return scalar;
+    const field = this.fields.find(({ column }) => column === missing);
+    if (field !== undefined)
+      throw new StatementError(node, `The column ${field.written} must be in GROUP BY or in an aggregate function.`);
+    throw new StatementError(
+      node,
+      `A reference to the outer query, such as ${missing.name}, is only supported in the WHERE of a direct subquery.`,
+    );
+  }
+
+  fieldOf(node: ColumnReference): Field | undefined {
+    return findField([this.fields, ...this.context.outer], node);
+  }
+
+  /** A text that is equal for parts of the query that mean the same. */
+  idOf(part: object): string {
+    const all = [this.fields, ...this.context.outer].flat();
+    return JSON.stringify(part, (key, value: Expression | undefined) => {
+      if (key === "at" || key === "written") return undefined;
+      if (value?.type === "subquery") return value.at;
+      const column = value?.type === "column" ? this.fieldOf(value)?.column : undefined;
+      return column === undefined ? value : all.findIndex((field) => field.column === column);
+    });
+  }
+
+  #bind(expression: Expression): Scalar {
+    const { plan, textOf } = this.context;
+    const columns = new Map<Expression, Column>();
+    const scopeOf = (find: (node: Expression) => Column | undefined, indexOf: IndexOf): ColumnScope => ({
+      known(node) {
+        const column = find(node);
+        if (column !== undefined) columns.set(node, column);
+        return column && { index: indexOf(column), type: column.type };
+      },
+      column: (node) => {
+        throw unknownColumnError(this.fields, node);
+      },
+    });
+    const { type } = compileStandardExpression(
+      expression,
+      scopeOf(
+        (node) => this.#columnOf(node),
+        () => 0,
+      ),
+      plan,
+    );
+    const whole = columns.get(expression);
+    if (whole !== undefined) return columnScalar(whole);
+    return {
+      text: textOf(expression),
+      type: type ?? varcharType,
+      inputs: [...new Set(columns.values())],
+      compile: (indexOf) =>
+        compileStandardExpression(
+          expression,
+          scopeOf((node) => columns.get(node), indexOf),
+          plan,
+        ),
+      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns) : undefined,
+      strictIn: strictColumnsOf(expression, columns),
+    };
+  }
+
+  #columnOf(node: Expression): Column | undefined {
+    if (node.type === "column") return this.fieldOf(node)?.column;
+    const known = this.#known.size === 0 ? undefined : this.#known.get(this.idOf(node));
+    if (known !== undefined && isSubset([known], this.relation.columns)) return known;
+    if (node.type === "call") this.#requireScalarCall(node);
+    if (node.type !== "subquery") return undefined;
+    const column = bindSubquery(node, this, "null");
+    this.remember(node, column);
+    return column;
+  }
+
+  #requireScalarCall(call: FunctionCall): void {
+    const { kind, plan, textOf } = this.context;
+    if (call.over !== undefined)
+      throw new StatementError(
+        call,
+        "A window function is only allowed in SELECT and ORDER BY. Filter its result in an outer query.",
+      );
+    if (isAggregateCall(call, plan))
+      throw new StatementError(
+        call,
+        "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
+      );
+    if (kind !== "pull" && isVolatile(call))
+      throw new StatementError(
+        call,
+        `${textOf(call)} is not supported in a query that keeps running, because its value changes without new input. Use it in the SELECT that reads a view.`,
+      );
+  }
+
+  #comparisonOf(node: Expression): Scalar["comparison"] {
+    const isNullSafe = node.type === "prefix" && node.operand.type === "is distinct";
+    const parts = isNullSafe
+      ? { operator: "IS NOT DISTINCT FROM", left: node.operand.value, right: node.operand.from }
+      : node;
+    if (!("left" in parts) || !isComparisonOperator(parts.operator) || isRow(parts.left)) return undefined;
+    const operands = [this.#bind(parts.left), this.#bind(parts.right)] as const;
+    // Equal values of these types can have different keys, such as one month and thirty days.
+    if (operands.some(({ type }) => type.kind === "STRUCT")) return undefined;
+    const [left, right] = unifyScalars(node, operands);
+    return { operator: parts.operator, left, right };
+  }
+
+  #restrictionOf(node: Expression): Scalar["restriction"] {
+    if (node.type === "in" && isRow(node.value)) return undefined;
+    const equal = node.type === "infix" && node.operator === "=" ? [node.left, node.right] : [];
+    const operands = (node.type === "in" ? [node.value, ...node.list] : equal).map((each) => this.#bind(each));
+    if (equal[0]?.type !== "column" && equal[1]?.type === "column") operands.reverse();
+    if (operands[0]?.column === undefined || !lookupKinds.has(operands[0].type.kind)) return undefined;
+    const [first, ...others] = unifyScalars(node, operands);
+    const constants = others.map(withoutRow);
+    if (
+      first?.type.kind !== operands[0].type.kind ||
+      first.column === undefined ||
+      !constants.every(({ isLiteral }) => isLiteral)
+    )
+      return undefined;
+    return {
+      column: first.column,
+      values: [...new Set(constants.map(({ evaluate }) => evaluate([])))].filter((value) => value !== null),
+    };
+  }
+
+  /** `address.city` is a field of a column if no table has that name. */
+  #withStructFields(expression: Expression): Expression {
+    const all = [this.fields, ...this.context.outer].flat();
+    return replaceSubexpressions(expression, (part) => {
+      if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
+        return undefined;
+      const of: ColumnReference = { type: "column", name: part.source, at: part.source.at };
+      return this.fieldOf(of) && { type: "field", of, name: part.name, at: part.at };
+    });
+  }
+}
+
+/** Returns the length of an interval of days and less; undefined for any other expression. */
+export function intervalMsOf(expression: Expression): number | undefined {
+  const interval = constantInterval(expression);
+  return interval?.months === 0 ? interval.days * dayMs + interval.ms : undefined;
+}
+
+function isRow(node: Expression): boolean {
+  return rowItems(node)[0] !== node;
+}
+
+function conjunctsOf(node: Expression): Expression[] {
+  if (node.type === "infix" && node.operator === "AND") return [...conjunctsOf(node.left), ...conjunctsOf(node.right)];
+  if (node.type === "infix" && node.operator === "=") {
+    const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
+    if (lefts.length === rights.length)
+      return lefts.map((left, index) => ({ ...node, left, right: rights[index] as Expression }));
+  }
+  if (node.type !== "between") return [node];
+  const { value: left, at } = node;
+  return [
+    { type: "infix", operator: ">=", left, right: node.low, at },
+    { type: "infix", operator: "<=", left, right: node.high, at },
+  ];
+}
+
+function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Scalar["shift"] {
+  const column = columns.get(node);
+  if (column !== undefined) return { column, ms: 0 };
+  if (node.type === "cast")
+    return columns.has(node.value) && node.to.type !== "DATE" ? shiftOf(node.value, columns) : undefined;
+  if (node.type !== "infix" || (node.operator !== "+" && node.operator !== "-")) return undefined;
+  const base = shiftOf(node.left, columns);
+  const ms = node.right.type === "number" ? Number(node.right.digits) : intervalMsOf(node.right);
+  return base === undefined || ms === undefined
+    ? undefined
+    : { ...base, ms: base.ms + (node.operator === "+" ? ms : -ms) };
+}
+
+function strictColumnsOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Column[] {
+  const column = columns.get(node);
+  if (column !== undefined) return [column];
+  if (node.type === "cast") return strictColumnsOf(node.value, columns);
+  if (node.type !== "infix" || ["AND", "OR", "||"].includes(node.operator)) return [];
+  return [...strictColumnsOf(node.left, columns), ...strictColumnsOf(node.right, columns)];
+}

@@ -1,0 +1,147 @@
+/** One SELECT, in the standard's order: FROM, WHERE, GROUP BY, HAVING, window functions, the result, DISTINCT. */
+
+import type { Expression } from "../../parser/expression-tree.ts";
+import type { SyntaxNode } from "../../parser/tree.ts";
+import { StatementError } from "../../statement-error.ts";
+import { defaultColumnName } from "../expressions/column-names.ts";
+import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
+import { aggregate, firstRows } from "../relations/build.ts";
+import { comparisonAcross, filter } from "../relations/conditions.ts";
+import { type Column, columnScalar, comparisonScalar, isEquality, isSubset, type Scalar } from "../relations/scalar.ts";
+import { ExpressionBinder } from "./expression-binder.ts";
+import { bindFrom } from "./from.ts";
+import { bindGroups, findCalls } from "./groups.ts";
+import {
+  type BindContext,
+  type BoundQuery,
+  type BoundTable,
+  type Correlation,
+  correlationKeys,
+  type Field,
+  fieldsOfTable,
+  findField,
+  matchingName,
+  spelling,
+  unknownTableError,
+} from "./scope.ts";
+import { createResultExpander } from "./set-functions.ts";
+import { bindWindowCalls } from "./window-calls.ts";
+
+/** An expression, or a column that `*` stands for. */
+type Value = Expression | (SyntaxNode & { readonly type: "field of all"; readonly column: Column });
+
+interface Item extends Pick<Field, "name" | "written" | "nestedNames" | "literal"> {
+  readonly value: Value;
+}
+
+export function bindSelect(
+  select: QuerySelect,
+  orderBy: readonly SortItem[],
+  context: BindContext,
+  from: BoundTable = bindFrom(select.from, context),
+): BoundQuery {
+  const { groupBy, having, distinct } = select;
+  const binder = new ExpressionBinder(from, context);
+  let correlation = bindWhere(select, binder);
+  const items = select.items.flatMap((item) => itemsOf(item, binder));
+  const sortValues = orderBy.map(({ value }) => itemValueOf(value, items));
+  const distinctValues = typeof distinct === "object" ? distinct.map((value) => itemValueOf(value, items)) : [];
+  const results = [...items.map(({ value }) => value), ...sortValues, ...distinctValues].filter(
+    (value) => value.type !== "field of all",
+  );
+  const expand = createResultExpander(binder);
+  const columnOf = (value: Value): Column => {
+    if (value.type === "field of all") return binder.add(binder.requireOwn(columnScalar(value.column), value));
+    expand(value);
+    return binder.column(value);
+  };
+
+  const aggregates = findCalls("aggregate", having === undefined ? results : [...results, having], binder);
+  if (aggregates.length > 0 || groupBy.length > 0 || having !== undefined) {
+    // In GROUP BY, a name is that of an input column before that of a result.
+    const keys = groupBy.map((value) =>
+      columnOf(value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items)),
+    );
+    bindGroups([...correlationKeys(correlation, select), ...keys], aggregates, binder);
+    if (groupBy.length === 0 && correlation.keys.length > 0) correlation = { ...correlation, hasEmptyGroup: true };
+  }
+  for (const condition of binder.conditions(having))
+    binder.relation = filter(binder.relation, binder.requireOwn(condition, having ?? select));
+
+  const windowCalls = findCalls("window", results, binder);
+  if (windowCalls.length > 0) bindWindowCalls(windowCalls, correlationKeys(correlation, select), binder);
+
+  const fields = items.map(({ value, ...names }): Field => ({ ...names, column: columnOf(value) }));
+  const resultOf = (value: Value): Column =>
+    fields[items.findIndex((item) => item.value === value)]?.column ?? columnOf(value);
+  const ownOrder = orderBy.map(({ isDescending, areNullsFirst }, index) => ({
+    column: resultOf(sortValues[index] as Value),
+    isDescending,
+    areNullsFirst,
+  }));
+  const order = ownOrder.length > 0 || distinct === "rows" ? ownOrder : binder.order;
+  const distinctOn = distinctValues.map(resultOf);
+  if (distinct === undefined || correlation.hasEmptyGroup)
+    return { relation: binder.relation, fields, order, correlation };
+  const outerKeys = correlationKeys(correlation, select);
+  if (distinct !== "rows")
+    return {
+      relation: firstRows(binder.relation, [...outerKeys, ...distinctOn], order, 1)[0],
+      fields,
+      order,
+      correlation,
+    };
+  const columns = fields.map(({ column }) => column);
+  const hidden = orderBy[order.findIndex(({ column }) => !columns.includes(column))];
+  if (hidden !== undefined)
+    throw new StatementError(hidden, "With SELECT DISTINCT, ORDER BY can only have columns of the result.");
+  return { relation: aggregate(binder.relation, [...outerKeys, ...columns]), fields, order, correlation };
+}
+
+/** Applies the conditions over the query's own columns, and returns the others. */
+function bindWhere({ where }: QuerySelect, binder: ExpressionBinder): Correlation {
+  const conditions: Scalar[] = [];
+  const keys: Column[] = [];
+  for (const condition of binder.conditions(where)) {
+    const { relation } = binder;
+    const across = comparisonAcross(condition, relation.columns);
+    if (isSubset(condition.inputs, relation.columns)) binder.relation = filter(relation, condition);
+    else if (across === undefined || !isEquality(across)) conditions.push(condition);
+    else {
+      const key = binder.add(across.left);
+      keys.push(key);
+      conditions.push(comparisonScalar({ ...across, left: columnScalar(key) }));
+    }
+  }
+  return { conditions, keys };
+}
+
+function itemsOf(item: QueryItem, binder: ExpressionBinder): Item[] {
+  if (item.type === "all") {
+    const fields = fieldsOfTable(binder.fields, item.source).filter(({ visibility }) => visibility !== "pseudo");
+    if (fields.length === 0)
+      throw item.source ? unknownTableError(item.source) : new StatementError(item, "SELECT * needs FROM.");
+    return fields.map(({ name, written, nestedNames, column }) => ({
+      name,
+      written,
+      nestedNames,
+      value: { type: "field of all", column, at: item.at },
+    }));
+  }
+  const { value, alias } = item;
+  if (value.type === "column")
+    return [{ ...spelling(alias ?? value.name), nestedNames: binder.fieldOf(value)?.nestedNames, value }];
+  const written = defaultColumnName(value);
+  const literal = value.type === "null" || value.type === "text" ? binder.bind(value) : undefined;
+  return [{ ...spelling(alias ?? { name: written.toUpperCase(), written }), literal, value }];
+}
+
+/** A number is the position of a result column, and a bare name may be its name. */
+function itemValueOf(value: Expression, items: readonly Item[]): Value {
+  if (value.type === "column" && value.source === undefined) return matchingName(items, value.name)[0]?.value ?? value;
+  if (value.type !== "number") return value;
+  const item = items[Number(value.digits) - 1];
+  if (item === undefined)
+    throw new StatementError(value, `The result has ${items.length} columns, so there is no column ${value.digits}.`);
+  return item.value;
+}

@@ -1,0 +1,83 @@
+/** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
+import { messageOf } from "@samsa/env";
+import { applyFunction } from "../../expressions/calls/apply-function.ts";
+import { resolveCall } from "../../expressions/calls/compile-call.ts";
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { ExpressionCompiler } from "../../expressions/compiler.ts";
+import type { FunctionCall } from "../../parser/expression-tree.ts";
+import { findClosestName } from "../../parser/nearest-name.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
+import { arrayFunctions } from "./functions/arrays.ts";
+import { conditionalFunctions } from "./functions/conditionals.ts";
+import { formattingFunctions } from "./functions/formatting.ts";
+import { jsonFunctions } from "./functions/json.ts";
+import { numberFunctions } from "./functions/numbers.ts";
+import { patternFunctions } from "./functions/patterns.ts";
+import { setFunctions } from "./functions/sets.ts";
+import { textFunctions } from "./functions/text.ts";
+import { timeFunctions } from "./functions/time.ts";
+import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
+import { typeName } from "./types.ts";
+import { compileVolatile, isVolatile } from "./volatile.ts";
+
+const standardFunctions = new Map<string, Overload[]>();
+for (const overload of [
+  numberFunctions,
+  textFunctions,
+  patternFunctions,
+  timeFunctions,
+  formattingFunctions,
+  jsonFunctions,
+  arrayFunctions,
+  conditionalFunctions,
+  setFunctions,
+].flat())
+  for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
+
+export function isSetFunction(name: string): boolean {
+  return standardFunctions.has(`SETOF ${name}`);
+}
+
+export function applyOperator(name: string, values: readonly CompiledExpression[]): CompiledExpression {
+  const overloads = standardFunctions.get(name) ?? [];
+  const result = applyOverloads(overloads, values);
+  if (result !== undefined) return result;
+  const hint = /^\w/.test(name)
+    ? `It accepts ${overloads.map(({ parameters }) => `(${parameters.join(", ")})`).join(", ")}`
+    : "Use a CAST";
+  throw new Error(`${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`);
+}
+
+export function compileStandardCall(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
+  const { name } = call.name;
+  const { functions } = compiler.context;
+  const overloads = standardFunctions.get(name);
+  const nodes = call.arguments === "*" ? [] : call.arguments;
+  if (call.over ?? call.filter ?? call.isDistinct ?? call.orderBy ?? call.withinGroup)
+    throw new Error(`${name} cannot be used as an aggregate or window function here.`);
+  if (nodes.length > argumentsMax) throw new Error(`A function can have at most ${argumentsMax} arguments.`);
+  if (isVolatile(call)) return compileVolatile(call, compiler);
+  const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
+  if (functions.find(name).length > 0)
+    return (overloads && applyOverloads(overloads, compileArguments())) ?? compileRegistered(call, compiler);
+  if (overloads !== undefined) return applyOperator(name, compileArguments());
+  if (isSetFunction(name)) throw new Error(`${name} returns several rows. Call it in FROM.`);
+  if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
+  const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
+  throw new Error(`Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
+}
+
+function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
+  const { definition, types, arguments: values } = resolveCall(call, compiler);
+  if (definition.kind === "aggregate")
+    throw new Error(`The aggregate function ${definition.name} is not allowed here.`);
+  if (definition.kind !== "scalar") throw new Error(`${definition.name} returns several rows. Use UNNEST in FROM.`);
+  const fail = (cause: unknown): never => {
+    throw new Error(`${definition.name} failed: ${messageOf(cause)}`, { cause });
+  };
+  const implementation = definition.create(types) as (...values: SqlValue[]) => SqlValue;
+  return {
+    type: types.result,
+    evaluate: applyFunction({ call: implementation, takesNull: definition.takesNull, fail }, values),
+  };
+}

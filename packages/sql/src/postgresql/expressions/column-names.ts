@@ -1,0 +1,58 @@
+/** The name of a column without an alias, as in PostgreSQL. The name of a column or a field keeps its spelling. */
+import type { DataType } from "../../parser/data-types.ts";
+import type { Expression } from "../../parser/expression-tree.ts";
+import type { QueryBody } from "../parser/query-tree.ts";
+
+export function defaultColumnName(expression: Expression): string {
+  const name = ownName(expression);
+  if (name !== undefined) return name;
+  if (expression.type === "cast") return nameOfType(expression.to);
+  return expression.type === "case" ? "case" : "?column?";
+}
+
+function ownName(node: Expression | undefined): string | undefined {
+  switch (node?.type) {
+    case "column":
+    case "field":
+      return node.name.written ?? node.name.name;
+    case "call":
+      return ["::", "[:]"].includes(node.name.name) && node.arguments !== "*"
+        ? ownName(node.arguments[0])
+        : node.name.written?.toLowerCase();
+    case "cast":
+      return ownName(node.value);
+    case "subscript":
+      return ownName(node.of);
+    case "case":
+      return ownName(node.otherwise);
+    case "array":
+      return "array";
+    case "subquery":
+      if (node.kind === "in") return undefined;
+      return node.kind === "exists" ? "exists" : firstColumnName(node.query);
+    default:
+      return undefined;
+  }
+}
+
+function firstColumnName(body: QueryBody): string | undefined {
+  if (body.type === "values") return "column1";
+  if (body.type !== "select") return firstColumnName(body.type === "query" ? body.body : body.left);
+  const [item] = body.items;
+  return item?.type === "value" ? (item.alias?.written ?? defaultColumnName(item.value)) : undefined;
+}
+
+const typeNames: Partial<Record<DataType["type"], string>> = {
+  BOOLEAN: "bool",
+  INT: "int4",
+  BIGINT: "int8",
+  DOUBLE: "float8",
+  DECIMAL: "numeric",
+  VARCHAR: "text",
+  BYTES: "bytea",
+};
+
+function nameOfType(type: DataType): string {
+  if (type.type === "ARRAY") return nameOfType(type.items);
+  return typeNames[type.type] ?? (type.type === "own" ? type.name.name : type.type).toLowerCase();
+}

@@ -1,0 +1,147 @@
+/** The operators and functions of arrays with one dimension. Indexes start at 1. */
+
+import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { compileNot } from "../../../expressions/logic.ts";
+import { isSameValue } from "../../../values/comparing.ts";
+import type { SqlType } from "../../../values/sql-type.ts";
+import type { Row, SqlValue } from "../../../values/sql-value.ts";
+import { compare, holding, isComparison, quantify } from "../comparisons.ts";
+import { cast, isUntyped, sharedType, unify } from "../conversions.ts";
+import { constantOf, lenient, strict } from "../evaluation.ts";
+import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { textOf } from "../texts.ts";
+import { types } from "../types.ts";
+import { like } from "./patterns.ts";
+import { join, split } from "./text.ts";
+
+const itemsOf = ({ type }: CompiledExpression): SqlType => (type?.kind === "ARRAY" ? type.items : types.text);
+const hasConstantTexts = (array: Argument): boolean => array.isLiteral === true && itemsOf(array).kind === "VARCHAR";
+/** Texts must not be rounded to the scale of the other operand. */
+const adaptedType = (type: SqlType): SqlType => (type.kind === "DECIMAL" ? types.numeric : type);
+
+/** Converts both, so that the value could be an item of the array. Constant texts in the array adapt to the value. */
+function withItem(array: Argument, value: Argument): [Argument, Argument] {
+  const items = sharedType([
+    { type: hasConstantTexts(array) ? adaptedType(value.type) : itemsOf(array), evaluate: () => null },
+    value,
+  ]);
+  return [cast(array, { kind: "ARRAY", items }), cast(value, items)] as [Argument, Argument];
+}
+
+function quantified(quantifier: "ANY" | "ALL"): Overload {
+  return prepared(quantifier, "any array text", (left, right, name) => {
+    const [array, value] = withItem(right, left);
+    const operator = String(constantOf(name));
+    if (!isComparison(operator) && value.type.kind !== "VARCHAR") throw new Error(`${operator} requires texts.`);
+    let current: SqlValue = null;
+    const item = { type: value.type, evaluate: () => current };
+    return holding([value], ([held = value]) => {
+      const positive = isComparison(operator)
+        ? compare(operator, held, item)
+        : like(operator.replace("NOT ", ""), held, item);
+      const { evaluate } = operator.startsWith("NOT") ? compileNot(positive) : positive;
+      const test = (each: SqlValue, row: Row): SqlValue => {
+        current = each;
+        return evaluate(row);
+      };
+      return {
+        type: types.boolean,
+        evaluate: (row) => {
+          const items = array.evaluate(row) as Row | null;
+          return items && quantify(quantifier, items, test, row);
+        },
+      };
+    });
+  });
+}
+
+/** The array and the value may be NULL. Without `result`, the type is that of the array. */
+function onItem(names: string, call: (items: Row | null, value: SqlValue) => SqlValue, result?: SqlType): Overload {
+  return prepared(names, "array any", (array, item) => {
+    const values = withItem(array, item);
+    return lenient(result ?? values[0].type, values, ([items, value = null]) => call(items as Row | null, value));
+  });
+}
+
+const has = (items: Row, value: SqlValue): boolean => value !== null && items.some((item) => isSameValue(item, value));
+
+function onSets(name: string, test: (one: Row, other: Row) => boolean): Overload {
+  return prepared(name, "array array", (...values) => strict(types.boolean, bothArrays(values).values, test));
+}
+
+/** Constant texts adapt to the items of the other array. */
+function bothArrays(values: readonly Argument[]): {
+  readonly type: SqlType;
+  readonly values: readonly CompiledExpression[];
+} {
+  const typed = values.find((value) => !hasConstantTexts(value));
+  const items = adaptedType(typed === undefined ? types.text : itemsOf(typed));
+  return unify(values.map((value) => (hasConstantTexts(value) ? cast(value, { kind: "ARRAY", items }) : value)));
+}
+
+const concatenation = prepared("||,array_cat", "array array", (...given) => {
+  const { type, values } = bothArrays(given);
+  return lenient(type, values, ([one = null, other = null]) =>
+    one === null || other === null ? (one ?? other) : (one as Row).concat(other),
+  );
+});
+const append = onItem("array_append", (items, value) => [...(items ?? []), value]);
+const prepend = onItem("array_prepend", (items, value) => [value, ...(items ?? [])]);
+
+export const arrayFunctions: readonly Overload[] = [
+  prepared("[]", "array integer", (array, index) =>
+    strict(itemsOf(array), [array, index], (items: Row, at: number) => items[at - 1] ?? null),
+  ),
+  simple("[:]", "array integer integer", 0, (items: Row, first: number, last: number) =>
+    items.slice(Math.max(0, first - 1), Math.max(0, last)),
+  ),
+  quantified("ANY"),
+  quantified("ALL"),
+  simple("cardinality", "array", "integer", (items: Row) => items.length),
+  simple(
+    "array_length,array_upper",
+    "array integer",
+    "integer",
+    (items: Row, dimension: number) => (dimension === 1 && items.length) || null,
+  ),
+  concatenation,
+  append,
+  prepared("array_prepend", "any array", (item, array) => prepend.compile(array, item)),
+  // Beside an array, a constant text in braces is an array too.
+  ...["text", "any"].flatMap((type) => [
+    prepared("||", `array ${type}`, (array, item) => (isArrayText(item) ? concatenation : append).compile(array, item)),
+    prepared("||", `${type} array`, (item, array) =>
+      isArrayText(item) ? concatenation.compile(item, array) : prepend.compile(array, item),
+    ),
+  ]),
+  onItem("array_remove", (items, value) => items?.filter((item) => !isSameValue(item, value)) ?? null),
+  onItem(
+    "array_position",
+    (items, value) => (items ?? []).findIndex((item) => isSameValue(item, value)) + 1 || null,
+    types.integer,
+  ),
+  onSets("@>", (one, other) => other.every((item) => has(one, item))),
+  onSets("<@", (one, other) => one.every((item) => has(other, item))),
+  onSets("&&", (one, other) => one.some((item) => has(other, item))),
+  prepared("array_to_string", "array text text?", (array, ...others) =>
+    lenient(types.text, [array, ...others], ([items, separator, forNull]) => {
+      if (!Array.isArray(items) || typeof separator !== "string") return null;
+      return join(
+        items.flatMap((item) => (item === null ? (forNull?.toString() ?? []) : textOf(item, itemsOf(array)))),
+        separator,
+      );
+    }),
+  ),
+  prepared("string_to_array", "text text text?", (...values) =>
+    lenient(types["text[]"], values, ([text, separator, forNull]) => {
+      if (typeof text !== "string") return null;
+      return (typeof separator === "string" && text !== "" ? split(text, separator) : [...text]).map((item) =>
+        item === forNull ? null : item,
+      );
+    }),
+  ),
+];
+
+function isArrayText(value: Argument): boolean {
+  return isUntyped(value) && String(constantOf(value) ?? "{}").startsWith("{");
+}

@@ -1,0 +1,44 @@
+/** The functions that choose among values, and those that test for NULL. */
+import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { compare, holding, testOf } from "../comparisons.ts";
+import { unify } from "../conversions.ts";
+import { computed, lenient } from "../evaluation.ts";
+import { type Overload, prepared } from "../overloads.ts";
+import { types } from "../types.ts";
+
+export const conditionalFunctions: readonly Overload[] = [
+  prepared("coalesce", "any any*", (...given) => {
+    const { type, values } = unify(given);
+    return computed(type, values, (row) => {
+      for (const { evaluate } of values) {
+        const value = evaluate(row);
+        if (value !== null) return value;
+      }
+      return null;
+    });
+  }),
+  prepared("nullif", "any any", (value, other) => {
+    const { type, values } = unify([value, other]);
+    // A number keeps its own size and scale.
+    const kept =
+      value.type.kind === type.kind || (value.type.kind === "INT" && type.kind === "BIGINT") ? value : values[0];
+    return holding([kept], ([held = kept]) =>
+      lenient(kept.type, [held, compare("=", held, other)], ([one = null, isSame]) => (isSame ? null : one)),
+    );
+  }),
+  prepared("greatest", "any any*", (...values) => extreme(">", values)),
+  prepared("least", "any any*", (...values) => extreme("<", values)),
+  ...[true, false].map((truth) =>
+    prepared(`is ${truth}`, "boolean", (value) =>
+      computed(types.boolean, [value], (row) => value.evaluate(row) === truth),
+    ),
+  ),
+];
+
+function extreme(operator: "<" | ">", given: readonly CompiledExpression[]): CompiledExpression {
+  const { type, values } = unify(given);
+  const isBetter = testOf(operator, type);
+  return lenient(type, values, (all) =>
+    all.reduce((best, value) => (best === null || (value !== null && isBetter(value, best)) ? value : best)),
+  );
+}

@@ -1,0 +1,169 @@
+/** The operators of JSON. They also take a text, and the STRUCT, MAP or ARRAY that a source has made of JSON. */
+
+import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
+import { splitJsonArray, splitJsonObject } from "../../../functions/json/json-parts.ts";
+import { findEqualMapKey } from "../../../values/maps.ts";
+import type { Row, SqlValue } from "../../../values/sql-value.ts";
+import { cast } from "../conversions.ts";
+import { constantOf, lenient, strict } from "../evaluation.ts";
+import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { jsonbOf, jsonDepthMax, jsonOf, objectText, textOf } from "../texts.ts";
+import { typeName, types } from "../types.ts";
+
+/** The names of fields are mostly in upper case, so any case matches unless a field has exactly that name. */
+export function fieldOf(struct: CompiledExpression, name: string): CompiledExpression {
+  if (struct.type?.kind !== "STRUCT")
+    throw new Error(
+      `Only a STRUCT has fields, but this is ${typeName(struct.type)}. For a key, use ->'name' or ->(column).`,
+    );
+  const { fields } = struct.type;
+  const field =
+    fields.find((each) => each.name === name) ?? fields.find((each) => each.name.toUpperCase() === name.toUpperCase());
+  if (field === undefined)
+    throw new Error(`Field ${name} does not exist. Expected one of ${fields.map((each) => each.name).join(", ")}.`);
+  const index = fields.indexOf(field);
+  return strict(field.type, [struct], (values: Row) => values[index] ?? null);
+}
+
+/** Indexes start at 0. In a path, a text can be an index too. */
+function member(value: CompiledExpression, key: CompiledExpression, isPath = false): CompiledExpression {
+  const { type } = value;
+  if (type?.kind === "STRUCT") {
+    if (!key.isLiteral) throw new Error("The name of a STRUCT's field must be a constant.");
+    return fieldOf(value, String(constantOf(key)));
+  }
+  if (type?.kind === "MAP")
+    return strict(
+      type.values,
+      [value, cast(key, type.keys)],
+      (map: ReadonlyMap<SqlValue, SqlValue>, name: SqlValue) => map.get(findEqualMapKey(map, name)) ?? null,
+    );
+  if (type?.kind === "ARRAY")
+    return strict(
+      type.items,
+      [value, cast(key, types.integer)],
+      (items: Row, index: number) => items.at(index) ?? null,
+    );
+  if (type?.kind !== "VARCHAR")
+    throw new Error(`Expected JSON, a STRUCT, a MAP or an ARRAY, but this is ${typeName(type)}.`);
+  const result = typeName(type) === "json" ? type : types.json;
+  return strict(result, [cast(value, result), key], (json: string, name: string | number) => {
+    const isIndex = typeof name === "number" || (isPath && json.startsWith("[") && /^-?\d+$/.test(name));
+    return (isIndex ? splitJsonArray(json)?.at(Number(name)) : splitJsonObject(json)?.get(name)) ?? null;
+  });
+}
+
+function unquoted(value: CompiledExpression): CompiledExpression {
+  if (typeName(value.type) === "text") return value;
+  return strict(types.text, [typeName(value.type) === "json" ? value : cast(value, types.json)], unquotedJson);
+}
+
+export function unquotedJson(json: string): string | null {
+  return json === "null" || json.startsWith('"') ? JSON.parse(json) : json;
+}
+
+function follow(value: CompiledExpression, ...keys: CompiledExpression[]): CompiledExpression {
+  return keys.reduce(
+    (inner, key) => member(inner, key, true),
+    typeName(value.type) === "text" ? cast(value, types.json) : value,
+  );
+}
+
+function followPath(value: Argument, path: Argument): CompiledExpression {
+  const keys = constantOf(cast(path, types["text[]"]));
+  if (!Array.isArray(keys) || keys.length > jsonDepthMax)
+    throw new Error(`The path must be a constant such as '{a,0}', with at most ${jsonDepthMax} keys.`);
+  return follow(value, ...keys.map((key) => compiledLiteral(types.text, key)));
+}
+
+function contains(json: string, part: string): boolean {
+  const [fields, items] = [splitJsonObject(json), splitJsonArray(json)];
+  const wantedFields = splitJsonObject(part);
+  if (fields && wantedFields) return [...wantedFields].every(([key, item]) => contains(fields.get(key) ?? "", item));
+  if (items !== undefined)
+    return splitJsonArray(part)?.every((wanted) => items.some((item) => contains(item, wanted))) ?? false;
+  return withoutZeros(json) === withoutZeros(part);
+}
+
+const withoutZeros = (json: string): string => (/^-?\d+\.\d{1,2000}$/.test(json) ? json.replace(/\.?0+$/, "") : json);
+
+function containment(whole: Argument, part: Argument): CompiledExpression {
+  return strict(types.boolean, [cast(whole, types.jsonb), cast(part, types.jsonb)], (json: string, wanted: string) =>
+    contains(json, json.startsWith("[") && !/^[[{]/.test(wanted) ? `[${wanted}]` : wanted),
+  );
+}
+
+function builders(name: "json" | "jsonb"): Overload[] {
+  const finish = (json: string): string => (name === "jsonb" ? jsonbOf(json) : json);
+  const jsonsOf = (values: readonly Argument[], row: Row): string[] =>
+    values.map(({ type }, index) => jsonOf(row[index] ?? null, type));
+  return [
+    prepared(`to_${name}`, "any", (value) =>
+      strict(types[name], [value], (each: SqlValue) => finish(jsonOf(each, value.type))),
+    ),
+    prepared(`${name}_build_array`, "any*", (...values) =>
+      lenient(types[name], values, (row) => finish(`[${jsonsOf(values, row).join(", ")}]`)),
+    ),
+    prepared(`${name}_build_object`, "any*", (...values) => {
+      if (values.length % 2 === 1) throw new Error("Each key needs a value.");
+      const keys = values.filter((_, index) => index % 2 === 0);
+      return lenient(types[name], values, (row) => {
+        const jsons = jsonsOf(values, row);
+        const entries = keys.map(
+          ({ type }, index) =>
+            [textOf(row[2 * index] ?? fail("A key cannot be NULL."), type), jsons[2 * index + 1] ?? ""] as const,
+        );
+        return finish(objectText(entries, " : ", ", "));
+      });
+    }),
+  ];
+}
+
+function fail(reason: string): never {
+  throw new Error(reason);
+}
+
+const kindsByStart: Readonly<Record<string, string>> = {
+  "{": "object",
+  "[": "array",
+  '"': "string",
+  t: "boolean",
+  f: "boolean",
+  n: "null",
+};
+
+export const jsonFunctions: readonly Overload[] = [
+  ...["text", "integer"].flatMap((key) => [
+    prepared("->", `any ${key}`, (value, name) => member(value, name)),
+    prepared("->>", `any ${key}`, (value, name) => unquoted(member(value, name))),
+    prepared("[]", `json ${key}`, follow),
+  ]),
+  ...["map any", "struct text"].map((parameters) => prepared("[]", parameters, (value, name) => member(value, name))),
+  prepared("#>", "any array", followPath),
+  prepared("#>>", "any array", (value, path) => unquoted(followPath(value, path))),
+  prepared("json_extract_path,jsonb_extract_path", "any text text*", follow),
+  prepared("json_extract_path_text,jsonb_extract_path_text", "any text text*", (value, ...keys) =>
+    unquoted(follow(value, ...keys)),
+  ),
+  prepared("@>", "json json", containment),
+  prepared("<@", "json json", (part, whole) => containment(whole, part)),
+  simple(
+    "?",
+    "json text",
+    "boolean",
+    (json: string, key: string) =>
+      splitJsonObject(json)?.has(key) ?? (splitJsonArray(json) ?? [json]).includes(JSON.stringify(key)),
+  ),
+  simple("?", "map text", "boolean", (map: ReadonlyMap<SqlValue, SqlValue>, key: string) => map.has(key)),
+  prepared("||", "json json", () => fail("|| is not supported for JSON. For its text, use ->> or ::text.")),
+  simple("json_typeof,jsonb_typeof", "json", "text", (json: string) => kindsByStart[json.charAt(0)] ?? "number"),
+  simple(
+    "json_array_length,jsonb_array_length",
+    "json",
+    "integer",
+    (json: string) => splitJsonArray(json)?.length ?? fail("The JSON is not an array."),
+  ),
+  simple("json_array_length,jsonb_array_length", "array", "integer", (items: Row) => items.length),
+  ...builders("json"),
+  ...builders("jsonb"),
+];

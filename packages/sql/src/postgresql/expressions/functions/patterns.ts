@@ -1,0 +1,157 @@
+/** LIKE and regular expressions. RE2 runs them in linear time, without backreferences and lookaround. */
+import { messageOf } from "@samsa/env";
+import { RE2JS } from "re2js";
+import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
+import { likeMatcher } from "../../../expressions/like.ts";
+import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
+import { checkTextLength } from "../../../values/limits.ts";
+import type { SqlValue } from "../../../values/sql-value.ts";
+import { constantOf, strict } from "../evaluation.ts";
+import { type Overload, prepared } from "../overloads.ts";
+import { types } from "../types.ts";
+import { lower } from "./text.ts";
+
+/** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
+export function preparing<Result>(
+  value: CompiledExpression,
+  prepare: (text: string) => Result,
+): (text: string) => Result {
+  const cached = memoizeLast(prepare);
+  const constant = constantOf(value);
+  if (typeof constant === "string") cached(constant);
+  return cached;
+}
+
+export function like(
+  operator: string,
+  value: CompiledExpression,
+  pattern: CompiledExpression,
+  escapeSign = "\\",
+): CompiledExpression {
+  if ([...escapeSign].length > 1) throw new Error("ESCAPE requires one character.");
+  const fold = operator === "ILIKE" ? lower : (text: string) => text;
+  const matcherOf = preparing(pattern, (text) => {
+    if (escapeSign !== "" && text.replaceAll(escapeSign + escapeSign, "\0").endsWith(escapeSign))
+      throw new Error("The pattern of LIKE cannot end with its escape character.");
+    return likeMatcher(fold(text), fold(escapeSign));
+  });
+  return strict(types.boolean, [value, pattern], (text: string, searched: string) => matcherOf(searched)(fold(text)));
+}
+
+type Matcher = ReturnType<RE2JS["matcher"]>;
+
+/** PostgreSQL's escapes that RE2 spells differently, or limits to ASCII. */
+const escapes: Readonly<Record<string, string>> = {
+  y: "\\b",
+  Y: "\\B",
+  b: "\\x08",
+  B: "\\\\",
+  Z: "\\z",
+  w: "[\\pL\\d_]",
+  W: "[^\\pL\\d_]",
+};
+
+function compilePattern(pattern: string, flags: string): RE2JS {
+  let isInClass = false;
+  const translated = pattern.replaceAll(/\\(.)|\[:\w+:\]|\[\^?\]?|\]/gs, (token, letter?: string) => {
+    if (letter === undefined) {
+      isInClass = token !== "]";
+      return token;
+    }
+    return isInClass ? token.replace("\\w", "\\pL\\d_") : (escapes[letter] ?? token);
+  });
+  // PostgreSQL takes the longest of several alternatives, unless the pattern asks for short matches.
+  const length = /(?<!\\)[*+?}]\?/.test(pattern) ? 0 : RE2JS.LONGEST_MATCH;
+  try {
+    return RE2JS.compile(
+      translated,
+      length |
+        (flags.includes("i") ? RE2JS.CASE_INSENSITIVE : 0) |
+        (flags.includes("n") ? RE2JS.MULTILINE : RE2JS.DOTALL),
+    );
+  } catch (cause) {
+    throw new Error(`The regular expression is invalid or not supported: ${messageOf(cause)}`, { cause });
+  }
+}
+
+interface Search {
+  readonly matcher: Matcher;
+  readonly text: string;
+  readonly flags: string;
+}
+
+/** The first arguments are the text and the pattern. An optional one has the flags. */
+function searching(
+  names: string,
+  parameters: string,
+  result: keyof typeof types,
+  call: (search: Search, third: string) => SqlValue,
+): Overload {
+  return prepared(names, parameters, (...values) => {
+    const flags = constantOf(
+      values[parameters.split(" ").indexOf("text?")] ?? compiledLiteral(types.text, names === "~*" ? "i" : ""),
+    );
+    if (typeof flags !== "string" || /[^gin]/.test(flags))
+      throw new Error("The flags must be a constant with the letters g, i and n.");
+    const compile = preparing(values[1] as CompiledExpression, (pattern) => compilePattern(pattern, flags));
+    return strict(types[result], values, (text: string, pattern: string, third: string) =>
+      call({ matcher: compile(pattern).matcher(text), text, flags }, third),
+    );
+  });
+}
+
+/** The groups of the first match, or the whole match if the pattern has none. */
+function firstMatch({ matcher }: Search): (string | null)[] | null {
+  if (!matcher.find()) return null;
+  const length = matcher.groupCount();
+  return length === 0 ? [matcher.group(0)] : Array.from({ length }, (_, index) => matcher.group(index + 1));
+}
+
+function replace({ matcher, text, flags }: Search, replacement: string): string {
+  const expand = (_: string, sign: string): string => {
+    const group = sign === "&" ? 0 : Number(sign);
+    return sign === "\\" ? sign : (group <= matcher.groupCount() && matcher.group(group)) || "";
+  };
+  let [result, copied] = ["", 0];
+  while (matcher.find()) {
+    result += text.slice(copied, matcher.start()) + replacement.replaceAll(/\\([1-9&\\])/g, expand);
+    checkTextLength(result.length);
+    copied = matcher.end();
+    if (!flags.includes("g")) break;
+  }
+  return result + text.slice(copied);
+}
+
+function splitAtMatches({ matcher, text }: Search): string[] {
+  const parts: string[] = [];
+  let copied = 0;
+  while (matcher.find()) {
+    if (matcher.end() === copied || matcher.start() === text.length) continue;
+    parts.push(text.slice(copied, matcher.start()));
+    copied = matcher.end();
+  }
+  return [...parts, text.slice(copied)];
+}
+
+export const patternFunctions: readonly Overload[] = [
+  ...["LIKE", "ILIKE"].map((name) =>
+    prepared(name, "text text text?", (value, pattern, sign) =>
+      like(name, value, pattern, constantOf(sign)?.toString()),
+    ),
+  ),
+  ...["~,regexp_like", "~*"].map((names) =>
+    searching(names, "text text text?", "boolean", ({ matcher }) => matcher.find()),
+  ),
+  searching("regexp_match", "text text text?", "text[]", firstMatch),
+  searching("substring", "text text", "text", ({ matcher }) =>
+    matcher.find() ? matcher.group(Math.min(1, matcher.groupCount())) : null,
+  ),
+  searching("regexp_substr", "text text", "text", ({ matcher }) => (matcher.find() ? matcher.group(0) : null)),
+  searching("regexp_replace", "text text text text?", "text", replace),
+  searching("regexp_split_to_array", "text text text?", "text[]", splitAtMatches),
+  searching("regexp_count", "text text", "integer", ({ matcher }) => {
+    let count = 0;
+    while (matcher.find()) count++;
+    return count;
+  }),
+];

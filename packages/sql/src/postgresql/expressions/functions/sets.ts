@@ -1,0 +1,59 @@
+/** The functions that return rows. `SETOF name` returns them as an array, which the query then expands. */
+
+import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { splitJsonArray } from "../../../functions/json/json-parts.ts";
+import { cast } from "../conversions.ts";
+import { strict } from "../evaluation.ts";
+import { type Interval, shiftTimestamp } from "../intervals.ts";
+import { type Argument, type Overload, prepared } from "../overloads.ts";
+import { types } from "../types.ts";
+import { unquotedJson } from "./json.ts";
+
+const seriesLengthMax = 100_000;
+
+function series(first: number, last: number, next: (value: number) => number): number[] {
+  if (!Number.isSafeInteger(first) || !Number.isSafeInteger(last)) throw new Error("The series is out of range.");
+  const sign = Math.sign(next(first) - first);
+  if (sign === 0) throw new Error("The step of a series cannot be zero.");
+  const values: number[] = [];
+  for (let value = first; sign * (last - value) >= 0; value = next(value))
+    if (values.push(value) > seriesLengthMax) throw new Error(`A series can have at most ${seriesLengthMax} rows.`);
+  return values;
+}
+
+function jsonElements(name: "json" | "jsonb"): Overload[] {
+  const elements = (value: Argument): CompiledExpression =>
+    strict({ kind: "ARRAY", items: types[name] }, [cast(value, types[name])], (json: string) => {
+      const items = splitJsonArray(json);
+      if (items === undefined) throw new Error("The JSON is not an array.");
+      return items;
+    });
+  return [
+    // The items of a declared ARRAY keep their type, whose fields match in any case.
+    prepared(`SETOF ${name}_array_elements`, "any", (value) => (value.type.kind === "ARRAY" ? value : elements(value))),
+    prepared(`SETOF ${name}_array_elements_text`, "any", (value) =>
+      strict(types["text[]"], [elements(value)], (items: readonly string[]) => items.map(unquotedJson)),
+    ),
+  ];
+}
+
+export const setFunctions: readonly Overload[] = [
+  prepared("SETOF unnest", "any", (value) => {
+    if (value.type.kind === "ARRAY") return value;
+    throw new Error(`UNNEST takes an ARRAY, not ${value.type.kind}. For JSON, use jsonb_array_elements.`);
+  }),
+  ...jsonElements("json"),
+  ...jsonElements("jsonb"),
+  ...(["bigint", "integer"] as const).map((type) =>
+    prepared("SETOF generate_series", `${type} ${type} integer?`, (...values) =>
+      strict({ kind: "ARRAY", items: types[type] }, values, (first: number, last: number, step: number = 1) =>
+        series(first, last, (value) => value + step),
+      ),
+    ),
+  ),
+  prepared("SETOF generate_series", "timestamp timestamp interval", (start, ...others) =>
+    strict({ kind: "ARRAY", items: start.type }, [start, ...others], (first: number, last: number, step: Interval) =>
+      series(first, last, (value) => shiftTimestamp(value, step, 1)),
+    ),
+  ),
+];

@@ -1,0 +1,106 @@
+/**
+ * Defines PostgreSQL's functions and operators, and chooses among their overloads. They are apart from the registry,
+ * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
+ */
+
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { checkValueSize } from "../../values/limits.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import { cast, isUntyped, numericTypeOf } from "./conversions.ts";
+import { type Implementation, strict } from "./evaluation.ts";
+import { typeName, types, typesByName } from "./types.ts";
+
+/** A value that was converted to its parameter's type. A NULL for `any` is a text. */
+export type Argument = CompiledExpression & { readonly type: SqlType };
+
+export interface Overload {
+  readonly names: readonly string[];
+  /** Names of types, or `any`. One with `?` is optional, and a last one with `*` repeats. */
+  readonly parameters: readonly string[];
+  readonly compile: (...values: Argument[]) => CompiledExpression;
+}
+
+/** Commas separate the names, and spaces the parameters. */
+export function prepared(names: string, parameters: string, compile: Overload["compile"]): Overload {
+  return { names: names.toUpperCase().split(","), parameters: parameters.split(" "), compile };
+}
+
+/** A function that returns NULL for NULL. A number as `result` is the index of the argument whose type it has. */
+export function simple(
+  names: string,
+  parameters: string,
+  result: keyof typeof types | number,
+  call: Implementation,
+): Overload {
+  return prepared(names, parameters, (...values) =>
+    strict(typeof result === "number" ? (values[result] as Argument).type : types[result], values, call),
+  );
+}
+
+/** The implicit conversions, the preferred one first. Counts are bigints, so those also serve as integers. */
+const conversions: Readonly<Record<string, readonly string[]>> = {
+  integer: ["bigint", "double", "numeric"],
+  bigint: ["double", "numeric", "integer"],
+  numeric: ["double"],
+  date: ["timestamp"],
+  // An inferred source has nested values and times as texts.
+  text: ["json", "timestamp"],
+};
+
+function costOf(value: CompiledExpression, parameter: string, given: readonly string[]): number {
+  if (parameter === "any") return 50;
+  if (isUntyped(value)) {
+    if (!typesByName.has(parameter)) return parameter === "array" ? 60 : Number.POSITIVE_INFINITY;
+    return parameter === "text" ? 0 : 2 - Number(given.includes(parameter));
+  }
+  const name = typeName(value.type);
+  const rank = conversions[name]?.indexOf(parameter) ?? -1;
+  if (rank >= 0) return 10 + rank;
+  return name === parameter ? 0 : Number.POSITIVE_INFINITY;
+}
+
+function asArgument(value: CompiledExpression, parameter: string): Argument {
+  const name = typeName(value.type);
+  if (name === parameter) return value as Argument;
+  if (parameter === "numeric") return cast(value, numericTypeOf(value)) as Argument;
+  if (parameter === "timestamp") return cast(value, types.timestamptz) as Argument;
+  if (parameter === "array") return cast(value, types["text[]"]) as Argument;
+  return cast(value, typesByName.get(parameter) ?? value.type ?? types.text) as Argument;
+}
+
+/** Compiles the overload that needs the fewest conversions, the first of several; undefined if none takes the values. */
+export function applyOverloads(
+  overloads: readonly Overload[],
+  values: readonly CompiledExpression[],
+): CompiledExpression | undefined {
+  const given = values.map(({ type }) => typeName(type));
+  let best: Overload | undefined;
+  let lowest = Number.POSITIVE_INFINITY;
+  for (const overload of overloads.filter((each) => takesCount(each, values.length))) {
+    const cost = values.reduce((sum, value, index) => sum + costOf(value, parameterAt(overload, index), given), 0);
+    if (cost < lowest) [best, lowest] = [overload, cost];
+  }
+  return (
+    best && withSizeLimit(best.compile(...values.map((value, index) => asArgument(value, parameterAt(best, index)))))
+  );
+}
+
+/** Arguments of a function with any number of them. */
+export const argumentsMax = 1_000;
+
+function takesCount({ parameters }: Overload, count: number): boolean {
+  const countMax = parameters.at(-1)?.endsWith("*") ? argumentsMax : parameters.length;
+  return count <= countMax && count >= parameters.filter((parameter) => !/[?*]/.test(parameter)).length;
+}
+
+function parameterAt({ parameters }: Overload, index: number): string {
+  return (parameters[index] ?? parameters.at(-1) ?? "").replace(/[?*]/, "");
+}
+
+function withSizeLimit(result: CompiledExpression): CompiledExpression {
+  const { type, evaluate } = result;
+  if (result.isLiteral) checkValueSize(evaluate([]));
+  else if (type?.kind === "VARCHAR" || type?.kind === "ARRAY")
+    return { type, evaluate: (row) => checkValueSize(evaluate(row)) };
+  return result;
+}

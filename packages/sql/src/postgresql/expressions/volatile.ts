@@ -1,0 +1,39 @@
+/** The calls whose results do not follow from their arguments. */
+
+import { compileCall } from "../../expressions/calls/compile-call.ts";
+import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
+import type { FunctionCall } from "../../parser/expression-tree.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import { cast } from "./conversions.ts";
+import { types } from "./types.ts";
+
+const clockTypes = new Map<string, SqlType>([
+  ...["NOW", "CURRENT_TIMESTAMP", "STATEMENT_TIMESTAMP", "TRANSACTION_TIMESTAMP"].map(
+    (name) => [name, types.timestamptz] as const,
+  ),
+  ["LOCALTIMESTAMP", types.local],
+  ["CURRENT_DATE", types.date],
+  ["CURRENT_TIME", types.time],
+  ["LOCALTIME", types.time],
+]);
+
+const otherNames = ["RANDOM", "UUID", "GEN_RANDOM_UUID", "UNIX_DATE", "UNIX_TIMESTAMP"];
+
+export function isVolatile({ name: { name }, arguments: given }: FunctionCall): boolean {
+  return (given === "*" || given.length === 0) && (clockTypes.has(name) || otherNames.includes(name));
+}
+
+/** Each query has its own context, and so one time. */
+const startTimes = new WeakMap<CompilerContext, CompiledExpression>();
+
+/** The clock and the random numbers are those of the registry's functions. */
+export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
+  const callOf = (name: string): CompiledExpression => compileCall({ ...call, name: { ...call.name, name } }, compiler);
+  const type = clockTypes.get(call.name.name);
+  if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
+  const now =
+    startTimes.get(compiler.context) ?? compiledLiteral(types.timestamp, callOf("UNIX_TIMESTAMP").evaluate([]));
+  startTimes.set(compiler.context, now);
+  return cast(now, type);
+}

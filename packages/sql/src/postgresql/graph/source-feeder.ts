@@ -1,0 +1,111 @@
+/** Decodes each record of a source once, and passes it to all scans of that source. */
+
+import { messageOf } from "@samsa/env";
+import type { ExtractedRecord } from "@samsa/streams/internals";
+import type { PlannedExpression } from "../../planning/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { serializedKeyType } from "../../records/row-reader.ts";
+import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import type { Circuit } from "../dataflow/circuit.ts";
+import type { ScanStep } from "../dataflow/steps.ts";
+import type { TableRecord } from "../operators/latest-rows.ts";
+import { type Emit, pickColumns } from "../operators/operator.ts";
+
+export interface FedRecord extends Omit<SourceRecord, "key"> {
+  readonly key: Buffer | null;
+}
+
+export type SourceFeeder = (record: FedRecord, origin: FedOrigin) => void;
+
+export interface FedOrigin {
+  readonly partition: number;
+  readonly offset: number;
+  /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
+  readonly decoded?: { readonly source: DataSource; readonly row: SqlValue[] | null } | undefined;
+}
+
+export interface ScanInlet {
+  readonly step: ScanStep;
+  readonly emit: Emit;
+}
+
+/** Stands for a large value that a database's update has not sent. The task with the previous row fills it in. */
+const unchanged: SqlValue = [];
+
+export function scansBySource({ inlets }: Circuit): Map<DataSource, ScanInlet[]> {
+  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit }] : []));
+  return Map.groupBy(scans, ({ step }) => step.source);
+}
+
+function decoderOf(source: DataSource, scans: readonly ScanStep[], log: ProcessingLog): SourceChangeDecoder {
+  const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
+  // Keys are compared by their values, so only a table's need the checks that come with normalizing.
+  return new SourceChangeDecoder({ source, used }, log, source.kind === "STREAM" || source.view !== undefined);
+}
+
+/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the feeder. */
+export function createTimeExtractor(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  time: PlannedExpression,
+  log: ProcessingLog,
+): (record: ExtractedRecord, partitionTimeMs: number) => number {
+  const decoder = decoderOf(source, scans, log);
+  const timeOf = (row: Row): number => {
+    try {
+      return Number(time.evaluate(row));
+    } catch {
+      // The step that needs the time reports this.
+      return -1;
+    }
+  };
+  return (record, partitionTimeMs) => {
+    const change = decoder.changeOf(record as SourceRecord, undefined);
+    const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
+    record.decoded = { source, row } satisfies FedOrigin["decoded"];
+    const timeMs = row === null ? -1 : timeOf(row);
+    return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
+  };
+}
+
+export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet[], log: ProcessingLog): SourceFeeder {
+  const decoder = decoderOf(
+    source,
+    scans.map(({ step }) => step),
+    log,
+  );
+  const windowedKeys = source.window && serializedKeyType(source.window);
+  const previous = source.kind === "TABLE" ? (): Row => source.columns.map(() => unchanged) : undefined;
+  const decodeAndFeed: SourceFeeder = (given, origin) => {
+    let record: SourceRecord = given;
+    try {
+      if (windowedKeys !== undefined && given.key !== null) record = { ...given, key: windowedKeys.decode(given.key) };
+    } catch (error) {
+      log({ code: "records-skipped", doing: `reading a record of ${source.topic}`, reason: messageOf(error) });
+      return;
+    }
+    const change = decoder.changeOf(record, origin, previous);
+    if (change === undefined) return;
+    const { partition } = origin;
+    for (const { step, emit } of scans) {
+      const { columns, key } = step;
+      const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
+      if (key === undefined) {
+        if (row !== null) emit(row, 1);
+      } else if (change === "truncate") emit([null, partition, record.timestamp, null, []] satisfies TableRecord, 1);
+      else if (change.key !== null) {
+        const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : [];
+        emit([pickColumns(decoder.lastRow, key), partition, record.timestamp, row, kept] satisfies TableRecord, 1);
+      }
+    }
+  };
+  return (record, origin) => {
+    if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
+    const { row } = origin.decoded;
+    if (row === null) return;
+    decoder.complete(row, record, origin);
+    for (const { step, emit } of scans) emit(pickColumns(row, step.columns), 1);
+  };
+}

@@ -1,0 +1,159 @@
+/**
+ * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
+ * busy key is read and written once in each commit, and a failure of a store ends the transaction.
+ */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { Circuit } from "../dataflow/circuit.ts";
+import type { DataflowStep } from "../dataflow/steps.ts";
+import type { Emit, Work } from "../operators/operator.ts";
+import { batchingOperator, receiveBatch, rowBytesMax } from "./change-batches.ts";
+import { createSourceFeeder, type FedRecord, type SourceFeeder, scansBySource } from "./source-feeder.ts";
+import { inletsOf, type Stage } from "./stages.ts";
+import type { ViewRecordFormat } from "./view-records.ts";
+import type { ViewStore } from "./view-store.ts";
+
+export interface ViewParts {
+  readonly stages: readonly Stage[];
+  readonly storeNames: ReadonlyMap<DataflowStep, string>;
+  readonly format: ViewRecordFormat;
+  readonly log: ProcessingLog;
+}
+
+/** A task that has buffered this much commits early. */
+const bufferBytesMax = 8 * 1024 * 1024;
+/** Steps of work between two looks at the clock. */
+const stepsPerCheck = 64;
+
+/** The sink of a stage to another one, or without one to the view's topic. */
+export function sinkName(from: Stage, to: Stage | undefined): string {
+  return `${from.name}-to-${to?.name ?? "view"}`;
+}
+
+export class StageOperator implements Operator {
+  readonly #parts: ViewParts;
+  readonly #context: OperatorContext;
+  readonly #circuit: Circuit;
+  readonly #stage: Stage;
+  #feeders: readonly SourceFeeder[] = [];
+  #inlets: readonly Emit[] = [];
+  /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
+  #needsFlush = true;
+  #flush: Work | undefined;
+  #watermarkMs: number | undefined;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
+
+  constructor(stage: Stage, parts: ViewParts, context: OperatorContext) {
+    this.#stage = stage;
+    this.#parts = parts;
+    this.#context = context;
+    this.#circuit = new Circuit({
+      isWhole: false,
+      bufferBytesMax: () => bufferBytesMax,
+      openStore: (step) => context.store<ViewStore>(parts.storeNames.get(step) as string).state,
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.reportLate(
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
+    });
+  }
+
+  start(): void {
+    const [circuit, stage] = [this.#circuit, this.#stage];
+    for (const { step, to } of stage.outlets) {
+      const next = this.#parts.stages.find(({ steps }) => steps.includes(to));
+      const sink = sinkName(stage, next);
+      if (next === undefined) circuit.add(step, (row, weight) => this.#write(sink, row, weight));
+      else {
+        const send = (batch: unknown): void =>
+          this.#context.forwardTo(sink, { key: null, value: batch, timestamp: this.#timestamp, headers: [] });
+        const options = { inlet: inletsOf(next).indexOf(to), isAppendOnly: inletsOf(stage).length === 0, send };
+        circuit.add(
+          { type: "operator", text: "", inputs: [step], create: (own) => batchingOperator(to, options, own) },
+          () => {},
+        );
+      }
+    }
+    this.#feeders = Array.from(scansBySource(circuit), ([source, scans]) =>
+      createSourceFeeder(source, scans, this.#parts.log),
+    );
+    this.#inlets = inletsOf(stage).map((step) => circuit.inlets.get(step) as Emit);
+  }
+
+  get isFull(): boolean {
+    return this.#circuit.isFull;
+  }
+
+  process(record: StreamRecord): void {
+    this.#needsFlush = true;
+    if (this.#inlets.length > 0) receiveBatch(record.value as Buffer, this.#inlets);
+    for (const feed of this.#feeders) feed(record as FedRecord, this.#context.origin as Parameters<SourceFeeder>[1]);
+    if (this.#circuit.isFull) this.#context.requestCommit();
+  }
+
+  advanceWatermark(watermarkMs: number): void {
+    this.#watermarkMs = watermarkMs;
+    this.#needsFlush = true;
+  }
+
+  /** After a pause it is called again. */
+  beforeCommit(): void {
+    if (this.#flush === undefined && !this.#needsFlush) return;
+    const { clock, outputRoom, hold } = this.#context;
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    this.#flush ??= this.#flushAll();
+    for (let steps = 1; !this.#flush.next().done; steps++) {
+      const pause =
+        steps % stepsPerCheck > 0 ? undefined : (outputRoom() ?? (slice.isOver ? slice.pause() : undefined));
+      if (pause === undefined) continue;
+      const resume = hold();
+      // The commit reports a failure of the output.
+      const proceed = (): void => resume(() => {});
+      void pause.then(proceed, proceed);
+      return;
+    }
+    this.#flush = undefined;
+  }
+
+  *#flushAll(): Work {
+    const { stores } = this.#circuit;
+    for (const store of stores) store.timestamp = this.#timestamp;
+    while (this.#needsFlush) {
+      this.#needsFlush = false;
+      yield* this.#circuit.flush(this.#watermarkMs);
+    }
+    for (const errors of this.#circuit.takeErrors()) this.#parts.log(errors);
+  }
+
+  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  get #timestamp(): number {
+    const { streamTimeMs } = this.#context;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = this.#context.nowMs;
+    const nowMs = this.#nowMs;
+    return streamTimeMs < 0 ? nowMs : Math.min(streamTimeMs, nowMs);
+  }
+
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.#context.watermarkMs, this.#inlets.length > 0 ? -1 : this.#context.inputTimeMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
+  }
+
+  #write(sink: string, row: Row, weight: number): void {
+    const { format, log } = this.#parts;
+    const key = format.keyOf(row);
+    let value = weight < 0 ? null : format.valueOf(row);
+    if (key.length + (value?.length ?? 0) > rowBytesMax) {
+      log({
+        doing: "writing a row",
+        reason: `The row is left out of the topic, because it has more than ${rowBytesMax} bytes.`,
+      });
+      if (key.length > rowBytesMax) return;
+      value = null;
+    }
+    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers: format.headersOf(row) });
+  }
+}

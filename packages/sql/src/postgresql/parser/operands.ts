@@ -1,0 +1,135 @@
+/** The operands that standard SQL adds or changes: subqueries, rows, and calls with their keywords and clauses. */
+import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { readTextLiteral } from "../../parser/names.ts";
+import { isAtLambda, readOperand } from "../../parser/operands.ts";
+import type { TokenReader } from "../../parser/token-reader.ts";
+import type { Identifier } from "../../parser/tree.ts";
+import { readCastTo, tryReadTypedLiteral } from "./casts.ts";
+import { precedences, readExpressions, readStandardExpression } from "./expressions.ts";
+import { operatorCall } from "./nodes.ts";
+import { readOrderBy, readOver } from "./over.ts";
+import { isAtSubquery, readSubquery } from "./query.ts";
+import { refuseUnsupported, takePhrase } from "./words.ts";
+
+const callsWithoutParentheses = ["CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP"];
+
+export function readStandardOperand(reader: TokenReader): Expression {
+  const { start, end } = reader.next;
+  const word = reader.wordAhead(0);
+  if (reader.symbolAhead(0) === "(" && !isAtLambda(reader)) return readParenthesised(reader);
+  if (word === "E" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readEscapedText(reader);
+  if (!reader.isName("a value") && word !== "LEFT" && word !== "RIGHT") return readOperand(reader);
+  if (reader.symbolAhead(1) === "(" && word !== "MAP" && word !== "STRUCT") return readCall(reader);
+  if (callsWithoutParentheses.includes(word))
+    return { type: "call", name: reader.readName(), arguments: [], at: { start, end } };
+  if (reader.symbolAhead(1) !== ".") return tryReadTypedLiteral(reader) ?? readOperand(reader);
+  const source = reader.readName();
+  reader.advance();
+  if (reader.symbolAhead(0) === "*" && reader.advance())
+    reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
+  return { type: "column", source, name: reader.readLabel(), at: reader.since(start) };
+}
+
+function readParenthesised(reader: TokenReader): Expression {
+  const { start } = reader.next;
+  if (isAtSubquery(reader))
+    return { type: "subquery", kind: "scalar", values: [], query: readSubquery(reader), at: reader.since(start) };
+  const items = reader.inParentheses(() => readExpressions(reader));
+  return (items.length === 1 && items[0]) || operatorCall("ROW", items, reader.since(start));
+}
+
+const escapes: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };
+
+/** `E'a\tb'`. */
+function readEscapedText(reader: TokenReader): Expression {
+  reader.advance();
+  const text = readTextLiteral(reader);
+  const value = text.value.replaceAll(/\\(u[\da-fA-F]{4}|.?)/gs, (written, code: string) => {
+    if (/^['\dxuU]?$/.test(code)) reader.refuse(`the escape ${written} is not supported. Use \\uXXXX`, text.at.start);
+    return code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? code);
+  });
+  return { ...text, value };
+}
+
+function readCall(reader: TokenReader): Expression {
+  const word = reader.wordAhead(0);
+  const name = reader.readLabel();
+  const { start } = name.at;
+  if (word === "EXISTS")
+    return { type: "subquery", kind: "exists", values: [], query: readSubquery(reader), at: reader.since(start) };
+  if (word === "CAST") return { ...reader.inParentheses(() => readCast(reader, start)), at: reader.since(start) };
+  if (word === "ARRAY" && readSubquery(reader)) reader.refuse("ARRAY(SELECT …) is not supported. Use array_agg", start);
+  const inside = reader.inParentheses(() => (argumentReaders.get(word) ?? readArguments)(reader, name));
+  refuseUnsupported(reader, ["IGNORE NULLS"]);
+  return {
+    type: "call",
+    name,
+    ...inside,
+    ...(takePhrase(reader, "WITHIN GROUP") && {
+      withinGroup: reader.inParentheses(() => (reader.isWord("ORDER") ? readOrderBy(reader) : reader.fail())),
+    }),
+    ...(reader.takeWord("FILTER") && {
+      filter: reader.inParentheses(() => readAfter(reader, "WHERE") ?? reader.fail()),
+    }),
+    ...(reader.takeWord("OVER") && { over: readOver(reader) }),
+    at: reader.since(start),
+  };
+}
+
+function readCast(reader: TokenReader, start: number): Expression {
+  const value = readStandardExpression(reader);
+  reader.expectWord("AS");
+  return readCastTo(reader, value, start);
+}
+
+function readAfter(reader: TokenReader, word: string): Expression | undefined {
+  return reader.takeWord(word) ? readStandardExpression(reader) : undefined;
+}
+
+type Arguments = Pick<FunctionCall, "arguments" | "isDistinct" | "orderBy"> & { readonly name?: Identifier };
+
+function readArguments(reader: TokenReader): Arguments {
+  if (reader.takeSymbol("*")) return { arguments: "*" };
+  if (reader.isSymbol(")")) return { arguments: [] };
+  const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
+  return {
+    arguments: readExpressions(reader),
+    ...(isDistinct && { isDistinct }),
+    ...(reader.isWord("ORDER") && { orderBy: readOrderBy(reader) }),
+  };
+}
+
+/** The functions with keywords between their arguments. */
+const argumentReaders = new Map<string, (reader: TokenReader, name: Identifier) => Arguments>([
+  ["EXTRACT", readExtract],
+  [
+    "POSITION",
+    (reader) => ({
+      arguments: [readStandardExpression(reader, precedences.other), readAfter(reader, "IN") ?? reader.fail()],
+    }),
+  ],
+  ["SUBSTRING", readSubstring],
+  ["TRIM", readTrim],
+]);
+
+function readExtract(reader: TokenReader): Arguments {
+  const { start } = reader.next;
+  const value = (reader.takeKind("text") ?? reader.readName().name).toLowerCase();
+  return { arguments: [{ type: "text", value, at: reader.since(start) }, readAfter(reader, "FROM") ?? reader.fail()] };
+}
+
+function readSubstring(reader: TokenReader, { at }: Identifier): Arguments {
+  const given = readExpressions(reader);
+  const [from, count] = [readAfter(reader, "FROM"), readAfter(reader, "FOR")];
+  const first: Expression | undefined = from ?? (count && { type: "number", digits: "1", at });
+  return { arguments: [...given, first, count].filter((argument) => argument !== undefined) };
+}
+
+/** `[LEADING | TRAILING | BOTH] [characters] [FROM] text`. */
+function readTrim(reader: TokenReader, { at }: Identifier): Arguments {
+  const sides = Object.entries({ LEADING: "ltrim", TRAILING: "rtrim", BOTH: "btrim" });
+  const written = sides.find(([word]) => reader.takeWord(word))?.[1] ?? "btrim";
+  const given = reader.isWord("FROM") ? [] : readExpressions(reader);
+  const texts = reader.takeWord("FROM") ? readExpressions(reader) : [];
+  return { name: { name: written.toUpperCase(), written, at }, arguments: [...texts, ...given] };
+}

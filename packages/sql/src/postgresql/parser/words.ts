@@ -1,0 +1,22 @@
+/** The reserved words of standard queries, and the refusal of what is not built. */
+import type { TokenReader } from "../../parser/token-reader.ts";
+
+/** PostgreSQL's, as far as queries need them, so that a column may be named `user` or `table`; and EMIT. */
+export const standardReservedWords: ReadonlySet<string> = new Set(
+  `ALL AND ANY AS ASC CASE COLLATE CROSS DESC DISTINCT ELSE EMIT END EXCEPT FALSE FETCH FOR FROM FULL GROUP HAVING ILIKE
+  IN INNER INTERSECT INTO IS ISNULL JOIN LATERAL LEFT LIKE LIMIT NATURAL NOT NOTNULL NULL OFFSET ON OR ORDER OUTER OVERLAPS
+  RIGHT SELECT SIMILAR SOME TABLESAMPLE THEN TRUE UNION USING WHEN WHERE WINDOW WITH WITHIN`.split(/\s+/),
+);
+
+/** Reads the words if all of them are next. Errors do not list them as expected. */
+export function takePhrase(reader: TokenReader, phrase: string): boolean {
+  const words = phrase.split(" ");
+  return words.every((word, ahead) => reader.wordAhead(ahead) === word) && words.every(() => reader.advance());
+}
+
+/** Throws if one of the phrases is next. */
+export function refuseUnsupported(reader: TokenReader, phrases: readonly string[], detail = ""): void {
+  const { start } = reader.next;
+  const found = phrases.find((phrase) => takePhrase(reader, phrase));
+  if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start);
+}

@@ -1,0 +1,115 @@
+/** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
+
+import type { SyntaxNode } from "../parser/tree.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import { isSameType, type SqlType } from "../values/sql-type.ts";
+import { bindQuery } from "./binding/query.ts";
+import type { Field, QueryKind } from "./binding/scope.ts";
+import { asResult } from "./expressions/conversions.ts";
+import type { Query } from "./parser/query-tree.ts";
+import { withColumns } from "./relations/build.ts";
+import { closingColumn } from "./relations/facts.ts";
+import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
+import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
+
+export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
+  readonly type: SqlType;
+  readonly isKey: boolean;
+}
+
+export interface StandardPlan extends SyntaxNode {
+  readonly relation: Relation;
+  readonly fields: readonly ResultField[];
+  readonly order: readonly SortColumn[];
+  /** If no field `isKey`, the result does not show all of its columns. */
+  readonly key: UniqueKey;
+  /** With EMIT FINAL, the column by which a row's window closes, or the time for its matches in a join ends. */
+  readonly final: Column | undefined;
+  /** Each row is emitted once, and never retracted. */
+  readonly isAppendOnly: boolean;
+  readonly sources: readonly DataSource[];
+}
+
+export interface QueryToPlan {
+  readonly query: Query;
+  /** It begins where the query does. */
+  readonly queryText: string;
+  readonly emit?: "CHANGES" | "FINAL";
+}
+
+/** Each use of a WITH query counts with all its tables. */
+const tablesMax = 200;
+const shownTextLengthMax = 120;
+
+export function planStandardQuery(
+  { query, queryText, emit }: QueryToPlan,
+  plan: PlanContext,
+  kind: QueryKind,
+): StandardPlan {
+  const sources = new Set<DataSource>();
+  let tables = 0;
+  const bound = bindQuery(query, {
+    plan,
+    kind,
+    bindQuery,
+    commonTables: [],
+    outer: [],
+    textOf({ at }) {
+      const text = queryText.slice(at.start - query.at.start, at.end - query.at.start);
+      return (text.length > shownTextLengthMax ? `${text.slice(0, shownTextLengthMax)}…` : text).replace(/\s+/g, " ");
+    },
+    useTable(node, source) {
+      if (++tables > tablesMax)
+        throw new StatementError(node, `A query can read at most ${tablesMax} tables. Make a part of it a view.`);
+      if (source !== undefined) sources.add(source);
+    },
+  });
+  if (kind !== "pull" && sources.size === 0)
+    throw new StatementError(query, "A query that keeps running must read a stream, a table or a view.");
+  const results = bound.fields.map(({ column }) => resultScalar(column));
+  const { input: relation, columns } = withColumns(bound.relation, results);
+  const plain = columns.filter(({ type }) => !["ARRAY", "MAP", "STRUCT"].includes(type.kind));
+  const shownKey = relation.keys.find((key) => key.length > 0 && isSubset(key, plain));
+  const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
+    const column = columns[index] as Column;
+    const isKey = shownKey?.includes(column) === true && columns.indexOf(column) === index;
+    return { name, written, nestedNames, column, type: (results[index] as Scalar).type, isKey };
+  });
+  const final = emit === "FINAL" ? finalColumn(relation, query, kind) : undefined;
+  const isAppendOnly = relation.isAppendOnly || final !== undefined;
+  return {
+    at: query.at,
+    relation,
+    fields,
+    order: bound.order,
+    key: shownKey ?? relation.keys[0],
+    final,
+    isAppendOnly,
+    sources: [...sources],
+  };
+}
+
+function resultScalar(column: Column): Scalar {
+  const given = columnScalar(column);
+  const type = asResult(withoutRow(given)).type ?? column.type;
+  if (isSameType(type, column.type)) return { ...given, type };
+  return { text: column.name, type, inputs: [column], compile: (indexOf) => asResult(given.compile(indexOf)) };
+}
+
+function finalColumn(relation: Relation, node: SyntaxNode, kind: QueryKind): Column {
+  if (kind !== "view")
+    throw new StatementError(
+      node,
+      "In standard SQL only a materialized view can have EMIT FINAL. Follow that view with EMIT CHANGES.",
+    );
+  const column =
+    closingColumn(relation, relation.columns) ??
+    [...relation.times.keys()].find((each) => relation.columns.includes(each));
+  if (column !== undefined) return column;
+  throw new StatementError(
+    node,
+    "EMIT FINAL needs rows that close with a window: TUMBLE, HOP or SESSION by the WATERMARK column of a stream, and window_start or window_end in each GROUP BY and PARTITION BY. An inner or LEFT join of streams that bounds their times closes too. Put other joins and OVER into a second view.",
+  );
+}

@@ -1,0 +1,84 @@
+/** Plans a one-off SELECT in standard SQL, and decides whether a SELECT is one. */
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import type { SelectStatement } from "../../ksqldb/parser/select.ts";
+import { planPullQuery } from "../../ksqldb/plan/plan-pull.ts";
+import { planSelect } from "../../ksqldb/plan/plan-select.ts";
+import type { Token } from "../../parser/lexer.ts";
+import { SqlError } from "../../parser/sql-error.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
+import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
+import { isStandardDialect } from "../../settings/settings.ts";
+import { StatementError } from "../../statement-error.ts";
+import { readAsStandardSelect, type StandardSelect } from "../../statements/views.ts";
+
+export interface PlannedStandardSelect extends StandardPlan {
+  readonly statement: StandardSelect;
+  readonly kind: "pull" | "push";
+  /** Its rows have the fields, and in a pull query then the values of ORDER BY. */
+  readonly root: RepartitionStep;
+  /** The number of results after which the query ends. */
+  readonly limit: number | undefined;
+}
+
+export interface SelectContext {
+  /** What the statement was parsed from. A template has its own tokens. */
+  readonly text: string;
+  readonly tokens?: readonly Token[] | undefined;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly catalogue: Catalogue;
+  readonly plan: PlanContext;
+}
+
+/** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */
+export function chooseDialect(
+  select: SelectStatement | StandardSelect,
+  context: SelectContext,
+): SelectStatement | PlannedStandardSelect {
+  if (select.type === "standard select") return planStandardSelect(select, context);
+  const { text, tokens, properties, catalogue, plan } = context;
+  const asStandard = (): PlannedStandardSelect =>
+    planStandardSelect(readAsStandardSelect(text, select.at, tokens), context);
+  const tables = [select.from, ...select.joins.map(({ source }) => source)];
+  if (isStandardDialect(properties) || tables.some(({ name }) => catalogue.sources.get(name.name)?.view))
+    return asStandard();
+  try {
+    if (select.emit === undefined) planPullQuery(select, plan);
+    else planSelect(select, plan, undefined);
+    return select;
+  } catch (refusal) {
+    if (!(refusal instanceof StatementError)) throw refusal;
+    try {
+      return asStandard();
+    } catch (error) {
+      throw error instanceof SqlError || (error instanceof StatementError && !cameFurther(error, refusal))
+        ? refusal
+        : error;
+    }
+  }
+}
+
+/** The dialect that understands more of the text is probably the one that was meant. */
+function cameFurther(standard: StatementError, ksql: StatementError): boolean {
+  const lacksFunction = ({ message }: StatementError): boolean => /^Function \S+ does not exist/.test(message);
+  return (lacksFunction(ksql) && !lacksFunction(standard) ? standard.at.end : standard.at.start) > ksql.at.start;
+}
+
+function planStandardSelect(statement: StandardSelect, { text, plan: context }: SelectContext): PlannedStandardSelect {
+  const kind = statement.emit === undefined ? "pull" : "push";
+  const { limit, ...unlimited } = statement.query;
+  // Without an order any rows will do, so reading can stop early.
+  const takesAny =
+    kind === "pull" && unlimited.body.type !== "query" && unlimited.orderBy.length === 0 && !unlimited.offset;
+  const query = takesAny ? unlimited : statement.query;
+  const plan = planStandardQuery({ ...statement, query, queryText: text.slice(query.at.start) }, context, kind);
+  const columns = [...plan.fields, ...(kind === "pull" ? plan.order : [])].map(({ column }) => column);
+  return {
+    ...plan,
+    statement,
+    kind,
+    root: buildQueryDataflow(plan, columns),
+    limit: kind === "pull" ? limit : statement.changesMax,
+  };
+}

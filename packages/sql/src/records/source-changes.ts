@@ -1,0 +1,226 @@
+/**
+ * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
+ * in the processing log.
+ */
+
+import { messageOf } from "@samsa/env";
+import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
+import type { FormatColumn } from "../formats/row-format.ts";
+import { type FieldMeanings, isTypeChangeWarning } from "../formats/typed/changed-types.ts";
+import type { ReadStep } from "../planning/steps.ts";
+import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../sources/source.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
+import type { SerializedKey } from "./flow.ts";
+import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
+import { createKeyWriter } from "./key-writer.ts";
+import { createRowReader, type RecordHeader, type RecordPosition, type RowReader } from "./row-reader.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  type KeyNormalizer,
+  sourceKeyFormatAndColumns,
+} from "./source-keys.ts";
+
+/** The transform `unwrap` marks a truncate record with this header. */
+const truncateHeader = "__samsa.truncate";
+/** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
+const mergedHeader = "__samsa.merged";
+/** Marks a key change. A stored row with the new key is another one, whose deletion was dropped or rewritten. */
+const oldKeyHeader = "__debezium.oldkey";
+
+export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
+
+export interface SourceRecord {
+  readonly key: SerializedKey | null;
+  readonly value: Uint8Array | null;
+  readonly timestamp: number;
+  readonly headers: readonly RecordHeader[];
+}
+
+export type RowChange =
+  | {
+      /** In the format of `sourceKeyFormatAndColumns`. */
+      readonly key: SerializedKey | null;
+      /** Null for a deletion, and for a record of a stream without a value. */
+      readonly row: Row | null;
+    }
+  | "truncate";
+
+/** Where and when a record was written. */
+export interface PartitionAndTimestamp {
+  readonly partition: number;
+  readonly timestamp: number;
+}
+
+/**
+ * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
+ * partitions, so a row with the same one may be newer, and remains.
+ */
+export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
+  return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
+}
+
+/** A superseded row is reported too, because a join can copy its NULL into results that stay. */
+function missingValueReason(headers: readonly RecordHeader[]): string {
+  return headers.some(({ key }) => key === supersededHeaderName)
+    ? "the row was gone when the source queried this large value. A later record deletes the row, so only results until then lack it."
+    : "the change event omits this unchanged large value, and no earlier row has it.";
+}
+
+interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
+  /** The positions of the columns that are read; all by default. */
+  readonly used?: readonly number[];
+}
+
+/** The position of the value column with the time of a row; none if another column or the record has it. */
+export function timeColumnsOf(source: DataSource): number[] {
+  const name = eventTimeColumnOf(source)?.column;
+  return columnsWithRole(source, "value").flatMap((column, index) => (column.name === name ? [index] : []));
+}
+
+export class SourceChangeDecoder {
+  /** The row of the last change. That of a deletion has the key columns. */
+  lastRow: Row = [];
+  readonly #source: DataSource;
+  readonly #time: ReadStep["time"];
+  readonly #log: ProcessingLog;
+  readonly #reader: RowReader;
+  /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
+  readonly #timeReader: RowReader;
+  readonly #columns: readonly FormatColumn[];
+  readonly #keyCount: number;
+  /** Undefined if records keep their keys. */
+  readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
+  readonly #normalizeKey: KeyNormalizer | undefined;
+  readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
+
+  /** With `hasRawKeys`, keys are not normalized. */
+  constructor({ source, time, used }: DecodedSource, log: ProcessingLog, hasRawKeys = false) {
+    this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
+    this.#source = source;
+    this.#time = time;
+    this.#log = log;
+    this.#reader = createRowReader(source, used);
+    this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
+    this.#columns = columnsWithRole(source, "value");
+    this.#keyCount = columnsWithRole(source, "key").length;
+    if (hasIrreproducibleKeyBytes(source))
+      this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
+  }
+
+  get firstMeanings(): FieldMeanings {
+    return this.#reader.notes.firstMeanings;
+  }
+
+  /** The time of the record's row; negative if the record is skipped. */
+  timeOf({ key, value, timestamp, headers }: SourceRecord): number {
+    const recordTimeMs = Math.max(timestamp, 0);
+    if (this.#time === undefined || value === null) return recordTimeMs;
+    const doing = `reading the time of a record of ${this.#source.topic}`;
+    try {
+      const row = this.#timeReader.read(key, value, headers);
+      const { operation, isTombstone } = this.#timeReader.notes;
+      // These changes usually have no columns but the key.
+      if (isTombstone || operation === "d" || operation === "t") return recordTimeMs;
+      takeValueLosses();
+      const timeMs = Number(this.#time.evaluate(row));
+      logValueLosses(this.#time.text, this.#log);
+      if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
+      return timeMs;
+    } catch (error) {
+      this.#log({ doing, reason: messageOf(error) });
+      return -1;
+    }
+  }
+
+  /**
+   * Returns undefined if the record is skipped. `previous` returns the row that a table has for the key, for values that
+   * an update has not sent.
+   */
+  changeOf(
+    record: SourceRecord,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+    previous?: (key: SerializedKey) => Row | undefined,
+  ): RowChange | undefined {
+    const { key, value, headers } = record;
+    try {
+      const row = this.#reader.read(key, value ?? undefined, headers);
+      this.lastRow = row;
+      this.complete(row, record, origin);
+      if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
+      const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
+      this.#reportLosses();
+      const { isTombstone } = this.#reader.notes;
+      if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
+      return { key: ownKey, row: isTombstone ? null : row };
+    } catch (error) {
+      this.#reportLosses();
+      this.#log({
+        code: "records-skipped",
+        doing: `reading a record of ${this.#source.topic}`,
+        reason: messageOf(error),
+      });
+      return undefined;
+    }
+  }
+
+  /** Sets the columns for the timestamp, headers, partition and offset. */
+  complete(
+    row: SqlValue[],
+    { timestamp, headers }: SourceRecord,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+  ): void {
+    this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+  }
+
+  #ofDatabase(
+    { key: given, headers }: SourceRecord,
+    row: SqlValue[],
+    previous: ((key: SerializedKey) => Row | undefined) | undefined,
+  ): RowChange | undefined {
+    const { kind, envelope } = this.#source;
+    const { keysAt, notes } = this.#reader;
+    const allowsNull = headers.some((header) => header.key === nullKeyHeaderName);
+    const key = this.#keyOf(given, row) ?? (allowsNull ? given : null);
+    if (kind === "TABLE") {
+      if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) {
+        if (!headers.some((header) => header.key === mergedHeader)) return "truncate";
+        throw new Error("A table was truncated, but its rows remain, because several tables write to the topic.");
+      }
+      if (key === null || (!allowsNull && row.slice(keysAt, keysAt + this.#keyCount).includes(null)))
+        throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
+      if (notes.isTombstone || notes.operation === "d") {
+        // The values of a deleted row do not matter, but its types can show that earlier rows were misread.
+        for (const loss of notes.losses) if (isTypeChangeWarning(loss)) this.#report(loss);
+        return { key, row: null };
+      }
+    }
+    // In an envelope, the tombstone repeats the deletion before it.
+    if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
+    const usesPrevious = notes.unchanged.length > 0 && !headers.some((header) => header.key === oldKeyHeader);
+    const before = key !== null && usesPrevious ? previous?.(key) : undefined;
+    for (const index of notes.unchanged) {
+      row[index] = before?.[index] ?? null;
+      if (row[index] === null) this.#report(`${this.#columns[index]?.name} is NULL: ${missingValueReason(headers)}`);
+    }
+    this.#reportLosses();
+    return { key, row };
+  }
+
+  #keyOf(key: SerializedKey | null, row: Row): SerializedKey | null {
+    if (key === null || this.#writeKey === undefined) return key;
+    const { keysAt } = this.#reader;
+    const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));
+    return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
+  }
+
+  #reportLosses(): void {
+    const { losses } = this.#reader.notes;
+    if (losses.size > 0) for (const loss of losses) this.#report(loss);
+  }
+
+  #report(reason: string): void {
+    this.#log({ doing: `reading a record of ${this.#source.topic}`, reason });
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Changes and drops a stream or table:
+ *
+ *     ALTER STREAM | TABLE name ADD [COLUMN] column, …
+ *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [DELETE TOPIC]
+ */
+import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
+import { printIdentifier } from "../parser/names.ts";
+import type { TokenReader } from "../parser/token-reader.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../parser/tree.ts";
+import { readSourceKind, type SourceKind } from "./create-source.ts";
+
+export interface AlterSource extends SyntaxNode {
+  readonly type: "alter source";
+  readonly kind: SourceKind;
+  readonly name: Identifier;
+  readonly addedColumns: readonly ColumnDefinition[];
+}
+
+export interface DropSource extends SyntaxNode {
+  readonly type: "drop source";
+  readonly kind: SourceKind;
+  /** The kind of a view is TABLE. */
+  readonly isView?: true;
+  readonly isIfExists: boolean;
+  readonly name: Identifier;
+  readonly isTopicDeleted: boolean;
+}
+
+/** Parses what follows ALTER. */
+export function readAlterSource(reader: TokenReader): WithoutTextRange<AlterSource> {
+  const kind = readSourceKind(reader);
+  const name = reader.readName();
+  const addedColumns = reader.list(() => {
+    reader.expectWord("ADD");
+    reader.takeWord("COLUMN");
+    return readColumnDefinition(reader);
+  });
+  return { type: "alter source", kind, name, addedColumns };
+}
+
+export function printAlterSource({ kind, name, addedColumns }: AlterSource): string {
+  const added = addedColumns.map((column) => `ADD COLUMN ${printColumnDefinition(column)}`);
+  return `ALTER ${kind} ${printIdentifier(name)} ${added.join(", ")}`;
+}
+
+/** Parses what follows DROP. */
+export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource> {
+  const isView = reader.takeWord("MATERIALIZED", "VIEW") || reader.takeWord("VIEW");
+  const kind = isView ? "TABLE" : readSourceKind(reader);
+  const isIfExists = reader.takeWord("IF", "EXISTS");
+  const name = reader.readName();
+  return {
+    type: "drop source",
+    kind,
+    ...(isView && { isView }),
+    isIfExists,
+    name,
+    isTopicDeleted: reader.takeWord("DELETE", "TOPIC"),
+  };
+}
+
+export function printDropSource({ kind, isView, isIfExists, name, isTopicDeleted }: DropSource): string {
+  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+}

@@ -1,0 +1,120 @@
+/**
+ * The statements with a query in standard SQL:
+ *
+ *     CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)] AS query [EMIT FINAL | CHANGES] [WITH DATA]
+ *     query [EMIT CHANGES | FINAL [LIMIT number]]
+ */
+
+import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
+import { readTokens, type Token } from "../parser/lexer.ts";
+import { printIdentifier, printProperties, readProperties } from "../parser/names.ts";
+import { type Reading, TokenReader } from "../parser/token-reader.ts";
+import type { Identifier, SyntaxNode, TextRange, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
+import { present } from "../parser/tree.ts";
+import { standardDialect } from "../postgresql/parser/expressions.ts";
+import { readColumnNames } from "../postgresql/parser/from.ts";
+import { readQuery } from "../postgresql/parser/query.ts";
+import type { Query } from "../postgresql/parser/query-tree.ts";
+import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+
+interface EmittedQuery {
+  readonly query: Query;
+  /** The query as it was written, without EMIT. */
+  readonly queryText: string;
+  readonly emit?: "CHANGES" | "FINAL";
+}
+
+export interface CreateView extends SyntaxNode, EmittedQuery {
+  readonly type: "create view";
+  readonly name: Identifier;
+  readonly columns: readonly Identifier[];
+  readonly ifNotExists: boolean;
+  readonly properties: readonly WithClauseProperty[];
+}
+
+export interface StandardSelect extends SyntaxNode, EmittedQuery {
+  readonly type: "standard select";
+  /** The LIMIT after EMIT. */
+  readonly changesMax?: number;
+}
+
+/** Parses what follows CREATE, if that is a view. */
+export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView> | undefined {
+  refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
+  const { start } = reader.next;
+  if (takePhrase(reader, "OR REPLACE MATERIALIZED VIEW"))
+    reader.refuse(
+      "OR REPLACE MATERIALIZED VIEW is not supported. DROP the view first, or create the new one under another name",
+      start,
+    );
+  if (!reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
+  const ifNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+  if (!reader.isName()) reader.fail();
+  const names = reader.firstOf({
+    dialect: standardDialect,
+    read: (standard) => ({ name: standard.readLabel(), columns: readColumnNames(standard) }),
+  });
+  const properties = readProperties(reader);
+  reader.expectWord("AS");
+  const query = reader.firstOf({ dialect: standardDialect, read: readEmittedQuery });
+  refuseUnsupported(reader, ["WITH NO DATA"]);
+  reader.takeWord("WITH", "DATA");
+  return { type: "create view", ...names, ifNotExists, properties, ...query };
+}
+
+function readEmittedQuery(reader: TokenReader): EmittedQuery {
+  const [query, queryText] = reader.withText(() => readQuery(reader));
+  return { query, queryText, ...present("emit", takeEmit(reader)) };
+}
+
+const standardReading: Reading<StandardSelect> = {
+  dialect: standardDialect,
+  read: (reader) => {
+    const { start } = reader.next;
+    const query = readEmittedQuery(reader);
+    const limit = query.emit && tryReadLimit(reader);
+    const changesMax = present("changesMax", limit === undefined ? undefined : Number(limit));
+    return ended(reader, { type: "standard select", ...query, ...changesMax, at: reader.since(start) });
+  },
+};
+
+function ended<Result>(reader: TokenReader, statement: Result): Result {
+  return reader.next.kind === "end" || reader.isSymbol(";") ? statement : reader.fail();
+}
+
+/** ksqlDB's dialect comes first, so that its queries keep their meaning. */
+export function readTopLevelQuery(reader: TokenReader): SelectStatement | StandardSelect {
+  return reader.firstOf<SelectStatement | StandardSelect>(
+    { read: (own) => ended(own, readSelect(own)) },
+    standardReading,
+  );
+}
+
+/** Reads that range of the text in standard SQL, although ksqlDB's dialect may accept it. Throws SqlError. */
+export function readAsStandardSelect(
+  text: string,
+  { start, end }: TextRange,
+  all: readonly Token[] = readTokens(text),
+): StandardSelect {
+  const tokens = all.filter((token) => token.start >= start && token.start < end);
+  return new TokenReader(text, [...tokens, { kind: "end", value: "", start: end, end }]).firstOf(standardReading);
+}
+
+export function printCreateView(view: CreateView): string {
+  const columns = view.columns.length === 0 ? "" : ` (${view.columns.map(printAsWritten).join(", ")})`;
+  const head = `${view.ifNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(view.name)}${columns}`;
+  return `CREATE MATERIALIZED VIEW ${head}${printProperties(view.properties)} AS ${printEmittedQuery(view)}`;
+}
+
+/** The spelling names a field, so the log of statements must keep it. Only an unquoted name differs from it. */
+function printAsWritten({ name, written = name }: Identifier): string {
+  return written === name ? printIdentifier({ name }) : written;
+}
+
+export function printStandardSelect(select: StandardSelect): string {
+  return `${printEmittedQuery(select)}${select.changesMax === undefined ? "" : ` LIMIT ${select.changesMax}`}`;
+}
+
+function printEmittedQuery({ queryText, emit }: EmittedQuery): string {
+  return emit === undefined ? queryText : `${queryText} EMIT ${emit}`;
+}
