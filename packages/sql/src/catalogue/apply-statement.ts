@@ -4,8 +4,8 @@
  */
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
-import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
 import type { CreateSource } from "../statements/create-source.ts";
@@ -47,7 +47,6 @@ export interface ApplyStatementOptions {
   readonly properties: ReadonlyMap<string, string>;
   readonly starts?: StartOffsets | undefined;
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
-  /** The newest by default. */
   readonly version?: SqlSemanticsVersion;
   /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
   readonly keepsAllWindows?: boolean | undefined;
@@ -92,7 +91,7 @@ export function isCatalogueStatement(statement: Statement): statement is Catalog
 export function createPlanContext(
   catalogue: Catalogue,
   functions: FunctionRegistry,
-  version: SqlSemanticsVersion = newestSqlSemanticsVersion,
+  version: SqlSemanticsVersion = defaultSqlSemanticsVersion,
 ): PlanContext {
   return {
     functions,

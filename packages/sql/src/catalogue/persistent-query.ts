@@ -3,8 +3,8 @@
 import type { PlannedQuery } from "../ksqldb/plan/plan-select.ts";
 import type { PlannedExpression } from "../planning/steps.ts";
 import type { StandardPlan } from "../postgresql/plan-query.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
-import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
 import type { StatementAuthor } from "../users/user.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;

@@ -2,6 +2,7 @@
 
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
@@ -11,6 +12,7 @@ export interface CompilerContext {
   readonly functions: FunctionRegistry;
   /** Resolves own types from the catalogue. */
   readonly resolveType: (dataType: DataType) => SqlType;
+  readonly version?: SqlSemanticsVersion;
 }
 
 /** A lambda parameter. Its value changes with each call. */

@@ -6,7 +6,7 @@ import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
-import { newestSqlSemanticsVersion } from "../sources/statement-version.ts";
+import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
@@ -33,7 +33,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       registry,
       logger,
       functions,
-      version: compatibility === "0.4" ? 2 : newestSqlSemanticsVersion,
+      version: compatibility === "0.4" ? 2 : defaultSqlSemanticsVersion,
       keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {

@@ -22,7 +22,7 @@ import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
 import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
-import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import { withStatementAuthor } from "../users/authorship.ts";

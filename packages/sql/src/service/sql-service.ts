@@ -15,7 +15,7 @@ import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { isVariableSubstitutionEnabled } from "../settings/settings.ts";
-import type { SqlSemanticsVersion } from "../sources/statement-version.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { PrintStatement } from "../statements/print-topic.ts";

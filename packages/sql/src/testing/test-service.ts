@@ -20,7 +20,7 @@ import type { ProcessingError } from "../records/graph-context.ts";
 import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
 import { defaultFormats } from "../settings/settings.ts";
-import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../sources/statement-version.ts";
+import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
 import type { Statement } from "../statements/statement.ts";
@@ -44,7 +44,7 @@ export class TestService {
   /** Rows that could not be read or written. */
   readonly problems: ProcessingError[] = [];
   /** The version of further statements. */
-  version: SqlSemanticsVersion = newestSqlSemanticsVersion;
+  version: SqlSemanticsVersion = defaultSqlSemanticsVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
@@ -58,7 +58,7 @@ export class TestService {
 
   /** The context for planning statements. */
   get context(): PlanContext {
-    return createPlanContext(this.catalogue, this.#functions);
+    return createPlanContext(this.catalogue, this.#functions, this.version);
   }
 
   set(name: string, value: string): void {

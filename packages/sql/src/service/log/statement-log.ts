@@ -6,7 +6,7 @@
 import { KafkaError } from "@samsa/client";
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import { newestSqlSemanticsVersion, type SqlSemanticsVersion } from "../../sources/statement-version.ts";
+import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../../settings/statement-version.ts";
 import type { StatementAuthor } from "../../users/user.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
@@ -20,7 +20,6 @@ interface Envelope {
 }
 
 export interface StatementToLog {
-  /** By default the newest one. */
   readonly version?: SqlSemanticsVersion;
   /** As SQL. */
   readonly statement: string;
@@ -111,7 +110,7 @@ export class StatementLog<Outcome> {
       const statement = await check();
       if (statement === undefined) return undefined;
       const id = this.#options.random.bytes(16).toString("hex");
-      const replayed = await this.#append({ version: newestSqlSemanticsVersion, after, id, ...statement });
+      const replayed = await this.#append({ version: defaultSqlSemanticsVersion, after, id, ...statement });
       if (replayed !== undefined) return replayed;
     }
   }
@@ -217,5 +216,5 @@ function shuttingDown(): Error {
 }
 
 function isReadable(command: Envelope): command is Command {
-  return [1, 2, newestSqlSemanticsVersion].includes(command.version);
+  return [1, 2, 3, 4].includes(command.version);
 }
