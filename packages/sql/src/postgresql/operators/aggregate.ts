@@ -1,4 +1,5 @@
 /** The second half of GROUP BY. It adds the partial results of combine.ts to the stored groups. */
+
 import { messageOf } from "@samsa/env";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { Accumulator, CountedValue, Fold } from "../functions/accumulator.ts";
@@ -16,6 +17,7 @@ import {
   concatRows,
   type Emit,
   finalAfterMs,
+  requireWeight,
   type TimeIndex,
   type Work,
 } from "./operator.ts";
@@ -76,7 +78,8 @@ export class AggregateOperator implements ChangeOperator {
     const { keyCount, calls } = this.#options;
     const { store } = this.#context;
     const old = store.get(prefix) as StoredGroup | undefined;
-    const count = partials.reduce((sum, { row }) => sum + (row[keyCount] as number), old?.[0] ?? 0);
+    const added = partials.reduce((sum, { row }) => sum + (row[keyCount] as number), 0);
+    const count = requireWeight((old?.[0] ?? 0) + added);
     const states = calls.map(({ accumulator }, index) => {
       const at = keyCount + 1 + index;
       const state = old === undefined ? initialState(accumulator) : (old[1][index] ?? null);
@@ -112,7 +115,7 @@ export class AggregateOperator implements ChangeOperator {
       const stored = store.get(key) as CountedValue | undefined;
       if (isSet && stored !== undefined) continue;
       const [value, change] = counted;
-      const after = (stored?.[1] ?? 0) + change;
+      const after = requireWeight((stored?.[1] ?? 0) + change);
       store.put(key, isSet ? member : after === 0 ? undefined : [value, after]);
       if (accumulator.kind === "distinct" && (stored === undefined || after === 0))
         state = accumulator.fold.add(state, value, Math.sign(change));

@@ -1,10 +1,11 @@
 /** EMIT FINAL: keeps the rows of each window until the watermark has closed it. */
+
 import type { Row } from "../../values/sql-value.ts";
 import { ChangeSet } from "../state/change-set.ts";
 import { groupPrefix } from "../state/operator-store.ts";
 import { rowId, sortKey } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
-import { type ChangeContext, type ChangeOperator, finalAfterMs, type TimeIndex } from "./operator.ts";
+import { type ChangeContext, type ChangeOperator, finalAfterMs, requireWeight, type TimeIndex } from "./operator.ts";
 
 type StoredRow = readonly [weight: number, row: Row];
 
@@ -19,8 +20,8 @@ export function finalRowsOperator(closing: TimeIndex, context: ChangeContext): C
     *flush() {
       for (const { row, weight } of changes.take()) {
         const key = prefix + sortKey(finalAfterMs(row, closing)) + rowId(row);
-        const before = (store.get(key) as StoredRow | undefined)?.[0] ?? 0;
-        yield store.put(key, before + weight === 0 ? undefined : [before + weight, row]);
+        const after = requireWeight(((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight);
+        yield store.put(key, after === 0 ? undefined : [after, row]);
       }
     },
     *expire(watermarkMs) {

@@ -1,10 +1,14 @@
 /**
  * Joins two inputs. Both are stored by the join's key, and each change meets the stored rows of the other side. A stored
  * row has the number of its matches, so an outer join knows when it gets its first match or loses its last.
+ *
+ *     Δ(L ⋈ R) = L ⋈ ΔR + ΔL ⋈ (R + ΔR)
  */
+
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
+import { groupPrefixOf } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { compareSortValues, rowId, sortKey } from "../state/sort-keys.ts";
 import { clearClosedGroups, groupPrefixFunction } from "../state/window-groups.ts";
@@ -17,6 +21,7 @@ import {
   type Evaluate,
   finalAfterMs,
   pickColumns,
+  requireWeight,
   type TimeIndex,
   type Work,
 } from "./operator.ts";
@@ -63,6 +68,9 @@ export interface JoinOptions {
 type Side = 0 | 1;
 type StoredRow = readonly [weight: number, matches: number, row: Row];
 
+/** The side is one digit in a key. */
+const sideLength = 1;
+
 /** Changes with similar bounds that share one scan. */
 const changesPerScan = 32;
 
@@ -89,7 +97,7 @@ export class JoinOperator implements ChangeOperator {
       for (const { key, changes: all } of this.#changes[side].takeGroups(keys, groupPrefixFunction(keys, window))) {
         const changes = all.every(canMatch) ? all : all.filter(canMatch);
         if (changes !== all)
-          for (const each of all) if (!canMatch(each)) this.#emitAlone(side, each.row, each.weight, 0);
+          for (const each of all) if (!canMatch(each)) this.#emitPreserved(side, each.row, each.weight, 0);
         if (changes.length > 0) for (const some of this.#inScans(side, changes)) yield* this.#join(side, key, some);
         yield;
       }
@@ -99,7 +107,7 @@ export class JoinOperator implements ChangeOperator {
   *expire(watermarkMs: number): Work {
     if (this.#options.sides[0].window !== undefined) yield* clearClosedGroups(this.#context.store, watermarkMs);
     for (const key of this.#expiry.takeBefore(watermarkMs)) {
-      const prefix = key.slice(0, 2 + key.charCodeAt(0));
+      const prefix = key.slice(0, groupPrefixOf(key).length + sideLength);
       const { release } = this.#options.sides[Number(prefix.at(-1)) as Side];
       yield* this.#context.store.clear(release?.unit === "row" ? key : prefix, key);
       yield;
@@ -139,8 +147,8 @@ export class JoinOperator implements ChangeOperator {
       if (after !== before && this.#isPreserved(other)) {
         store.put(storedKey, [storedWeight, after, stored]);
         if (before === 0 || after === 0) {
-          this.#emitAlone(other, stored, -storedWeight, before);
-          this.#emitAlone(other, stored, storedWeight, after);
+          this.#emitPreserved(other, stored, -storedWeight, before);
+          this.#emitPreserved(other, stored, storedWeight, after);
         }
       }
       yield;
@@ -155,9 +163,9 @@ export class JoinOperator implements ChangeOperator {
     for (let index = 0; index < changes.length; index++) {
       const { row, weight } = changes[index] as Change;
       const key = placeOf(row) + rowId(pickColumns(row, identity));
-      const after = ((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight;
+      const after = requireWeight(((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight);
       store.put(key, after === 0 ? undefined : [after, matches[index] ?? 0, row]);
-      this.#emitAlone(side, row, weight, matches[index] ?? 0);
+      this.#emitPreserved(side, row, weight, matches[index] ?? 0);
       if (release?.unit === "row") this.#expiry[after === 0 ? "remove" : "add"](finalAfterMs(row, release), key);
     }
     if (release === undefined || release.unit === "row") return;
@@ -171,7 +179,7 @@ export class JoinOperator implements ChangeOperator {
     return kind === "full" || (side === 0 && kind !== "inner");
   }
 
-  #emitAlone(side: Side, row: Row, weight: number, matches: number): void {
+  #emitPreserved(side: Side, row: Row, weight: number, matches: number): void {
     const { kind, sides } = this.#options;
     if (!this.#isPreserved(side)) return;
     if (kind === "mark") this.#context.emit([...row, matches > 0], weight);

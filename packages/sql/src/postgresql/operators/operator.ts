@@ -47,6 +47,14 @@ export function finalAfterMs(row: Row, { index, lagMs }: TimeIndex): number {
   return Number(row[index] ?? Number.POSITIVE_INFINITY) + lagMs;
 }
 
+/** Returns how often a row exists after a change. Throws if a row was retracted that the state does not have. */
+export function requireWeight(weight: number): number {
+  if (weight >= 0) return weight;
+  throw new Error(
+    "The query's state lacks a row that a change retracts. Either the state is damaged, or a function has returned different results for the same arguments. DROP the view and create it again.",
+  );
+}
+
 /** Every row passes these functions. Their loops take a third of the time of `map`, `concat` and spreading. */
 export function pickColumns(row: Row, indexes: readonly number[]): SqlValue[] {
   const picked = newRow(indexes.length);

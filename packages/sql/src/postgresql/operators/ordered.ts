@@ -2,11 +2,13 @@
  * Window functions, top-N and sessions: keeps the rows of each partition in order, each with the states of the calls. A
  * change recomputes the rows around it, until one is out of its reach and keeps its states.
  */
+
 import { messageOf } from "@samsa/env";
 import type { Row } from "../../values/sql-value.ts";
 import type { WindowFunction } from "../functions/window-function.ts";
 import { ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
+import { groupPrefixOf } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { compareKeys, orderedKeyOfColumns, rowId, type SortIndex } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
@@ -16,6 +18,7 @@ import {
   concatRows,
   type Emit,
   finalAfterMs,
+  requireWeight,
   type TimeIndex,
   type Work,
 } from "./operator.ts";
@@ -79,7 +82,7 @@ export class OrderedOperator implements ChangeOperator {
     for (const key of this.#expiry.takeBefore(watermarkMs)) {
       if (closing?.gapMs === undefined) yield* store.clear(key);
       else {
-        const prefix = key.slice(0, 1 + key.charCodeAt(0));
+        const prefix = groupPrefixOf(key);
         const [own, next] = store.scan(key, prefix);
         const timeOf = (value: Row): number => finalAfterMs((value as StoredEntry)[2], closing);
         if (own?.[0] === key && (next === undefined || timeOf(next[1]) - timeOf(own[1]) > closing.gapMs))
@@ -153,6 +156,8 @@ export class OrderedOperator implements ChangeOperator {
     const { store, emit } = this.#context;
     const old = stored?.[1] ?? null;
     const hasChanged = !isIdentical(old, states);
+    // Otherwise a retracted row may have been dropped beyond the limit.
+    if (this.#options.changes === "any") requireWeight(weight);
     const isKept = weight > 0 && (states !== null || this.#options.changes === "any");
     if (hasChanged || weight !== stored?.[0]) store.put(key, isKept ? [weight, states, row] : undefined);
     if (!hasChanged) return false;

@@ -12,6 +12,7 @@ import { isIdentical } from "../state/row-map.ts";
 import { keyOfColumns } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator } from "./operator.ts";
+import { requireWeight } from "./operator.ts";
 
 /** The columns of the unique key. Those in `partitionBy` choose the task. */
 export interface ResultKey {
@@ -58,6 +59,7 @@ export function resultRowsOperator(resultKey: ResultKey, context: ChangeContext)
       for (const { key, changes } of buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
         const entry = store.get(key);
         const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
+        for (const { weight } of rows) requireWeight(weight);
         store.put(key, entryOf(store.timestamp, rows));
         const old = entry && currentResult(entry).value;
         const row = rows.at(-1)?.row;

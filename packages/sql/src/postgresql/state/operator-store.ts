@@ -26,6 +26,10 @@ export function groupPrefix(group: string): string {
   return String.fromCharCode(short.length) + short;
 }
 
+export function groupPrefixOf(key: string): string {
+  return key.slice(0, 1 + key.charCodeAt(0));
+}
+
 /** The keys of all pages are one group. */
 export function groupPrefixLength(key: Buffer): number {
   return Math.min(key.length, 1 + (key[0] ?? 0));
