@@ -40,7 +40,7 @@ export interface PersistentQuery {
   /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   readonly isPaused: boolean;
-  /** Set if this server cannot execute a statement that the query depends on. The query does not run here then. */
+  /** Set if this server cannot execute a statement that the query depends on, or plans it differently. The query does not run here then. */
   readonly outdatedBecause?: string;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
   readonly version: SqlSemanticsVersion;

@@ -16,6 +16,7 @@ import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
@@ -165,6 +166,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
+        fingerprint: viewFingerprintOf(checked, viewTasks),
       };
     });
     if (done === undefined) return { ...checked, number: -1 };
@@ -186,7 +188,7 @@ export class SqlServiceState {
   }
 
   #replay(
-    { version, statement: text, properties, starts, topicIds, author, overloads = [] }: LoggedStatement,
+    { version, statement: text, properties, starts, topicIds, author, fingerprint, overloads = [] }: LoggedStatement,
     number: number,
   ): StatementOutcome | Error {
     const outcome = this.#apply(text, overloads, {
@@ -204,7 +206,7 @@ export class SqlServiceState {
     if (!this.#isReplayed)
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
-    const changed = withStatementAuthor(author, this.#catalogue, outcome.catalogue);
+    const changed = withStatementAuthor(author, this.#catalogue, checkStoredPlan(outcome, fingerprint).catalogue);
     this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, text);
     if (this.#isReplayed) this.#follow();
     return outcome;

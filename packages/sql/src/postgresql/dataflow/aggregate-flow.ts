@@ -11,6 +11,7 @@ import { extend } from "../relations/build.ts";
 import { closingColumn } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall, Ordered, RelationFacts } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar } from "../relations/scalar.ts";
+import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
   evaluator,
@@ -56,6 +57,7 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
       kind: "aggregate",
       keeps: `${keeps}${by && " of each group"}${closing ? " until its window closes" : ""}`,
     },
+    signature: [options.isInputAppendOnly, timeSignature(options.closing)],
     create: (own) => new AggregateOperator(options, own),
   });
 }
@@ -84,6 +86,7 @@ function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: 
   return withOperator(together(partial, partitionBy, context, { closing }), layout, {
     text: `AGGREGATE ${namesOf(results)} BY ${[...partitionBy.map(({ name }) => name), "SESSION"].join(", ")}`,
     state: { kind: "sessions", keeps: `one row of each session${lagMs === undefined ? "" : " until it closes"}` },
+    signature: lagMs,
     create: (own) => sessionsOperator(options, own),
   });
 }
@@ -97,6 +100,10 @@ function combineFlow(
   const flow = context.flowOf(input, { columns: [...groupBy, ...inputsOf(calls)], times });
   return withOperator(flow, [...groupBy, { name: "rows", type: bigintType }, ...calls.map(({ column }) => column)], {
     text: "",
+    signature: [
+      groupBy.map(indexIn(flow)),
+      calls.map(({ accumulator, value }) => [accumulator.kind, scalarSignature(value, indexIn(flow))]),
+    ],
     create: (own) =>
       combineOperator(
         groupBy.map(indexIn(flow)),

@@ -1,4 +1,5 @@
 /** Turns a plan into steps, from the result down, so that each step has only the columns that are needed above it. */
+
 import { StatementError } from "../../statement-error.ts";
 import { finalRowsOperator } from "../operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "../operators/result-rows.ts";
@@ -7,6 +8,7 @@ import { areFixedByKey } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, distinctColumns } from "../relations/scalar.ts";
 import { aggregateFlow } from "./aggregate-flow.ts";
+import { timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
   type Flow,
@@ -59,6 +61,7 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
     flow = withOperator(flow.partitionedBy.length > 0 ? flow : together(flow, key, context), layout, {
       text: "EMIT FINAL",
       state: { kind: "final", keeps: "all rows until their window closes" },
+      signature: timeSignature(closing),
       create: (own) => finalRowsOperator(closing, own),
     });
   } else if (storesResult(plan)) {
@@ -75,6 +78,7 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
     flow = withOperator(flow, layout, {
       text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
       state: { kind: "result", keeps: "the view's rows" },
+      signature: [resultKey.partitionBy, resultKey.others],
       create: (own) => resultRowsOperator(resultKey, own),
     });
   }

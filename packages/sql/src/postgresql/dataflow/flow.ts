@@ -1,4 +1,5 @@
 /** The steps that produce the rows of a relation, and in which tasks these rows are. */
+
 import { messageOf } from "@samsa/env";
 import { takeValueLosses } from "../../values/value-losses.ts";
 import {
@@ -12,6 +13,7 @@ import {
 import type { Relation, RelationFacts } from "../relations/relation.ts";
 import { type Column, type IndexOf, isSubset, type Scalar } from "../relations/scalar.ts";
 import { keyOfColumns } from "../state/sort-keys.ts";
+import { layoutSignature, timeSignature } from "./fingerprint.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, StepContext } from "./steps.ts";
 
 export interface Flow {
@@ -77,17 +79,22 @@ export function evaluator(scalar: Scalar, flow: Pick<Flow, "layout">, { report }
 }
 
 export function withOperator(flow: Flow, layout: readonly Column[], step: Omit<OperatorStep, "type" | "inputs">): Flow {
-  return { ...flow, layout, branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...step })) };
+  const signature = [layoutSignature(layout), step.signature];
+  return {
+    ...flow,
+    layout,
+    branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...step, signature })),
+  };
 }
 
 /** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
 export function withRowStep(
   flow: Flow,
   layout: readonly Column[],
-  text: string,
+  description: Pick<OperatorStep, "text" | "signature">,
   create: (context: StepContext) => Emit,
 ): Flow {
-  return withOperator(flow, layout, { text, create: (context) => ({ inputs: [create(context)] }) });
+  return withOperator(flow, layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
 }
 
 export function project(flow: Flow, layout: readonly Column[]): Flow {
@@ -96,7 +103,7 @@ export function project(flow: Flow, layout: readonly Column[]): Flow {
   return withRowStep(
     flow,
     layout,
-    "",
+    { text: "", signature: indexes },
     ({ emit }) =>
       (row, weight) =>
         emit(pickColumns(row, indexes), weight),
@@ -113,10 +120,16 @@ export function narrow(flow: Flow, columns: readonly Column[]): Flow {
 
 export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {
   if (times.length === 0) return flow;
-  return withRowStep(flow, flow.layout, text, ({ emit, isFinal, reportLate }) => (row, weight) => {
-    for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
-    emit(row, weight);
-  });
+  return withRowStep(
+    flow,
+    flow.layout,
+    { text, signature: times.map(timeSignature) },
+    ({ emit, isFinal, reportLate }) =>
+      (row, weight) => {
+        for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
+        emit(row, weight);
+      },
+  );
 }
 
 export interface RepartitionOptions {
@@ -137,6 +150,7 @@ export function repartition(
     type: "repartition",
     text: partitions === 1 ? "REPARTITION to one task" : `REPARTITION BY ${namesOf(by)}`,
     inputs: flow.branches,
+    signature: [partitions, indexes],
     partitions,
     groupOf: groupOf ?? ((row) => keyOfColumns(row, indexes)),
   };

@@ -1,4 +1,5 @@
 /** The steps of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
+
 import { type JoinBound, type JoinInput, JoinOperator, type ReleaseUnit } from "../operators/join.ts";
 import { completeSides, type JoinRelease, type JoinSide, releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join } from "../relations/relation.ts";
@@ -11,6 +12,7 @@ import {
   isSubset,
   type Scalar,
 } from "../relations/scalar.ts";
+import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
   evaluator,
@@ -21,7 +23,7 @@ import {
   narrow,
   repartition,
 } from "./flow.ts";
-import type { OperatorStep } from "./steps.ts";
+import type { OperatorStep, Signature } from "./steps.ts";
 
 type Pair<Item> = readonly [Item, Item];
 
@@ -53,6 +55,11 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,
     inputs: flows.flatMap(({ branches }) => branches),
     state: { kind: "join", keeps: keptRows(releases) },
+    signature: [
+      kind,
+      withSharedWindow(inputs).map(inputSignature),
+      conditions.map((each) => scalarSignature(each, indexIn(joined))),
+    ],
     create: (own) =>
       new JoinOperator(
         { kind, sides: withSharedWindow(inputs), conditions: conditions.map((each) => evaluator(each, joined, own)) },
@@ -101,6 +108,10 @@ function joinInput(
     release: release && { index: indexOf(release.bound), lagMs: release.lagMs, unit: unitOf(release.bound) },
     identity: (unique ?? flow.layout).filter((column) => !known.includes(column)).map(indexOf),
   };
+}
+
+function inputSignature({ keys, required, sortedBy, identity, release, window }: JoinInput): Signature {
+  return [keys, required, sortedBy, identity, release?.unit, timeSignature(release), timeSignature(window)];
 }
 
 function withSharedWindow(inputs: Pair<JoinInput>): Pair<JoinInput> {

@@ -7,6 +7,7 @@ import { closingColumn } from "../relations/facts.ts";
 import type { Ordered, RelationFacts } from "../relations/relation.ts";
 import { isSubset } from "../relations/scalar.ts";
 import { ascending } from "../state/sort-keys.ts";
+import { timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
   type Flow,
@@ -67,6 +68,13 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
   return withOperator(gathered, isFirstRow ? flow.layout : [...flow.layout, ...calls.map(({ column }) => column)], {
     text: orderedText(node, limit),
     state: { kind: "ordered", keeps: `${keeps}${closing ? " until their window closes" : ""}` },
+    signature: [
+      options.partitionBy,
+      options.order.map(({ index, isDescending, areNullsFirst }) => [index, isDescending, areNullsFirst]),
+      calls.map((call) => [call.inputs.map(indexOf), call.limit]),
+      options.changes,
+      timeSignature(options.closing),
+    ],
     create: (own) => (isFirstRow ? firstRowOperator(options, own) : new OrderedOperator(options, own)),
   });
 }

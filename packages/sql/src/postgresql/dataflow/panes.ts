@@ -36,7 +36,7 @@ export function findPanes(relation: Relation, read: readonly Column[]): Panes | 
 export function withWindowsOfPanes(flow: Flow, { bounds, slideMs }: Panes): Flow {
   const layout = flow.layout.slice(1);
   const moved = [...layout.keys()].filter((index) => bounds.includes(layout[index] as Column));
-  return withRowStep(flow, layout, "COMBINE BY PANE", ({ emit }) => (pane: Row) => {
+  return withRowStep(flow, layout, { text: "COMBINE BY PANE", signature: moved }, ({ emit }) => (pane: Row) => {
     for (let window = 0; window < (pane[0] as number); window++) {
       const partial = pane.slice(1);
       for (const index of moved) (partial[index] as number) += window * slideMs;

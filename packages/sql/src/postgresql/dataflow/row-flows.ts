@@ -1,10 +1,12 @@
 /** The steps of sources, and of the relations that take one row at a time. */
+
 import type { Row } from "../../values/sql-value.ts";
 import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
 import { concatRows } from "../operators/operator.ts";
 import type { Expand, Extend, Filter, RelationFacts, Scan, Union } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
 import { sortKey } from "../state/sort-keys.ts";
+import { layoutSignature, scalarSignature } from "./fingerprint.ts";
 import {
   type Demand,
   evaluator,
@@ -34,6 +36,7 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     type: "scan",
     text: `READ ${source.name} (${namesOf(layout)})`,
     inputs: [],
+    signature: [source.name, layoutSignature(layout), layoutSignature(key)],
     source,
     columns: layout.map(indexOf),
     key: isAppendOnly ? undefined : key.map(indexOf),
@@ -57,7 +60,8 @@ export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }
   const times = withBaseTime(demand.times, [column], definition);
   if (!demand.columns.includes(column)) return flowOf(input, { ...demand, times });
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
-  return withRowStep(flow, [...flow.layout, column], "", (context) => {
+  const signature = scalarSignature(definition, indexIn(flow));
+  return withRowStep(flow, [...flow.layout, column], { text: "", signature }, (context) => {
     const evaluate = evaluator(definition, flow, context);
     return (row, weight) => {
       const extended = concatRows(row, oneColumn);
@@ -73,7 +77,10 @@ export function filterFlow({ input, conditions }: Filter, { columns, times }: De
   return withRowStep(
     flow,
     flow.layout,
-    `FILTER ${[...new Set(conditions.map(({ text }) => text))].join(" AND ")}`,
+    {
+      text: `FILTER ${[...new Set(conditions.map(({ text }) => text))].join(" AND ")}`,
+      signature: conditions.map((condition) => scalarSignature(condition, indexIn(flow))),
+    },
     (own) => {
       const evaluators = conditions.map((condition) => evaluator(condition, flow, own));
       return (row, weight) => {
@@ -93,7 +100,8 @@ export function expandFlow(
     columns: [...columns, ...tuples.inputs],
     times: withBaseTime(times, added, window?.time),
   });
-  return withRowStep(flow, [...flow.layout, ...added], tuples.text, (context) => {
+  const signature = scalarSignature(tuples, indexIn(flow));
+  return withRowStep(flow, [...flow.layout, ...added], { text: tuples.text, signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
     /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */

@@ -5,10 +5,14 @@ import type { ChangeContext, ChangeOperator } from "../operators/operator.ts";
 
 export type DataflowStep = ScanStep | RepartitionStep | OperatorStep;
 
+export type Signature = string | number | boolean | undefined | readonly Signature[];
+
 interface Described {
   /** For EXPLAIN. */
   readonly text: string;
   readonly inputs: readonly DataflowStep[];
+  /** What decides the positions and the meaning of its values. Stored views have its hash: see fingerprint.ts. */
+  readonly signature?: Signature;
 }
 
 export interface ScanStep extends Described {

@@ -31,6 +31,8 @@ export interface StatementToLog {
   readonly topicIds?: Readonly<Record<string, string>>;
   /** The user-defined overloads of built-in functions that the statement calls, such as `SQRT(INTEGER)`. */
   readonly overloads?: readonly string[];
+  /** For a new view: that of its plan. */
+  readonly fingerprint?: string | undefined;
   /** The authenticated user. */
   readonly author?: StatementAuthor;
 }

@@ -1,8 +1,10 @@
 /** Runs the tasks of a view without a broker, in an order that a seed chooses, with commits and crashes in between. */
+
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
 import { groupPrefixLength, OperatorStore, type StoreEntry } from "../../postgresql/state/operator-store.ts";
 import { buildQueryTopology, type QueryTopology } from "../../queries/query-graph.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
@@ -71,6 +73,7 @@ export class SimulatedView {
   /** The records of the view's topic. */
   readonly written: (readonly [key: string, value: string | null])[] = [];
   readonly problems: ProcessingError[] = [];
+  readonly fingerprint: string | undefined;
   readonly #topology: QueryTopology["builder"]["topology"];
   readonly #tasks: Task[] = [];
   readonly #random: Random;
@@ -86,6 +89,7 @@ export class SimulatedView {
     runStatements(service, statements);
     const query = [...service.catalogue.queries.values()].at(-1) as PersistentQuery;
     const target = service.catalogue.sources.get(query.into) as DataSource;
+    this.fingerprint = viewFingerprintOf({ catalogue: service.catalogue, queryId: query.id });
     this.#random = random;
     this.#topology = buildQueryTopology(query, target, (problem) => this.problems.push(problem)).builder.topology;
     for (const {
@@ -122,6 +126,27 @@ export class SimulatedView {
       (sum, [, rows]) => sum + [...new OperatorStore({ rows, writeChange: () => {} }).scan("\0", "")].length,
       0,
     );
+  }
+
+  /** What a later release must understand: the entries of all stores, and the records of all topics. */
+  get storedData(): unknown[] {
+    const ofTasks = this.#tasks.map(({ topic, input, stores }) => [
+      topic,
+      input.map(({ value }) => value?.toString("hex")),
+      Array.from(stores, ([name, rows]) => [
+        name,
+        [...new OperatorStore({ rows, writeChange: () => {} }).scan("\0", "")],
+      ]),
+    ]);
+    return [ofTasks, this.written];
+  }
+
+  /** Damages the state. */
+  loseStores(kind: string): void {
+    for (const task of this.#tasks) {
+      for (const name of task.stores.keys()) if (name.startsWith(kind)) task.stores.delete(name);
+      task.operator = undefined;
+    }
   }
 
   send({ topic, partition, key, value, timestamp }: SimulatedInput): void {

@@ -1,4 +1,5 @@
 /** Materialized views on a node. */
+
 import assert from "node:assert/strict";
 import { after, type TestContext, test } from "node:test";
 import { json } from "@samsa/client";
@@ -6,6 +7,7 @@ import { silentLogger } from "@samsa/env";
 import { rebuild } from "@samsa/streams";
 import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture } from "../../../tools/node-fixture.ts";
 import { openSql } from "../../program/open-sql.ts";
+import { readTopicRecords, type TopicRecord } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";
 import { terminateCluster } from "../../service/terminate-cluster.ts";
 
@@ -97,6 +99,21 @@ test("a template's parameters reach a query that only the standard accepts, and 
   assert.deepEqual(await sql.all`SELECT lower(name), lower(${"'X"}) FROM customers WHERE id = ${2}`, [
     { lower: "bo", lower_2: "'x" },
   ]);
+});
+
+test("a view whose stored fingerprint differs is stopped with the remedy, and can be dropped", async (t) => {
+  await run("CREATE MATERIALIZED VIEW same AS SELECT count(*) FROM orders;");
+  const topic = (await kafka.admin().topics.list()).find(({ name }) => name.endsWith("-statements"))?.name ?? "";
+  let last: TopicRecord | undefined;
+  const reading = { endsWithLast: true, signal: t.signal };
+  for await (const records of readTopicRecords(kafka, new Map([[topic, { last: 1 }]]), reading)) last = records.at(-1);
+  const logged = JSON.parse(String(last?.value));
+  const statement = "CREATE MATERIALIZED VIEW other AS SELECT count(cents) FROM orders;";
+  await kafka.admin().topics.create([{ name: "other" }]);
+  await kafka.producer().send(topic, { value: JSON.stringify({ ...logged, after: last?.offset, statement }) });
+  await t.waitFor(async () => assert.match(await described("other"), /another plan for OTHER.*DROP the view/), waiting);
+  await becomes(t, "SELECT * FROM same;", ["[4]"]);
+  await run("DROP MATERIALIZED VIEW other; DROP MATERIALIZED VIEW same;");
 });
 
 test("a rebuild of a view's application is refused, because the topic would keep stale rows", async () => {
