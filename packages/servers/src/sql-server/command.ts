@@ -2,9 +2,9 @@
  * `samsa sql server`: runs SQL statements on a Kafka cluster for clients of ksqlDB's HTTP API, until a signal stops it.
  */
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { defineServerCommand, type ServerCommandOptions } from "../server-setup/server-command.ts";
-import { defaultServiceId, type SqlSettings, sqlServer } from "./definition.ts";
+import { defaultServiceId, type SqlSettings, sqlDialects, sqlServer } from "./definition.ts";
 
 export interface SqlServerOptions extends SqlSettings, Pick<ServerCommandOptions, "commandConfig" | "endpoint"> {
   readonly registry?: string;
@@ -23,6 +23,7 @@ export function defineCommand(command: Command): void {
       "--endpoint <host:port>",
       "the URL of this server for other servers of the service, which request rows from it",
     )
+    .addOption(new Option("--dialect <name>", "the dialect of sessions that choose none").choices(sqlDialects))
     .option("--registry <url>", "the URL of the schema registry, for the formats AVRO, JSON_SR and PROTOBUF")
     .option("--connect <url>", "the URL of the Connect worker, for CREATE CONNECTOR and SHOW CONNECTORS")
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>

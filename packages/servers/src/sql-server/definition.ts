@@ -1,22 +1,26 @@
 /** The SQL server of a node. */
 
 import { join } from "node:path";
+import { StartError } from "@samsa/commands/calling";
 import type { Release } from "@samsa/env";
 import { readRelease } from "../compat/setting.ts";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
-import { readStringSetting } from "../settings/setting-values.ts";
+import { type Properties, readStringSetting } from "../settings/setting-values.ts";
 
 export interface SqlSettings {
   readonly serviceId: string;
   readonly stateDirectory: string;
   /** A directory with user-defined functions. */
   readonly functions?: string | undefined;
+  readonly dialect?: (typeof sqlDialects)[number] | undefined;
   /** The value of `samsa.compatibility`. */
   readonly release?: Release | undefined;
 }
 
 export const defaultServiceId = "default_";
+export const sqlDialects = ["auto", "standard", "postgresql"] as const;
+const dialectKey = "samsa.sql.dialect";
 const functionsKey = "samsa.sql.functions";
 
 export const sqlServer = defineServer<SqlSettings>({
@@ -34,12 +38,20 @@ export const sqlServer = defineServer<SqlSettings>({
       isPath: true,
     },
   ],
+  keys: [
+    {
+      key: dialectKey,
+      defaultValue: "auto",
+      description: "The dialect of SQL sessions that choose none: `auto`, `standard` or `postgresql`.",
+    },
+  ],
   uses: ["registry", "connect"],
   actsAsNode: true,
   settings: (properties, { folder }) => ({
     serviceId: defaultServiceId,
     stateDirectory: join(folder, "samsa-sql"),
     functions: readStringSetting(properties, functionsKey),
+    ...readDialect(properties),
     release: readRelease(properties),
   }),
   access: passwordAccessRule("sql", "run samsa sql server --command-config FILE, which uses a single user"),
@@ -48,3 +60,11 @@ export const sqlServer = defineServer<SqlSettings>({
     "The cluster has SQL statements, but this node runs no SQL server. Unless one runs elsewhere, their queries do not run. --sql starts it",
   ),
 });
+
+function readDialect(properties: Properties): Pick<SqlSettings, "dialect"> {
+  const text = readStringSetting(properties, dialectKey);
+  if (text === undefined) return {};
+  const dialect = sqlDialects.find((each) => each === text.toLowerCase());
+  if (dialect !== undefined) return { dialect };
+  throw new StartError(`Invalid value ${text} for configuration ${dialectKey}: expected ${sqlDialects.join(", ")}`);
+}

@@ -28,6 +28,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     {
       ...own,
       serviceId,
+      dialect: options.dialect,
       compatibility: release === "0.4" ? release : undefined,
       stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
       functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),

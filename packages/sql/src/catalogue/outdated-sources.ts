@@ -3,11 +3,17 @@
  * Its catalogue differs from that of other servers there, so no query that depends on the difference may run.
  */
 
+import { type SqlSemanticsVersion, syntaxOf } from "../settings/statement-version.ts";
 import { StatementError } from "../statement-error.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { Statement } from "../statements/statement.ts";
 import { idOfInsertIntoQuery } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
+
+interface LoggedText {
+  readonly text: string;
+  readonly version: SqlSemanticsVersion;
+}
 
 export class UnavailableSources {
   /** The reason, by the name of the stream or table. */
@@ -32,8 +38,8 @@ export class UnavailableSources {
    * Stops the query that the statement would have replaced or dropped. The server that executed a DROP has deleted the
    * query's offsets, so it would write all its rows again.
    */
-  afterFailure(catalogue: Catalogue, text: string, number: number, error: Error): Catalogue {
-    const statement = statementOf(text);
+  afterFailure(catalogue: Catalogue, logged: LoggedText, number: number, error: Error): Catalogue {
+    const statement = statementOf(logged);
     this.#forgetTerminated(statement);
     if (statement?.type === "insert select") {
       const id = idOfInsertIntoQuery(number);
@@ -55,8 +61,8 @@ export class UnavailableSources {
   }
 
   /** Stops a new or replaced query that reads or writes such a source. It could have another id, or other columns. */
-  afterSuccess(before: Catalogue, after: Catalogue, text: string): Catalogue {
-    if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(text));
+  afterSuccess(before: Catalogue, after: Catalogue, logged: LoggedText): Catalogue {
+    if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(logged));
     if (this.#reasons.size === 0) return after;
     for (const name of before.sources.keys()) if (!after.sources.has(name)) this.#reasons.delete(name);
     const queries = new Map(after.queries);
@@ -84,9 +90,9 @@ function isSourceChange(
   return sourceChanges.some((type) => type === statement?.type);
 }
 
-function statementOf(text: string): Statement | undefined {
+function statementOf(logged: LoggedText): Statement | undefined {
   try {
-    return parseStatements(text)[0];
+    return parseStatements(logged.text, syntaxOf(logged))[0];
   } catch {
     return undefined;
   }

@@ -4,6 +4,7 @@
  * Comments and white space are skipped. Variables such as `${name}` must already be replaced.
  */
 import { sqlTextLengthMax } from "./limits.ts";
+import { endOfNestedComment, tryReadPostgresqlToken } from "./postgresql-tokens.ts";
 import { SqlError } from "./sql-error.ts";
 
 export interface Token {
@@ -26,19 +27,22 @@ const quotes = new Map<string, Token["kind"]>([
 ]);
 
 /** Returns all tokens of the text; the last one marks its end. */
-export function readTokens(text: string): Token[] {
+export function readTokens(text: string, isPostgresql = false): Token[] {
+  return [...scanTokens(text, () => isPostgresql)];
+}
+
+/** Asks for the dialect before each token, because a SET can change it within a text. */
+export function* scanTokens(text: string, isPostgresql: () => boolean): Generator<Token, void, undefined> {
   if (text.length > sqlTextLengthMax) {
     throw new SqlError(text, sqlTextLengthMax, `the SQL text can have at most ${sqlTextLengthMax} characters`);
   }
-  const tokens: Token[] = [];
-  let at = behindBlanks(text, 0);
+  let at = behindBlanks(text, 0, isPostgresql());
   while (at < text.length) {
-    const token = readToken(text, at);
-    tokens.push(token);
-    at = behindBlanks(text, token.end);
+    const token = (isPostgresql() && tryReadPostgresqlToken(text, at)) || readToken(text, at);
+    yield token;
+    at = behindBlanks(text, token.end, isPostgresql());
   }
-  tokens.push({ kind: "end", value: "", start: text.length, end: text.length });
-  return tokens;
+  yield { kind: "end", value: "", start: text.length, end: text.length };
 }
 
 /** Returns the end of the match at `start`; `start` itself if there is none. */
@@ -47,14 +51,13 @@ function endOf(pattern: RegExp, text: string, start: number): number {
   return pattern.test(text) ? pattern.lastIndex : start;
 }
 
-function behindBlanks(text: string, start: number): number {
-  let at = start;
-  let end = endOf(blankOrComment, text, at);
-  while (end > at) {
+function behindBlanks(text: string, start: number, nestsComments: boolean): number {
+  for (let at = start; ; ) {
+    const end =
+      nestsComments && text.startsWith("/*", at) ? endOfNestedComment(text, at) : endOf(blankOrComment, text, at);
+    if (end === at) return at;
     at = end;
-    end = endOf(blankOrComment, text, at);
   }
-  return at;
 }
 
 function readToken(text: string, start: number): Token {

@@ -34,6 +34,8 @@ class ReadingRefused extends Error {
 }
 
 export class TokenReader {
+  /** Whether the statement has the dialect `postgresql`, which alone has the syntax that is newer than 0.9. */
+  readonly isPostgresql: boolean;
   #reading: Reading<unknown> | undefined;
   readonly #text: string;
   readonly #tokens: readonly Token[];
@@ -48,7 +50,8 @@ export class TokenReader {
   /** The previous token if it was read as a name, but may be a misspelt one of these keywords. */
   #doubtful: { readonly token: Token; readonly keywords: ReadonlySet<string> } | undefined;
 
-  constructor(text: string, tokens: readonly Token[] = readTokens(text)) {
+  constructor(text: string, tokens: readonly Token[] = readTokens(text), isPostgresql = false) {
+    this.isPostgresql = isPostgresql;
     this.#text = text;
     this.#tokens = tokens;
   }
@@ -61,7 +64,7 @@ export class TokenReader {
   firstOf<Result>(...readings: readonly Reading<Result>[]): Result {
     let furthest = { position: -1, offset: 0, reason: "" };
     for (const reading of readings) {
-      const reader = new TokenReader(this.#text, this.#tokens);
+      const reader = new TokenReader(this.#text, this.#tokens, this.isPostgresql);
       [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
       try {
         const result = reading.read(reader);
@@ -240,10 +243,6 @@ export class TokenReader {
   countRelation(): void {
     if (++this.#relations > relationsMax)
       this.refuse(`a query can have at most ${relationsMax} joins, set operations and subqueries`);
-  }
-
-  beginStatement(): void {
-    this.#chainedOperators = 0;
   }
 
   /** Throws an SqlError: the next token is none of the expected alternatives. */

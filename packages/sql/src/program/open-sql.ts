@@ -66,7 +66,11 @@ export class Sql implements AsyncDisposable {
 
   /** Runs statements, and returns the result of each. Rejects with an SqlError if one is invalid. */
   async run(pieces: TemplateStringsArray, ...values: Parameter[]): Promise<readonly Entity[]> {
-    return this.#service.executeWritten(parseSqlTemplate(pieces, values), this.#session());
+    const session = this.#session();
+    return this.#service.executeWritten(
+      parseSqlTemplate(pieces, values, this.#service.resolveDialect(session)),
+      session,
+    );
   }
 
   /** Iterates over the rows of a query. With EMIT CHANGES it continues until the loop is left. */
@@ -78,7 +82,9 @@ export class Sql implements AsyncDisposable {
     const { signal = ending.signal, bigints = false } = this.#options;
     const until = AbortSignal.any([signal, ending.signal]);
     try {
-      const result = await this.#service.runQuery(parseSqlTemplate(pieces, values), this.#session(), until);
+      const session = this.#session();
+      const parsed = parseSqlTemplate(pieces, values, this.#service.resolveDialect(session));
+      const result = await this.#service.runQuery(parsed, session, until);
       if (result.type === "lines")
         throw new TypeError("PRINT returns lines instead of rows, so it cannot be run as a query. Use db.print.");
       for await (const { columns } of result.rows) yield rowToObject<Row>(result, columns, bigints);

@@ -4,7 +4,7 @@
  */
 import { readTokens, type Token } from "../parser/lexer.ts";
 import { SqlError } from "../parser/sql-error.ts";
-import { parseStatements } from "../statements/read-statements.ts";
+import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
 import type { Statement } from "../statements/statement.ts";
 import { isDate } from "../values/time-text.ts";
 
@@ -24,7 +24,11 @@ export interface ParsedStatements {
 }
 
 /** Throws an SqlError if the statements are invalid. */
-export function parseSqlTemplate(pieces: readonly string[], values: readonly Parameter[]): ParsedStatements {
+export function parseSqlTemplate(
+  pieces: readonly string[],
+  values: readonly Parameter[],
+  options: ParseOptions = {},
+): ParsedStatements {
   const text = pieces.map((piece, index) => (index === 0 ? piece : `$${index}${piece}`)).join("");
   const tokens: Token[] = [];
   let at = 0;
@@ -39,19 +43,19 @@ export function parseSqlTemplate(pieces: readonly string[], values: readonly Par
       tokens.push(...literals);
       at = range.end;
     }
-    tokens.push(...tokensOfPiece(piece, at, text));
+    tokens.push(...tokensOfPiece(piece, at, text, options.dialect === "postgresql"));
     at += piece.length;
   }
   tokens.push({ kind: "end", value: "", start: text.length, end: text.length });
-  return { text, tokens, statements: parseStatements(text, tokens) };
+  return { text, tokens, statements: parseStatements(text, { ...options, tokens }) };
 }
 
 /** The tokens without the end token. */
-function tokensOfPiece(piece: string, at: number, text: string): Token[] {
+function tokensOfPiece(piece: string, at: number, text: string, isPostgresql: boolean): Token[] {
   const isLast = at + piece.length === text.length;
   try {
     // Inside a comment or quotes a value would become part of them. The extra word shows whether the piece ends in one.
-    const tokens = readTokens(`${piece} X`).slice(0, -1);
+    const tokens = readTokens(`${piece} X`, isPostgresql).slice(0, -1);
     const last = tokens.at(-1);
     if (last?.end === piece.length + 2) tokens.pop();
     else if (!isLast) throw new SqlError(text, at + piece.length, "a template parameter must not be inside a comment");

@@ -16,6 +16,7 @@ import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { InsertValues } from "../statements/insert.ts";
 import { printStatement } from "../statements/print-statement.ts";
+import { applySetting } from "../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../statements/statement.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
@@ -36,6 +37,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
+  readonly defaultDialect?: string | undefined;
   /** The results so far. */
   readonly entities: readonly Entity[];
 }
@@ -43,19 +45,19 @@ export interface StatementContext extends IntrospectionContext {
 /** Throws StatementError for the first invalid statement, before any is executed. */
 export function validateStatements(
   statements: readonly Statement[],
-  { state, session: { properties }, functions, shown }: StatementContext,
+  { state, session: { properties }, functions, shown, defaultDialect }: StatementContext,
 ): void {
   let { catalogue } = state;
   const session = new Map(properties);
   for (const statement of statements) {
     if (shown.terminatedBy(statement) !== undefined) continue;
+    applySetting(statement, session, defaultDialect);
     if (isCatalogueStatement(statement))
       ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "set") {
       const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
-      session.set(statement.name.value, statement.value.value);
     } else if (isQueryStatement(statement))
       throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
   }
@@ -119,10 +121,10 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     case "insert values":
       return insertValues(statement, context);
     case "set":
-      session.properties.set(statement.name.value, statement.value.value);
+      applySetting(statement, session.properties);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
     case "unset":
-      session.properties.delete(statement.name.value);
+      applySetting(statement, session.properties, context.defaultDialect);
       return succeeded("property/unset", `${statement.name.value} was reset to its default.`);
     case "define":
       session.variables.set(statement.name.name, statement.value.value);

@@ -18,7 +18,7 @@ import { SqlService } from "./sql-service.ts";
 export async function openSqlService(options: SqlOptions, release?: Release): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
-  const { endpoint, readRules, compatibility, queryBytesMax, registry: registryOptions, ...given } = rest;
+  const { endpoint, readRules, compatibility, dialect, queryBytesMax, registry: registryOptions, ...given } = rest;
   const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
@@ -61,6 +61,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       clusterId: clusterId ?? "",
       forwardQuery,
       sendToConnect,
+      defaultDialect: dialect === "auto" ? undefined : dialect,
       writesUpperCase: isReleaseUpTo(release ?? world.compatibility, "0.7"),
     });
   } catch (error) {

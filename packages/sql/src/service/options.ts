@@ -34,6 +34,11 @@ export interface SqlOptions extends KafkaOptions {
    * have the current meaning.
    */
   readonly compatibility?: "0.4" | undefined;
+  /**
+   * The dialect of sessions that do not set `samsa.sql.dialect`. `postgresql` has PostgreSQL's declarations, types and
+   * queries. `auto` by default, which prefers ksqlDB's.
+   */
+  readonly dialect?: "auto" | "standard" | "postgresql" | undefined;
   /** The memory that all pull and push queries may use together; by default a third of the heap's limit. */
   readonly queryBytesMax?: number;
   /** User-defined functions. */

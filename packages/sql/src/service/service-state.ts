@@ -23,7 +23,7 @@ import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
 import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
-import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
+import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import { withStatementAuthor } from "../users/authorship.ts";
@@ -37,7 +37,7 @@ export interface SqlServiceStateOptions extends Pick<ApplyStatementOptions, "kee
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
   readonly registry: SchemaRegistry;
-  /** Of new statements. */
+  /** Of new statements in the older dialects. */
   readonly version: SqlSemanticsVersion;
   /** The topic of the statement log. */
   readonly topic: string;
@@ -126,7 +126,8 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry, version, keepsAllWindows } = this.#options;
+    const { functions, registry, keepsAllWindows } = this.#options;
+    const version = versionOfSession(properties, this.version);
     const formats = { ...defaultFormats(properties), registry };
     return { functions, version, number, formats, properties, keepsAllWindows };
   }
@@ -158,7 +159,7 @@ export class SqlServiceState {
         statementTopic: this.#options.topic,
       });
       return {
-        version: this.version,
+        version: versionOfSession(properties, this.version),
         statement: printStatement(statement),
         properties: {
           ...Object.fromEntries(withDefaultGuarantee(properties, checked)),
@@ -199,7 +200,7 @@ export class SqlServiceState {
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
-      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, text, number, outcome);
+      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, { text, version }, number, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
@@ -207,7 +208,7 @@ export class SqlServiceState {
       for (const id of this.#catalogue.queries.keys())
         if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
     const changed = withStatementAuthor(author, this.#catalogue, checkStoredPlan(outcome, fingerprint).catalogue);
-    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, text);
+    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, { text, version });
     if (this.#isReplayed) this.#follow();
     return outcome;
   }
@@ -215,7 +216,7 @@ export class SqlServiceState {
   #apply(text: string, overloads: readonly string[], options: ApplyStatementOptions): StatementOutcome | Error {
     try {
       options.functions.requireOverloads(overloads);
-      const [statement] = parseStatements(text);
+      const [statement] = parseStatements(text, syntaxOf(options));
       if (statement === undefined || !isCatalogueStatement(statement))
         return new Error("the statement does not change a stream, a table, a type or a query");
       const { result, overloads: called } = options.functions.recordOverloads(() =>

@@ -14,12 +14,13 @@ import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { isVariableSubstitutionEnabled } from "../settings/settings.ts";
-import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
+import { dialectOf, dialectSetting, isVariableSubstitutionEnabled } from "../settings/settings.ts";
+import { versionOfSession } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { PrintStatement } from "../statements/print-topic.ts";
-import { parseStatements } from "../statements/read-statements.ts";
+import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
+import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
@@ -51,6 +52,8 @@ export interface SqlServiceDependencies {
   readonly sendToConnect: ConnectRequestSender | undefined;
   /** Whether newly inferred sources write their field names in upper case, as up to 0.7. */
   readonly writesUpperCase: boolean;
+  /** The dialect of sessions that choose none. */
+  readonly defaultDialect?: string | undefined;
   /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
   readonly user?: AuthenticatedUser;
 }
@@ -68,7 +71,7 @@ export class SqlService implements SqlEngine {
   }
 
   execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
-    return this.executeWritten(written(text, session, this.#parts.state.version), session, onChange);
+    return this.executeWritten(this.#parse(text, session), session, onChange);
   }
 
   async executeWritten(
@@ -103,7 +106,7 @@ export class SqlService implements SqlEngine {
     session: Session,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
-    return this.runQuery(written(text, session, this.#parts.state.version), session, signal);
+    return this.runQuery(this.#parse(text, session), session, signal);
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
@@ -122,7 +125,7 @@ export class SqlService implements SqlEngine {
         tokens,
         catalogue,
         properties: session.properties,
-        plan: createPlanContext(catalogue, functions),
+        plan: createPlanContext(catalogue, functions, versionOfSession(session.properties)),
       };
       if (user !== undefined && statement.type === "select")
         await requirePermissions(user, { reads: topicsOf(statement, catalogue) });
@@ -190,6 +193,22 @@ export class SqlService implements SqlEngine {
     await this.#parts.kafka.close();
   }
 
+  /** Gives a session without a dialect that of the server. Returns how its next text is parsed. */
+  resolveDialect({ properties }: Session): ParseOptions {
+    const { defaultDialect } = this.#parts;
+    if (defaultDialect !== undefined && dialectOf(properties) === undefined)
+      properties.set(dialectSetting, defaultDialect);
+    return { dialect: dialectOf(properties), defaultDialect };
+  }
+
+  #parse(given: string, session: Session): Written {
+    const options = this.resolveDialect(session);
+    const text = isVariableSubstitutionEnabled(session.properties)
+      ? substituteVariables(given, session.variables, { ...options, hasEscapes: this.#parts.state.version > 2 })
+      : given;
+    return { text, statements: parseStatements(text, options) };
+  }
+
   /** A SET before a statement applies to it. */
   async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
@@ -197,8 +216,7 @@ export class SqlService implements SqlEngine {
     const { writesUpperCase } = this.#parts;
     const statements: Statement[] = [];
     for (const statement of given) {
-      if (statement.type === "set") properties.set(statement.name.value, statement.value.value);
-      if (statement.type === "unset") properties.delete(statement.name.value);
+      applySetting(statement, properties, this.#parts.defaultDialect);
       const { formats, version } = state.applyOptions(properties);
       const context = { catalogue: state.catalogue, formats, version, writesUpperCase, recordsOf };
       statements.push(await inferSourceColumns(statement, context));
@@ -287,11 +305,4 @@ interface Written {
   readonly text: string;
   readonly tokens?: readonly Token[];
   readonly statements: readonly Statement[];
-}
-
-function written(given: string, { properties, variables }: Session, version: SqlSemanticsVersion): Written {
-  const text = isVariableSubstitutionEnabled(properties)
-    ? substituteVariables(given, variables, { hasEscapes: version > 2 })
-    : given;
-  return { text, statements: parseStatements(text) };
 }

@@ -6,10 +6,12 @@ import { SqlError } from "../parser/sql-error.ts";
 export function substituteVariables(
   text: string,
   variables: ReadonlyMap<string, string>,
-  { hasEscapes = true } = {},
+  { hasEscapes = true, dialect }: { readonly hasEscapes?: boolean; readonly dialect?: string | undefined } = {},
 ): string {
   let { length } = text;
-  const pattern = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
+  const older = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
+  // There `$${` begins JSON or an array in dollar quotes.
+  const pattern = dialect === "postgresql" ? /(?<!\$)\$\{([^}\s]+)\}/g : older;
   return text.replaceAll(pattern, (written, name: string | undefined, offset: number) => {
     const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;

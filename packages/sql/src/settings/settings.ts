@@ -27,6 +27,7 @@ const milliseconds = { allowed: "a number of milliseconds", isValid: (value: str
 
 const formats = ["kafka", "json", "delimited", "none", "avro", "json_sr", "protobuf", "protobuf_nosr"];
 
+export const dialectSetting = "samsa.sql.dialect";
 const typesHeader = "samsa.types.header";
 const tableScans = "ksql.query.pull.table.scan.enabled";
 export const variableSubstitutionSetting = "ksql.variable.substitution.enable";
@@ -42,7 +43,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [tableScans, { default: "true", ...oneOf("true", "false") }],
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
-  ["samsa.sql.dialect", { default: "auto", ...oneOf("auto", "standard") }],
+  [dialectSetting, { default: "auto", ...oneOf("auto", "standard", "postgresql") }],
   ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
   ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
@@ -151,7 +152,19 @@ export function outputTopicPrefixOf(properties: ReadonlyMap<string, string>): st
 
 /** Whether every one-off SELECT follows the standard, also one that is valid in ksqlDB's dialect. */
 export function isStandardDialect(properties: ReadonlyMap<string, string>): boolean {
-  return settingValueOf(properties, "samsa.sql.dialect") === "standard";
+  return dialectOf(properties) === "standard";
+}
+
+export function isDialectSetting(name: string): boolean {
+  return normalizeSettingName(name) === dialectSetting;
+}
+
+/** Undefined if the session has not chosen one. */
+export function dialectOf(properties: ReadonlyMap<string, string>): string | undefined {
+  return [...properties]
+    .findLast(([name]) => isDialectSetting(name))?.[1]
+    .trim()
+    .toLowerCase();
 }
 
 /** No setting of a session: the log has it with a view's statement, because its state is partitioned by that number. */

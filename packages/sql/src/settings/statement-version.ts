@@ -1,3 +1,5 @@
+import { dialectOf } from "./settings.ts";
+
 /**
  * The version that determines the meaning of a statement. It never changes afterwards, because the query continues with
  * its state and its topic.
@@ -17,4 +19,17 @@ export const postgresqlVersion: SqlSemanticsVersion = 4;
 /** Whether a statement, its context or its query has the dialect `postgresql`. */
 export function isPostgresql({ version }: { readonly version?: SqlSemanticsVersion | undefined }): boolean {
   return version !== undefined && version >= postgresqlVersion;
+}
+
+/** The version of a session's statements. `older` is that of the other dialects. */
+export function versionOfSession(
+  properties: ReadonlyMap<string, string>,
+  older: SqlSemanticsVersion = defaultSqlSemanticsVersion,
+): SqlSemanticsVersion {
+  return dialectOf(properties) === "postgresql" ? postgresqlVersion : older;
+}
+
+/** The options with which statements of that version are parsed. */
+export function syntaxOf(of: Parameters<typeof isPostgresql>[0]): { readonly dialect?: string } {
+  return isPostgresql(of) ? { dialect: "postgresql" } : {};
 }

@@ -1,9 +1,10 @@
 /** Parses a text into statements. */
-import type { Token } from "../parser/lexer.ts";
+import { scanTokens, type Token } from "../parser/lexer.ts";
 import { statementsPerTextMax } from "../parser/limits.ts";
 import { readTextLiteral } from "../parser/names.ts";
 import { TokenReader } from "../parser/token-reader.ts";
 import type { WithoutTextRange } from "../parser/tree.ts";
+import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
 import { readAssertTopicOrSchema } from "./assert-existence.ts";
 import { readAlterSource, readDropSource } from "./change-source.ts";
@@ -47,26 +48,42 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
 
 const firstWords = ["SELECT", ...readers.keys()];
 
-/** Parses all statements of a text. The last semicolon is optional. `tokens` are those of the text. */
-export function parseStatements(text: string, tokens?: readonly Token[]): Statement[] {
-  const reader = new TokenReader(text, tokens);
+export interface ParseOptions {
+  /** Those of the text, if it is a template. */
+  readonly tokens?: readonly Token[] | undefined;
+  /** The value of `samsa.sql.dialect` where the text begins. */
+  readonly dialect?: string | undefined;
+  /** Its value after UNSET. */
+  readonly defaultDialect?: string | undefined;
+}
+
+/** Parses all statements of a text. The last semicolon is optional. A SET of the dialect applies to those after it. */
+export function parseStatements(text: string, options: ParseOptions = {}): Statement[] {
+  let { dialect } = options;
+  const isPostgresql = (): boolean => dialect === "postgresql";
   const statements: Statement[] = [];
-  while (!isAtEnd(reader)) {
-    if (reader.symbolAhead(0) === ";") {
-      reader.advance();
-      continue;
-    }
+  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, isPostgresql))) {
+    const reader = new TokenReader(text, tokens, isPostgresql());
     if (statements.length === statementsPerTextMax)
       reader.refuse(`the SQL text can have at most ${statementsPerTextMax} statements`);
-    reader.beginStatement();
-    statements.push(readStatement(reader));
-    if (!isAtEnd(reader)) reader.expectSymbol(";");
+    const statement = readStatement(reader);
+    if (reader.next.kind !== "end") reader.expectSymbol(";");
+    statements.push(statement);
+    if ((statement.type === "set" || statement.type === "unset") && isDialectSetting(statement.name.value))
+      dialect = statement.type === "set" ? statement.value.value.trim().toLowerCase() : options.defaultDialect;
   }
   return statements;
 }
 
-function isAtEnd(reader: TokenReader): boolean {
-  return reader.next.kind === "end";
+/** Yields the tokens of each statement, with its semicolon and an end. */
+function* splitTokens(all: Iterable<Token>): Generator<Token[], void, undefined> {
+  let tokens: Token[] = [];
+  for (const token of all) {
+    tokens.push(token);
+    if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) continue;
+    if (tokens.length > 1) yield [...tokens, { kind: "end", value: "", start: token.end, end: token.end }];
+    tokens = [];
+  }
 }
 
 function startsQuery(reader: TokenReader): boolean {

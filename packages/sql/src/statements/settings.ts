@@ -7,6 +7,8 @@
 import { printIdentifier, printTextLiteral, readTextLiteral } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
+import { isDialectSetting } from "../settings/settings.ts";
+import type { Statement } from "./statement.ts";
 
 export interface SetProperty extends SyntaxNode {
   readonly type: "set";
@@ -51,4 +53,16 @@ export function readDefineVariable(reader: TokenReader): WithoutTextRange<Define
 
 export function printDefineVariable({ name, value }: DefineVariable): string {
   return `DEFINE ${printIdentifier(name)} = ${printTextLiteral(value.value)}`;
+}
+
+/** Does nothing unless the statement is SET or UNSET. `defaultDialect` is that of the server. */
+export function applySetting(statement: Statement, properties: Map<string, string>, defaultDialect?: string): void {
+  if (statement.type !== "set" && statement.type !== "unset") return;
+  const name = statement.name.value;
+  const isDialect = isDialectSetting(name);
+  // The parser follows the last SET, whichever prefix its name has.
+  if (isDialect) for (const key of properties.keys()) if (isDialectSetting(key)) properties.delete(key);
+  const value = statement.type === "set" ? statement.value.value : isDialect ? defaultDialect : undefined;
+  if (value === undefined) properties.delete(name);
+  else properties.set(name, value);
 }

@@ -6,7 +6,7 @@
  */
 
 import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
-import { readTokens, type Token } from "../parser/lexer.ts";
+import { scanTokens, type Token } from "../parser/lexer.ts";
 import { printIdentifier, printProperties, readProperties } from "../parser/names.ts";
 import { type Reading, TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextRange, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
@@ -82,8 +82,9 @@ function ended<Result>(reader: TokenReader, statement: Result): Result {
   return reader.next.kind === "end" || reader.isSymbol(";") ? statement : reader.fail();
 }
 
-/** ksqlDB's dialect comes first, so that its queries keep their meaning. */
+/** In the older dialects ksqlDB's comes first, so that its queries keep their meaning. */
 export function readTopLevelQuery(reader: TokenReader): SelectStatement | StandardSelect {
+  if (reader.isPostgresql) return reader.firstOf(standardReading);
   return reader.firstOf<SelectStatement | StandardSelect>(
     { read: (own) => ended(own, readSelect(own)) },
     standardReading,
@@ -94,9 +95,9 @@ export function readTopLevelQuery(reader: TokenReader): SelectStatement | Standa
 export function readAsStandardSelect(
   text: string,
   { start, end }: TextRange,
-  all: readonly Token[] = readTokens(text),
+  all: Iterable<Token> = scanTokens(" ".repeat(start) + text.slice(start, end), () => false),
 ): StandardSelect {
-  const tokens = all.filter((token) => token.start >= start && token.start < end);
+  const tokens = [...all].filter((token) => token.start >= start && token.start < end);
   return new TokenReader(text, [...tokens, { kind: "end", value: "", start: end, end }]).firstOf(standardReading);
 }
 

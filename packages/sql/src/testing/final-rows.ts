@@ -13,6 +13,7 @@ import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { decodeRecordsToRows } from "../queries/pull/record-rows.ts";
 import { type MemoryAccount, QueryMemory } from "../queries/query-memory.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
+import { syntaxOf } from "../settings/statement-version.ts";
 import { withSqlErrors } from "../statement-error.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -29,7 +30,7 @@ export async function queryFinalRows(
   text: string,
   memory: MemoryAccount = new QueryMemory().openAccount(),
 ): Promise<FinalQueryRows> {
-  const [statement] = parseStatements(text);
+  const [statement] = parseStatements(text, syntaxOf(service));
   if (statement?.type !== "select" && statement?.type !== "standard select") throw new Error(`${text} is no query.`);
   const { catalogue, properties, context } = service;
   const select = withSqlErrors(text, () => chooseDialect(statement, { text, properties, catalogue, plan: context }));

@@ -2,6 +2,7 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
+import { syntaxOf } from "../settings/statement-version.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import { TestService } from "./test-service.ts";
 
@@ -13,9 +14,9 @@ export function openTestService(functions: readonly SqlFunction[] = []): TestSer
 
 /** Also for statements that need inference or the registry. */
 export async function executeStatements(service: TestService, text: string): Promise<void> {
-  for (const statement of parseStatements(text)) await service.execute(statement);
+  for (const statement of parseStatements(text, syntaxOf(service))) await service.execute(statement);
 }
 
 export function runStatements(service: TestService, text: string): void {
-  for (const statement of parseStatements(text)) service.run(statement);
+  for (const statement of parseStatements(text, syntaxOf(service))) service.run(statement);
 }

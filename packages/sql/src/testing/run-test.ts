@@ -10,6 +10,7 @@ import { printExpression } from "../parser/print-expression.ts";
 import { windowColumnNames } from "../planning/read-source.ts";
 import { evaluateForColumn, rowTimeColumn } from "../queries/insert-values.ts";
 import { createRowReader, serializedKeyType } from "../records/row-reader.ts";
+import { syntaxOf } from "../settings/statement-version.ts";
 import { columnsWithRole, type DataSource, generatedKeyName, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
@@ -54,7 +55,7 @@ export async function runSqlTest(
     else throw new StatementError(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
   };
   const runAll = async (script: string, depth: number): Promise<void> => {
-    for (const statement of parseStatements(script))
+    for (const statement of parseStatements(script, syntaxOf(service)))
       await runOne(statement, depth).catch((error: unknown) =>
         withSqlErrors(script, () => {
           throw error;

@@ -20,9 +20,14 @@ import type { ProcessingError } from "../records/graph-context.ts";
 import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
 import { defaultFormats } from "../settings/settings.ts";
-import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
+import {
+  defaultSqlSemanticsVersion,
+  type SqlSemanticsVersion,
+  versionOfSession,
+} from "../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
+import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
@@ -43,8 +48,7 @@ export class TestService {
   catalogue: Catalogue = emptyCatalogue;
   /** Rows that could not be read or written. */
   readonly problems: ProcessingError[] = [];
-  /** The version of further statements. */
-  version: SqlSemanticsVersion = defaultSqlSemanticsVersion;
+  #version: SqlSemanticsVersion = defaultSqlSemanticsVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
@@ -54,6 +58,15 @@ export class TestService {
 
   constructor(functions: FunctionRegistry) {
     this.#functions = functions;
+  }
+
+  /** The version of further statements. */
+  get version(): SqlSemanticsVersion {
+    return versionOfSession(this.properties, this.#version);
+  }
+
+  set version(version: SqlSemanticsVersion) {
+    this.#version = version;
   }
 
   /** The context for planning statements. */
@@ -90,8 +103,7 @@ export class TestService {
   /** Throws StatementError if the statement is invalid. */
   run(statement: Statement): StatementOutcome | undefined {
     if (isCatalogueStatement(statement)) return this.#apply(statement);
-    if (statement.type === "set") this.set(statement.name.value, statement.value.value);
-    else if (statement.type === "unset") this.properties.delete(statement.name.value);
+    if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
       const { losses, ...record } = insertStatementToRecord(statement, source, this.context);

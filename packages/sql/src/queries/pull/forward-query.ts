@@ -7,7 +7,7 @@ import { readJsonWithExactRetry } from "../../formats/json-digits.ts";
 import { jsonValueReader } from "../../formats/json-readers.ts";
 import { printIdentifier } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
-import { variableSubstitutionSetting } from "../../settings/settings.ts";
+import { dialectSetting, variableSubstitutionSetting } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { LookupKey } from "./key-lookup.ts";
@@ -53,7 +53,7 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
     const body = JSON.stringify({
       sql,
-      properties: { [skipForwarding]: "true", [variableSubstitutionSetting]: "false" },
+      properties: { [skipForwarding]: "true", [variableSubstitutionSetting]: "false", [dialectSetting]: "auto" },
     });
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
     const rows: Row[] = [];

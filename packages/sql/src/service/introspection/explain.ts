@@ -14,6 +14,7 @@ import { printDataflow } from "../../postgresql/dataflow/steps.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../../queries/postgresql/plan-select.ts";
 import { processorNameGenerator } from "../../records/graph-context.ts";
 import { autoOffsetResetSetting } from "../../settings/settings.ts";
+import { versionOfSession } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import type { ExplainStatement } from "../../statements/statement.ts";
@@ -49,7 +50,7 @@ function explainSelect(statement: SelectStatement | StandardSelect, context: Int
     written: text,
     tokens,
   } = context;
-  const plan = createPlanContext(catalogue, functions);
+  const plan = createPlanContext(catalogue, functions, versionOfSession(properties));
   const select = chooseDialect(statement, { text, tokens, properties, catalogue, plan });
   return {
     id: "",
