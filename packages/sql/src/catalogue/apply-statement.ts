@@ -4,6 +4,7 @@
  */
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { spelling } from "../postgresql/binding/scope.ts";
 import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
@@ -160,7 +161,8 @@ function insertSelect(
 }
 
 function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): StatementOutcome {
-  const type = resolveType(dataType, catalogue.types);
+  const named = dataType.type === "enum" ? { ...dataType, name: spelling(name).written } : dataType;
+  const type = resolveType(named, catalogue.types);
   if (catalogue.types.has(name.name)) {
     const message = `Type ${name.name} already exists.`;
     if (isIfNotExists) return { catalogue, message };

@@ -1,9 +1,38 @@
 /** The types of columns and of CAST: parsing and printing. */
-import { printIdentifier } from "./names.ts";
+import { printIdentifier, printTextLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "./tree.ts";
 
-export type DataType = PrimitiveDataType | DecimalType | ArrayType | MapType | StructType | CustomType;
+export type DataType =
+  | PrimitiveDataType
+  | DecimalType
+  | ArrayType
+  | MapType
+  | StructType
+  | CustomType
+  | PostgresqlDataType
+  | EnumDataType
+  | OpaqueDataType;
+
+/** This node and the next two come from postgresql-types.ts. */
+export interface PostgresqlDataType extends SyntaxNode {
+  readonly type: "postgresql";
+  /** A key of `postgresqlTypes`. */
+  readonly name: string;
+  readonly modifiers: readonly string[];
+}
+
+export interface EnumDataType extends SyntaxNode {
+  readonly type: "enum";
+  /** Empty if it has none. */
+  readonly name: string;
+  readonly labels: readonly string[];
+}
+
+export interface OpaqueDataType extends SyntaxNode {
+  readonly type: "opaque";
+  readonly name: string;
+}
 
 export interface PrimitiveDataType extends SyntaxNode {
   readonly type: PrimitiveTypeName;
@@ -56,7 +85,9 @@ const plainTypesByWord: ReadonlyMap<string, PrimitiveTypeName> = new Map<string,
 /** Keywords of built-in types. An own type with such a name needs backticks. */
 const typeWords: ReadonlySet<string> = new Set([...plainTypesByWord.keys(), "DECIMAL", "ARRAY", "MAP", "STRUCT"]);
 
-export function readDataType(reader: TokenReader): DataType {
+type ReadType = (reader: TokenReader) => DataType;
+
+export function readDataType(reader: TokenReader, readMember: ReadType = readDataType): DataType {
   return reader.nested(() => {
     const { start, kind, value } = reader.next;
     const plain = kind === "word" ? plainTypesByWord.get(value) : undefined;
@@ -65,7 +96,7 @@ export function readDataType(reader: TokenReader): DataType {
       if (plain === "VARCHAR" && reader.isSymbol("(")) reader.inParentheses(() => skipLength(reader));
       return { type: plain, at: reader.since(start) };
     }
-    const type = readTypeWithParts(reader);
+    const type = readTypeWithParts(reader, readMember);
     return { ...type, at: reader.since(start) };
   });
 }
@@ -75,12 +106,12 @@ function skipLength(reader: TokenReader): void {
   if (reader.takeKind("number") === undefined) reader.expectWord("STRING");
 }
 
-function readTypeWithParts(reader: TokenReader): WithoutTextRange<DataType> {
+function readTypeWithParts(reader: TokenReader, readMember: ReadType): WithoutTextRange<DataType> {
   if (reader.takeWord("DECIMAL")) return readDecimal(reader);
-  if (reader.takeWord("ARRAY")) return { type: "ARRAY", items: inAngles(reader, () => readDataType(reader)) };
-  if (reader.takeWord("MAP")) return inAngles(reader, () => readMapType(reader));
+  if (reader.takeWord("ARRAY")) return { type: "ARRAY", items: inAngles(reader, () => readMember(reader)) };
+  if (reader.takeWord("MAP")) return inAngles(reader, () => readMapType(reader, readMember));
   if (reader.takeWord("STRUCT")) {
-    return { type: "STRUCT", fields: inAngles(reader, () => reader.list(() => readField(reader))) };
+    return { type: "STRUCT", fields: inAngles(reader, () => reader.list(() => readField(reader, readMember))) };
   }
   return { type: "own", name: reader.readName("a type", typeWords) };
 }
@@ -93,16 +124,16 @@ function readDecimal(reader: TokenReader): WithoutTextRange<DecimalType> {
   });
 }
 
-function readMapType(reader: TokenReader): WithoutTextRange<MapType> {
-  const keys = readDataType(reader);
+function readMapType(reader: TokenReader, readMember: ReadType): WithoutTextRange<MapType> {
+  const keys = readMember(reader);
   reader.expectSymbol(",");
-  return { type: "MAP", keys, values: readDataType(reader) };
+  return { type: "MAP", keys, values: readMember(reader) };
 }
 
-function readField(reader: TokenReader): StructTypeField {
+function readField(reader: TokenReader, readMember: ReadType): StructTypeField {
   const { start } = reader.next;
   const name = reader.readName();
-  const dataType = readDataType(reader);
+  const dataType = readMember(reader);
   return { name, dataType, at: reader.since(start) };
 }
 
@@ -117,7 +148,14 @@ export function printDataType(dataType: DataType): string {
   switch (dataType.type) {
     case "DECIMAL":
       return `DECIMAL(${dataType.precision}, ${dataType.scale})`;
+    case "postgresql":
+      return dataType.modifiers.length === 0 ? dataType.name : `${dataType.name}(${dataType.modifiers.join()})`;
+    case "enum":
+      return `ENUM ${dataType.name && `${printTextLiteral(dataType.name)} `}(${dataType.labels.map(printTextLiteral).join(", ")})`;
+    case "opaque":
+      return `OPAQUE ${printTextLiteral(dataType.name)}`;
     case "ARRAY":
+      if (["postgresql", "enum", "opaque"].includes(dataType.items.type)) return `${printDataType(dataType.items)}[]`;
       return `ARRAY<${printDataType(dataType.items)}>`;
     case "MAP":
       return `MAP<${printDataType(dataType.keys)}, ${printDataType(dataType.values)}>`;

@@ -1,12 +1,25 @@
 /** Resolves the types in statements, including own types. */
-import type { DataType, DecimalType } from "../parser/data-types.ts";
+import { type DataType, type DecimalType, type PostgresqlDataType, printDataType } from "../parser/data-types.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
+import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";
 import { StatementError } from "../statement-error.ts";
 import { decimalPrecisionMax } from "./limits.ts";
+import { opaqueType, postgresqlTypes } from "./postgresql-types.ts";
 import type { SqlType } from "./sql-type.ts";
 
 export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string, SqlType>): SqlType {
   switch (dataType.type) {
+    case "postgresql":
+      return resolveBuiltIn(dataType);
+    case "opaque":
+      return opaqueType(dataType.name);
+    case "enum": {
+      const { name, labels } = dataType;
+      const seen = new Set<string>();
+      const repeated = labels.find((label) => seen.size === seen.add(label).size);
+      if (repeated !== undefined) throw new StatementError(dataType, `The enum has the label '${repeated}' twice.`);
+      return { kind: "VARCHAR", variant: "enum", name, labels };
+    }
     case "DECIMAL":
       return resolveDecimal(dataType);
     case "ARRAY":
@@ -45,6 +58,29 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
     default:
       return { kind: dataType.type };
   }
+}
+
+/** As in PostgreSQL. */
+const declaredLengthMax = 10_485_760;
+
+function resolveBuiltIn(dataType: PostgresqlDataType): SqlType {
+  const { name, modifiers, at } = dataType;
+  const type = postgresqlTypes[name as PostgresqlTypeName];
+  const [first, scale = "0"] = modifiers;
+  if (first === undefined) return type;
+  if (type.variant === "opaque") return opaqueType(printDataType(dataType));
+  if (modifiers.length > (name === "numeric" ? 2 : 1))
+    throw new StatementError(dataType, `The type ${name} has too many numbers in its parentheses.`);
+  if (name === "numeric")
+    return { ...resolveDecimal({ type: "DECIMAL", precision: first, scale, at }), variant: "decimal" };
+  const within = (min: number, max: number): number => {
+    if (/^\d+$/.test(first) && Number(first) >= min && Number(first) <= max) return Number(first);
+    throw new StatementError(dataType, `The number after ${name} must be from ${min} to ${max}, not ${first}.`);
+  };
+  if (name === "float") return within(1, 53) <= 24 ? postgresqlTypes.real : type;
+  if (type.hasMicroseconds) return { ...type, modifier: within(0, 6) };
+  if (type.variant === "varchar" || type.variant === "char") return { ...type, modifier: within(1, declaredLengthMax) };
+  throw new StatementError(dataType, `The type ${name} takes no length or precision.`);
 }
 
 function resolveDecimal(dataType: DecimalType): SqlType {

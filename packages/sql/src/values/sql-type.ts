@@ -2,11 +2,33 @@
 
 export type SqlType = PrimitiveSqlType | DecimalSqlType | ArraySqlType | MapSqlType | StructSqlType;
 
-export interface PrimitiveSqlType {
+/**
+ * A type of PostgreSQL that has the values of its kind, but other casts, operators or JSON. `local` is a timestamp
+ * without a zone. `decimal` has a declared scale, and `numeric` shows no trailing zeros. `opaque` is only passed through.
+ */
+export type Variant =
+  | ("int2" | "float4" | "decimal" | "numeric")
+  | ("varchar" | "char" | "json" | "jsonb" | "uuid" | "enum" | "opaque")
+  | ("date" | "time" | "local" | "timestamptz" | "interval");
+
+/** Only the columns of the dialect `postgresql` have these. In the standard dialect they end with the expression. */
+interface PostgresqlDetails {
+  readonly variant?: Variant | undefined;
+  /** The length of a text, or the decimal places of a second. */
+  readonly modifier?: number | undefined;
+  /** The milliseconds of a time can have a fraction. */
+  readonly hasMicroseconds?: true;
+  /** That of an enum or an opaque type. */
+  readonly name?: string;
+  /** Those of an enum, in their order. */
+  readonly labels?: readonly string[];
+}
+
+export interface PrimitiveSqlType extends PostgresqlDetails {
   readonly kind: "BOOLEAN" | "INT" | "BIGINT" | "DOUBLE" | "VARCHAR" | "BYTES" | "DATE" | "TIME" | "TIMESTAMP";
 }
 
-export interface DecimalSqlType {
+export interface DecimalSqlType extends PostgresqlDetails {
   readonly kind: "DECIMAL";
   /** The total number of digits. */
   readonly precision: number;
@@ -14,18 +36,18 @@ export interface DecimalSqlType {
   readonly scale: number;
 }
 
-export interface ArraySqlType {
+export interface ArraySqlType extends PostgresqlDetails {
   readonly kind: "ARRAY";
   readonly items: SqlType;
 }
 
-export interface MapSqlType {
+export interface MapSqlType extends PostgresqlDetails {
   readonly kind: "MAP";
   readonly keys: SqlType;
   readonly values: SqlType;
 }
 
-export interface StructSqlType {
+export interface StructSqlType extends PostgresqlDetails {
   readonly kind: "STRUCT";
   readonly fields: readonly StructField[];
 }

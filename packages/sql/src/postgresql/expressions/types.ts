@@ -1,5 +1,6 @@
 /** PostgreSQL's types as SqlTypes. Stores and formats need not know those that ksqlDB lacks. */
 import { decimalPrecisionMax } from "../../values/limits.ts";
+import { intervalType, isInterval } from "../../values/postgresql-types.ts";
 import {
   bigintType,
   booleanType,
@@ -8,27 +9,16 @@ import {
   intType,
   type SqlType,
   timestampType,
+  type Variant,
   varcharType,
 } from "../../values/sql-type.ts";
 
-/** A variant has the values of its SqlType, but other casts and operators. */
-type Variant = "int2" | "json" | "jsonb" | "uuid" | "local" | "timestamptz";
+export { isInterval };
 
-const variant = (type: SqlType, name: Variant): SqlType & { readonly variant: Variant } => ({ ...type, variant: name });
+const variant = (type: SqlType, name: Variant): SqlType => ({ ...type, variant: name });
 
 export function variantOf(type: SqlType | null): Variant | undefined {
-  return type !== null && "variant" in type ? (type.variant as Variant) : undefined;
-}
-
-const intervalField = "interval in ms";
-
-const intervalType: SqlType = {
-  kind: "STRUCT",
-  fields: [intervalField, "months", "days"].map((name) => ({ name, type: bigintType })),
-};
-
-export function isInterval(type: SqlType | null): boolean {
-  return type?.kind === "STRUCT" && type.fields[0]?.name === intervalField;
+  return type?.variant;
 }
 
 /** The decimal places of a number whose scale depends on its value in PostgreSQL, such as a quotient. */

@@ -1,0 +1,99 @@
+/**
+ * The type names of the dialect `postgresql`: PostgreSQL's, then ksqlDB's. Two more forms let a column of a database
+ * carry its whole type: `ENUM ['name'] ('label', …)`, and `OPAQUE 'name'` for a type that is only passed through.
+ */
+import { type DataType, type PostgresqlDataType, readDataType } from "./data-types.ts";
+import { readTextLiteral } from "./names.ts";
+import type { TokenReader } from "./token-reader.ts";
+import type { WithoutTextRange } from "./tree.ts";
+
+/** The short name of each type, and its other names, the longer ones first. */
+const aliases = {
+  boolean: "bool",
+  smallint: "int2",
+  integer: "int,int4",
+  bigint: "int8",
+  real: "float4",
+  "double precision": "double,float8",
+  float: "",
+  numeric: "decimal,dec",
+  text: "string",
+  varchar: "character varying,char varying",
+  char: "character",
+  bpchar: "",
+  bytea: "bytes",
+  date: "",
+  time: "",
+  timestamp: "",
+  timestamptz: "",
+  interval: "",
+  json: "",
+  jsonb: "",
+  uuid: "",
+  varbit: "bit varying",
+  bit: "",
+  timetz: "",
+  vector: "",
+} as const;
+
+export type PostgresqlTypeName = keyof typeof aliases;
+
+const phrases = Object.entries(aliases).flatMap(([name, others]) =>
+  [name, ...others.split(",").filter(Boolean)].map((phrase) => ({ name: name as PostgresqlTypeName, phrase })),
+);
+
+/** Further types of PostgreSQL and its usual extensions that are passed through. */
+const opaqueTypeNames: ReadonlySet<string> = new Set(
+  `box cidr circle citext daterange geography geometry hstore inet int4range int8range line lseg ltree macaddr macaddr8
+  money numrange path point polygon tsquery tsrange tstzrange tsvector xml`.split(/\s+/),
+);
+
+export const isPostgresqlTypeWord = (word: string): boolean =>
+  phrases.some(({ phrase }) => phrase === word.toLowerCase());
+
+export function readPostgresqlType(reader: TokenReader): DataType {
+  const { start } = reader.next;
+  const items = { ...readItemType(reader), at: reader.since(start) };
+  let isArray = takeWords(reader, "array");
+  // As in PostgreSQL, the sizes and the number of dimensions mean nothing.
+  for (; reader.symbolAhead(0) === "["; isArray = true) {
+    reader.advance();
+    reader.takeKind("number");
+    reader.expectSymbol("]");
+  }
+  return isArray ? { type: "ARRAY", items, at: reader.since(start) } : items;
+}
+
+function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
+  // All types are in one schema.
+  if (reader.symbolAhead(1) === "." && /^(?:public|pg_catalog)$/i.test(reader.next.value)) {
+    reader.advance();
+    reader.advance();
+  }
+  const readText = (): string => readTextLiteral(reader).value;
+  if (takeWords(reader, "opaque")) return { type: "opaque", name: readText() };
+  if (takeWords(reader, "enum")) {
+    const name = reader.takeKind("text") ?? "";
+    return { type: "enum", name, labels: reader.inParentheses(() => reader.list(readText)) };
+  }
+  if (opaqueTypeNames.has(reader.wordAhead(0).toLowerCase()))
+    return { type: "opaque", name: reader.readLabel().name.toLowerCase() };
+  return tryReadBuiltIn(reader) ?? readDataType(reader, readPostgresqlType);
+}
+
+function tryReadBuiltIn(reader: TokenReader): WithoutTextRange<PostgresqlDataType> | undefined {
+  let name = phrases.find(({ phrase }) => takeWords(reader, phrase))?.name;
+  if (name === undefined) return undefined;
+  const readNumbers = (): string[] => reader.list(() => reader.takeKind("number") ?? reader.fail());
+  const modifiers = reader.symbolAhead(0) === "(" ? reader.inParentheses(readNumbers) : [];
+  if (name === "time" || name === "timestamp") {
+    if (takeWords(reader, "with time zone")) name = `${name}tz`;
+    else takeWords(reader, "without time zone");
+  }
+  return { type: "postgresql", name, modifiers };
+}
+
+function takeWords(reader: TokenReader, phrase: string): boolean {
+  const words = phrase.toUpperCase().split(" ");
+  return words.every((word, ahead) => reader.wordAhead(ahead) === word) && words.every(() => reader.advance());
+}
