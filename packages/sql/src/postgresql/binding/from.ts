@@ -4,7 +4,6 @@ import type { Identifier } from "../../parser/tree.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { FromItem, JoinedTable, NamedTable } from "../parser/query-tree.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
-import { filter, join } from "../relations/conditions.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
   type Column,
@@ -14,6 +13,8 @@ import {
   type Scalar,
   unifyScalars,
 } from "../relations/scalar.ts";
+import { join } from "../rules/place-join-condition.ts";
+import { filter } from "../rules/push-down-filter.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import {
   type BindContext,

@@ -3,8 +3,8 @@
 import { bigintType } from "../../values/sql-type.ts";
 import type { Query, QueryBody, QuerySelect } from "../parser/query-tree.ts";
 import { firstRows } from "../relations/build.ts";
-import { filter } from "../relations/conditions.ts";
 import { columnScalar, comparisonScalar, constantScalar } from "../relations/scalar.ts";
+import { filter } from "../rules/push-down-filter.ts";
 import {
   type BindContext,
   type BoundQuery,

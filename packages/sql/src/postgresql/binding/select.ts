@@ -6,8 +6,16 @@ import { StatementError } from "../../statement-error.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
 import { aggregate, firstRows } from "../relations/build.ts";
-import { comparisonAcross, filter } from "../relations/conditions.ts";
-import { type Column, columnScalar, comparisonScalar, isEquality, isSubset, type Scalar } from "../relations/scalar.ts";
+import {
+  type Column,
+  columnScalar,
+  comparisonAcross,
+  comparisonScalar,
+  isEquality,
+  isSubset,
+  type Scalar,
+} from "../relations/scalar.ts";
+import { filter } from "../rules/push-down-filter.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
 import { bindGroups, findCalls } from "./groups.ts";

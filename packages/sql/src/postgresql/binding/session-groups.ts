@@ -5,10 +5,10 @@
 import { bigintType, timestampType } from "../../values/sql-type.ts";
 import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
 import { countFold } from "../functions/folds.ts";
-import { filter } from "../relations/conditions.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall, Relation } from "../relations/relation.ts";
 import { columnScalar, comparisonScalar, computedScalar, constantScalar, isSubset } from "../relations/scalar.ts";
+import { filter } from "../rules/push-down-filter.ts";
 import { filtered } from "./aggregate-calls.ts";
 
 /** Undefined for other groups. `appendOnlyCalls` binds the calls for rows that are never retracted. */

@@ -8,7 +8,6 @@ import { integerSumFold } from "../functions/folds.ts";
 import { emptyResult } from "../operators/aggregate.ts";
 import type { SubqueryExpression } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
-import { join } from "../relations/conditions.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
   type Column,
@@ -21,6 +20,7 @@ import {
   tupleScalar,
   unifyScalars,
 } from "../relations/scalar.ts";
+import { join } from "../rules/place-join-condition.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { type BoundQuery, correlationKeys } from "./scope.ts";

@@ -16,7 +16,6 @@ import {
 } from "../functions/window-function.ts";
 import type { OverClause } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
-import { join } from "../relations/conditions.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { AggregateCall, SortColumn, WindowCall } from "../relations/relation.ts";
 import {
@@ -28,6 +27,7 @@ import {
   tupleScalar,
   unifyScalars,
 } from "../relations/scalar.ts";
+import { join } from "../rules/place-join-condition.ts";
 import {
   argumentsOf,
   bindAggregateCall,

@@ -167,3 +167,13 @@ export function isSubset(some: readonly Column[], all: readonly Column[]): boole
 export function distinctColumns(...lists: readonly (readonly Column[])[]): Column[] {
   return [...new Set(lists.flat())];
 }
+
+/** Returns the comparison so that its left operand reads only `own` columns, and its right one only others. */
+export function comparisonAcross({ comparison }: Scalar, own: readonly Column[]): Comparison<Scalar> | undefined {
+  return [comparison ?? [], comparison ? mirrored(comparison) : []]
+    .flat()
+    .find(
+      ({ left, right }) =>
+        left.inputs.length > 0 && isSubset(left.inputs, own) && !right.inputs.some((column) => own.includes(column)),
+    );
+}

@@ -1,0 +1,56 @@
+/**
+ * A condition moves as close to the sources as it can, so that fewer rows are repartitioned and stored.
+ *
+ *     FILTER city = 'Oslo'            AGGREGATE BY city
+ *       AGGREGATE BY city      ─▶       FILTER city = 'Oslo'
+ *         READ users                      READ users
+ */
+import { withFacts } from "../relations/facts.ts";
+import type { Join, Relation } from "../relations/relation.ts";
+import { type Column, isSubset, type Scalar } from "../relations/scalar.ts";
+import { placeJoinCondition } from "./place-join-condition.ts";
+import { rankFilterToTopN } from "./rank-filter-to-top-n.ts";
+import { reduceOuterJoin } from "./reduce-outer-join.ts";
+
+export function filter(input: Relation, condition: Scalar): Relation {
+  const pushed = pushDown(input, condition);
+  if (pushed !== undefined) return pushed;
+  if (input.type === "filter") return withFacts({ ...input, conditions: [...input.conditions, condition] });
+  return withFacts({ type: "filter", input, conditions: [condition] });
+}
+
+/** Returns undefined if the condition must stay above the step. */
+function pushDown(node: Relation, condition: Scalar): Relation | undefined {
+  const below = (step: Relation & { readonly input: Relation }, allowed: readonly Column[]): Relation | undefined =>
+    allowed.length > 0 && isSubset(condition.inputs, allowed)
+      ? withFacts({ ...step, input: filter(step.input, condition) } as Relation)
+      : undefined;
+  switch (node.type) {
+    case "filter": {
+      // An earlier condition may guard this one, as in `b <> 0 AND a / b > 1`. So only those that cannot fail pass it.
+      const { comparison } = condition;
+      const isSafe =
+        comparison && [comparison.left, comparison.right].every((each) => each.shift ?? each.inputs.length === 0);
+      const input = isSafe ? pushDown(node.input, condition) : undefined;
+      return input && withFacts({ ...node, input });
+    }
+    case "extend":
+    case "expand":
+      return below(node, node.input.columns);
+    case "aggregate":
+      return node.mergesSessions ? undefined : below(node, node.groupBy);
+    case "ordered":
+      return below(node, node.partitionBy) ?? rankFilterToTopN(node, condition);
+    case "join":
+      return intoJoin(reduceOuterJoin(node, condition), condition);
+    default:
+      return undefined;
+  }
+}
+
+function intoJoin(node: Join, condition: Scalar): Relation | undefined {
+  const { kind, left } = node;
+  if (kind === "inner") return withFacts(placeJoinCondition(node, condition));
+  if (kind === "full" || !isSubset(condition.inputs, left.columns)) return undefined;
+  return withFacts({ ...node, left: filter(left, condition) });
+}
