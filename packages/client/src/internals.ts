@@ -89,6 +89,17 @@ export { partitionerNames, resolvePartitioner } from "./producer/partitioners/pa
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
+export { listStableEnds, type SourceBoundary, type TopicEnds } from "./progress/followed-source.ts";
+export { SourceBoundaries } from "./progress/source-boundaries.ts";
+export {
+  parseSourceProgressTopic,
+  type SourceProgress,
+  sourceHeartbeatMs,
+  sourceProgressKeys,
+  sourceProgressTopic,
+  type TopicProgress,
+} from "./progress/source-progress.ts";
+export { SourceProgressReader } from "./progress/source-progress-reader.ts";
 export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export {
@@ -99,6 +110,7 @@ export {
   readPendingRanges,
   readQueueState,
 } from "./queue/queue-state.ts";
+export { createTopic } from "./replay/create-topic.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";

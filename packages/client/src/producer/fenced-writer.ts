@@ -67,28 +67,10 @@ export class FencedWriter {
       );
     this.#identity = undefined;
     const bytes = this.#batchOf(records, identity);
-    const what = `writing to ${topic}-${partition}`;
-    const response = await this.#cluster.persist(what, deadline, async () => {
-      await this.#cluster.topic(topic, deadline);
-      if (this.#cluster.isOld) await this.#cluster.refresh(deadline);
-      const broker = requirePartitionLeader(this.#cluster, topic, partition);
-      const topicData = [{ name: topic, partitionData: [{ index: partition, records: bytes }] }];
-      const message = {
-        transactionalId: null,
-        acks: -1,
-        timeoutMs: Math.ceil(deadline.leftMs),
-        topicData,
-        isDurable: true,
-      };
-      const { responses } = await this.#cluster.send({ broker }, produceApi, () => message, { deadline });
-      const returned = responses[0]?.partitionResponses[0];
-      const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
-      if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage, "WRITE");
-      return returned;
-    });
+    const offset = await appendBatch(this.#cluster, { topic, partition }, bytes, { deadline, isDurable: true });
     this.#identity = identity;
     this.#sequence += records.length;
-    return Number(response?.baseOffset) + records.length;
+    return offset + records.length;
   }
 
   #batchOf(records: readonly RecordToAppend[], { producerId, producerEpoch }: ProducerIdentity): Buffer {
@@ -104,4 +86,32 @@ export class FencedWriter {
       isTransactional: false,
     });
   }
+}
+
+/** Returns the offset of the batch's first record. A missing topic is not created. */
+export function appendBatch(
+  cluster: Cluster,
+  { topic, partition }: TopicPartition,
+  bytes: Buffer,
+  { deadline, isDurable }: { readonly deadline: Deadline; readonly isDurable: boolean },
+): Promise<number> {
+  const what = `writing to ${topic}-${partition}`;
+  return cluster.persist(what, deadline, async () => {
+    await cluster.topic(topic, deadline);
+    if (cluster.isOld) await cluster.refresh(deadline);
+    const broker = requirePartitionLeader(cluster, topic, partition);
+    const topicData = [{ name: topic, partitionData: [{ index: partition, records: bytes }] }];
+    const message = {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: Math.ceil(deadline.leftMs),
+      topicData,
+      isDurable,
+    };
+    const { responses } = await cluster.send({ broker }, produceApi, () => message, { deadline });
+    const returned = responses[0]?.partitionResponses[0];
+    const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage, "WRITE");
+    return Number(returned?.baseOffset);
+  });
 }

@@ -1,0 +1,252 @@
+/**
+ * One connector's boundaries, as far as its topics confirm them.
+ *
+ * Invariant: the connector reports each record in that record's transaction. So a committed record is another writer's
+ * if it is still unreported when the progress topic has been read to an end offset that was listed later.
+ */
+import { type Logger, messageOf } from "@samsa/env";
+import { compression, RecordBatchWriter } from "@samsa/protocol/records";
+import { permittedTopics } from "../admin/access/permission-checks.ts";
+import type { TopicInfo } from "../cluster/cluster-metadata.ts";
+import { Deadline } from "../cluster/deadline.ts";
+import type { Kafka } from "../kafka.ts";
+import { KafkaError } from "../kafka-error.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
+import { appendBatch } from "../producer/fenced-writer.ts";
+import { type PartitionTail, readPartitionTail } from "./partition-tail.ts";
+import { shareCalls } from "./share-calls.ts";
+import {
+  parseSourceProgressTopic,
+  sourceHeartbeatMs,
+  sourceProgressKeys,
+  type TopicProgress,
+} from "./source-progress.ts";
+import { SourceProgressReader } from "./source-progress-reader.ts";
+
+/** End offsets by topic, then by partition. */
+export type TopicEnds = ReadonlyMap<string, readonly number[]>;
+
+export interface SourceBoundary {
+  readonly connector: string;
+  /**
+   * Undefined while the topic has no state that fits the connector's other topics: in a snapshot, or behind a lock.
+   * They can be ahead of the last stable offsets for a moment, while the markers of a commit are written.
+   */
+  readonly ends: readonly number[] | undefined;
+  /** It has all that the database committed before this time; 0 if no such time is known yet. */
+  readonly completeMs: number;
+}
+
+export interface FollowedSourceOptions {
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  readonly changed: () => void;
+  readonly failed: () => void;
+  readonly describe: (topic: string) => TopicInfo | undefined;
+}
+
+const requestTimeoutMs = 5000;
+const syncWaitMsMax = 250;
+const silenceMs = 2.5 * sourceHeartbeatMs;
+const recheckMs = 500;
+
+export class FollowedSource {
+  readonly reader: SourceProgressReader;
+  readonly #kafka: Kafka;
+  readonly #options: FollowedSourceOptions;
+  readonly #topicPrefix: string;
+  /** By partition. The next report of a topic outdates them. */
+  readonly #tails = new WeakMap<TopicProgress, PartitionTail[]>();
+  readonly #request = shareCalls(() => this.#appendRequest());
+  #mayRequest = true;
+  /** Nobody waits for a slow source until it has responded again. */
+  #pace: "prompt" | "slow" = "prompt";
+  #syncs = 0;
+  #publishedMs: number;
+  #auditedMs = Number.NEGATIVE_INFINITY;
+  /** A worker without boundaries has continued the connector. */
+  #isSuperseded = false;
+
+  constructor(kafka: Kafka, topic: TopicInfo, options: FollowedSourceOptions) {
+    this.#kafka = kafka;
+    this.#options = options;
+    this.#topicPrefix = parseSourceProgressTopic(topic.name)?.topicPrefix ?? "";
+    this.#publishedMs = this.#nowMs;
+    const published = (): void => {
+      this.#publishedMs = this.#nowMs;
+      this.#isSuperseded = false;
+      options.changed();
+    };
+    this.reader = new SourceProgressReader(kafka, topic, { logger: options.logger, failed: options.failed, published });
+  }
+
+  writes(topic: string): boolean {
+    return this.reader.isLoading ? topic.startsWith(`${this.#topicPrefix}.`) : this.#progressOf(topic) !== undefined;
+  }
+
+  boundaryOf(topic: string, partitions: number): SourceBoundary | undefined {
+    if (!this.writes(topic) || this.#hasOtherRecords(topic)) return undefined;
+    const connector = this.#connector;
+    const progress = this.#progressOf(topic);
+    if (!progress?.ends) return { connector, ends: undefined, completeMs: progress?.completeMs ?? 0 };
+    const tails = this.#tails.get(progress);
+    const ends = Array.from({ length: Math.max(partitions, progress.ends.length) }, (_, partition) => {
+      const end = progress.ends?.[partition] ?? 0;
+      return end === (progress.written[partition] ?? 0) ? (tails?.[partition]?.end ?? end) : end;
+    });
+    return { connector, ends, completeMs: this.reader.source?.completeMs ?? 0 };
+  }
+
+  /** Reads the boundaries that are visible now, and compares them with the topics. It never rejects or waits long. */
+  async sync(stableEnds: TopicEnds): Promise<void> {
+    if (this.#pace === "slow" && this.#syncs > 0) return;
+    void this.#auditIfSilent().catch((error) => this.#log(error));
+    const deadline = this.#deadline();
+    this.#syncs++;
+    const syncing = this.reader
+      .catchUp("stable", deadline)
+      .then(() => this.#readTails(stableEnds, deadline))
+      .then(() => {
+        this.#pace = "prompt";
+      })
+      .catch((error) => this.#log(error))
+      .finally(() => this.#syncs--);
+    if (this.#pace === "slow") return;
+    await deadline.within(syncing, "no boundary was read", syncWaitMsMax).catch(() => {
+      this.#pace = "slow";
+    });
+  }
+
+  /** Resolves when the topics have all that the database has committed by now, or have lost their boundaries. */
+  async waitUntilFresh(stableEnds: TopicEnds, deadline: Deadline): Promise<void> {
+    let offset: number | undefined;
+    let failure: KafkaError | undefined;
+    const isBehind = (topic: string): boolean => {
+      if (!this.writes(topic) || (this.#isSilent && this.#hasOtherRecords(topic))) return false;
+      const { completeOffset = 0 } = this.reader.source ?? {};
+      return offset === undefined || completeOffset <= offset || !this.#progressOf(topic)?.ends;
+    };
+    const findBehind = (): string | undefined => [...stableEnds.keys()].find(isBehind);
+    for (let topic = findBehind(); topic !== undefined; topic = findBehind()) {
+      const reason = this.#progressOf(topic)?.ends === null ? ", whose table is in a snapshot or locked," : "";
+      deadline.throwIfEnded(`waiting for connector ${this.#connector} to update ${topic}${reason}`, failure);
+      try {
+        offset ??= await deadline.within(this.#request(), `${this.reader.topic.name} took no request`);
+      } catch (error) {
+        if (!KafkaError.is(error)) throw error;
+        failure = error;
+        this.#options.failed();
+      }
+      if (await this.reader.waitFor(() => findBehind() === undefined, deadline, recheckMs)) break;
+      await deadline.wait(this.sync(stableEnds));
+    }
+    // A closed reader has no topics left to wait for.
+    this.#deadline().check();
+    await this.#readTails(stableEnds, deadline);
+  }
+
+  get #connector(): string {
+    return this.reader.source?.connector ?? this.#topicPrefix;
+  }
+
+  get #nowMs(): number {
+    return this.#kafka.cluster.world.clock.monotonicMs();
+  }
+
+  get #isSilent(): boolean {
+    return this.#nowMs - this.#publishedMs >= silenceMs;
+  }
+
+  #deadline(): Deadline {
+    return new Deadline(this.#kafka.cluster.world.clock, requestTimeoutMs, this.#options.signal);
+  }
+
+  #log(error: unknown): void {
+    this.#options.logger.debug(`The boundaries of ${this.#connector} are not checked`, { error: messageOf(error) });
+  }
+
+  #progressOf(topic: string): TopicProgress | undefined {
+    if (this.reader.source === undefined || this.#isSuperseded) return undefined;
+    const progress = this.reader.topics.get(topic);
+    const id = this.#options.describe(topic)?.id;
+    return id === undefined || progress?.topicId === "" || progress?.topicId === id ? progress : undefined;
+  }
+
+  #tailsOf(topic: string): readonly PartitionTail[] {
+    const progress = this.#progressOf(topic);
+    return (progress && this.#tails.get(progress)) ?? [];
+  }
+
+  #hasOtherRecords(topic: string): boolean {
+    return this.#tailsOf(topic).some(({ content }) => content !== "empty");
+  }
+
+  /** Reads the partitions that are longer than reported. Shorter ones are usual while the connector writes. */
+  async #readTails(stableEnds: TopicEnds, deadline: Deadline, { includesShorter = false } = {}): Promise<void> {
+    const findUnexplained = () =>
+      [...stableEnds].flatMap(([topic, ends]) => {
+        const progress = this.#progressOf(topic);
+        if (progress === undefined || this.#hasOtherRecords(topic)) return [];
+        return ends.flatMap((end, partition) => {
+          const offset = this.#tails.get(progress)?.[partition]?.end ?? progress.written[partition] ?? 0;
+          const differs = includesShorter ? end !== offset : end > offset;
+          return differs ? [{ progress, from: { topic, partition, offset }, end }] : [];
+        });
+      });
+    if (findUnexplained().length === 0) return;
+    await this.reader.catchUp("end", deadline);
+    for (const { progress, from, end } of findUnexplained()) {
+      const tail = await readPartitionTail(this.#kafka.cluster, from, end, deadline);
+      const tails = this.#tails.get(progress) ?? [];
+      tails[from.partition] = tail;
+      this.#tails.set(progress, tails);
+      if (tail.content !== "empty" || tail.end > from.offset) this.#options.changed();
+    }
+  }
+
+  /** An older worker may finish a transaction of the database in topics that nobody here reads. */
+  async #auditIfSilent(): Promise<void> {
+    if (!this.#isSilent || this.#isSuperseded || this.#nowMs - this.#auditedMs < sourceHeartbeatMs) return;
+    this.#auditedMs = this.#nowMs;
+    const deadline = this.#deadline();
+    const known = [...this.reader.topics.keys()].filter((topic) => this.writes(topic) && this.#options.describe(topic));
+    if (known.length === 0) return;
+    const names = [...(await permittedTopics(this.#kafka, known, "READ"))];
+    const topics = names.flatMap((name) => this.#options.describe(name) ?? []);
+    await this.#readTails(await listStableEnds(this.#kafka, topics, deadline), deadline, { includesShorter: true });
+    const tails = names.flatMap((topic) => this.#tailsOf(topic));
+    this.#isSuperseded ||= this.#isSilent && tails.some(({ content }) => content === "transactions");
+    if (this.#isSuperseded) this.#options.changed();
+  }
+
+  /** Returns its offset. Without the permission, the connector's next heartbeat stands in for it. */
+  async #appendRequest(): Promise<number> {
+    const { cluster } = this.#kafka;
+    if (!this.#mayRequest) return this.reader.listOffset("end", this.#deadline());
+    const batch = new RecordBatchWriter(128);
+    batch.append(cluster.world.clock.nowMs(), sourceProgressKeys.request, "");
+    const anonymous = { producerId: -1, producerEpoch: -1, baseSequence: -1, isTransactional: false };
+    const bytes = batch.finish({ compression: compression.NONE, ...anonymous });
+    try {
+      const options = { deadline: this.#deadline(), isDurable: false };
+      return await appendBatch(cluster, { topic: this.reader.topic.name, partition: 0 }, bytes, options);
+    } catch (error) {
+      if (!KafkaError.is(error) || error.code !== "TOPIC_AUTHORIZATION_FAILED") throw error;
+      this.#mayRequest = false;
+      return this.#appendRequest();
+    }
+  }
+}
+
+export async function listStableEnds(
+  kafka: Kafka,
+  topics: readonly TopicInfo[],
+  deadline: Deadline,
+): Promise<TopicEnds> {
+  const all = topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+  const options = { isReadCommitted: true, deadline };
+  const found = await listOffsetsForTimestamp(kafka.cluster, all, listOffsetsTimestamps.latest, options);
+  const ends = new Map<string, number[]>(topics.map(({ name }) => [name, []]));
+  for (const { topic, offset } of found.toSorted((a, b) => a.partition - b.partition)) ends.get(topic)?.push(offset);
+  return ends;
+}

@@ -1,0 +1,161 @@
+/**
+ * Finds the end offsets at which the topics of database sources hold only whole transactions. A topic has none, and
+ * counts record by record, unless exactly one connector accounts for all its newest records.
+ */
+import { type Logger, messageOf } from "@samsa/env";
+import { permittedTopics } from "../admin/access/permission-checks.ts";
+import type { TopicInfo } from "../cluster/cluster-metadata.ts";
+import { Deadline } from "../cluster/deadline.ts";
+import type { Kafka } from "../kafka.ts";
+import { FollowedSource, listStableEnds, type SourceBoundary, type TopicEnds } from "./followed-source.ts";
+import { shareCalls } from "./share-calls.ts";
+import { parseSourceProgressTopic } from "./source-progress.ts";
+
+const discoveryIntervalMs = 5000;
+const discoveryTimeoutMs = 2000;
+
+export interface SourceBoundariesOptions {
+  readonly logger: Logger;
+  /** Called when a new boundary has arrived. */
+  readonly changed: () => void;
+}
+
+export class SourceBoundaries {
+  readonly #kafka: Kafka;
+  readonly #options: SourceBoundariesOptions;
+  readonly #closing = new AbortController();
+  /** By the id of their progress topic. */
+  readonly #sources = new Map<string, FollowedSource>();
+  readonly #discover = shareCalls(() => this.#listSources());
+  /** The result of `#fingerprintOf` when the connector of each topic was last looked for. */
+  readonly #fingerprints = new Map<string, string>();
+  #topics: ReadonlyMap<string, TopicInfo> = new Map();
+  #discoveredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(kafka: Kafka, options: SourceBoundariesOptions) {
+    this.#kafka = kafka;
+    this.#options = options;
+  }
+
+  /**
+   * `stableEnds`: last stable offsets that the caller has just fetched. Returns entries only for topics with boundaries.
+   * Those of one connector are one cut of its database, at least as new as any that was visible before the call, unless
+   * its progress topic does not respond. Rejects only if a topic is new and the cluster returns no metadata.
+   */
+  async latest(stableEnds: TopicEnds): Promise<ReadonlyMap<string, SourceBoundary>> {
+    const sync = (sources: Iterable<FollowedSource>) => Promise.all([...sources].map((each) => each.sync(stableEnds)));
+    await sync(this.#writersOf([...stableEnds.keys()]));
+    const fingerprints = [...stableEnds].map(([topic, ends]) => [topic, this.#fingerprintOf(topic, ends)] as const);
+    if (fingerprints.some(([topic, fingerprint]) => this.#fingerprints.get(topic) !== fingerprint)) {
+      await this.#discover();
+      await sync(this.#sources.values());
+      for (const [topic, fingerprint] of fingerprints) this.#fingerprints.set(topic, fingerprint);
+    } else if (this.#kafka.cluster.world.clock.monotonicMs() - this.#discoveredMs >= discoveryIntervalMs) {
+      this.#discoverLater();
+    }
+    const boundaries = new Map<string, SourceBoundary>();
+    for (const [topic, ends] of stableEnds) {
+      const boundary = this.#boundaryOf(topic, ends.length);
+      if (boundary !== undefined) boundaries.set(topic, boundary);
+    }
+    return boundaries;
+  }
+
+  /**
+   * Resolves, for those of the topics that a database source writes, with ends that include everything that their
+   * databases committed before the call. Concurrent calls share requests. The timeout's error names the connector.
+   */
+  async fresh(topics: readonly string[], deadline: Deadline): Promise<TopicEnds> {
+    const hasWriter = (topic: string): boolean => this.#topics.has(topic) && this.#writersOf([topic]).length > 0;
+    if (!topics.every(hasWriter)) {
+      await deadline.within(this.#discover(), "the cluster did not list its topics");
+      await deadline.wait(Promise.all(Array.from(this.#sources.values(), (source) => source.sync(new Map()))));
+    }
+    const writers = this.#writersOf(topics);
+    if (writers.length === 0) return new Map();
+    const listEnds = (names: readonly string[]): Promise<TopicEnds> =>
+      listStableEnds(
+        this.#kafka,
+        names.flatMap((name) => this.#topics.get(name) ?? []),
+        deadline,
+      );
+    const written = topics.filter((topic) => writers.some((source) => source.writes(topic)));
+    const listed = await listEnds(written);
+    const before = new Map(written.map((topic) => [topic, listed.get(topic) ?? []]));
+    const ends = new Map<string, readonly number[]>();
+    const waitFor = async (source: FollowedSource): Promise<void> => {
+      await source.waitUntilFresh(before, deadline);
+      for (const [topic, { length }] of before) {
+        const boundary = source.writes(topic) ? this.#boundaryOf(topic, length) : undefined;
+        if (boundary?.ends !== undefined) ends.set(topic, boundary.ends);
+      }
+    };
+    await Promise.all(writers.map(waitFor));
+    const mixed = written.filter((topic) => !ends.has(topic) && hasWriter(topic));
+    for (const [topic, stable] of mixed.length > 0 ? await listEnds(mixed) : []) {
+      // The marker of the connector's last transaction may still be on its way.
+      const reported = this.#writersOf([topic]).map(({ reader }) => reader.topics.get(topic)?.ends);
+      ends.set(
+        topic,
+        stable.map((end, partition) => Math.max(end, ...reported.map((each) => each?.[partition] ?? 0))),
+      );
+    }
+    return ends;
+  }
+
+  close(): void {
+    this.#closing.abort();
+    for (const { reader } of this.#sources.values()) reader.close();
+    this.#sources.clear();
+  }
+
+  #writersOf(topics: readonly string[]): FollowedSource[] {
+    return [...this.#sources.values()].filter((source) => topics.some((topic) => source.writes(topic)));
+  }
+
+  #boundaryOf(topic: string, partitions: number): SourceBoundary | undefined {
+    const [only, ...others] = [...this.#sources.values()].flatMap((each) => each.boundaryOf(topic, partitions) ?? []);
+    return others.length === 0 ? only : undefined;
+  }
+
+  /** It changes when the topic gets its first record, or is created again. */
+  #fingerprintOf(topic: string, ends: readonly number[]): string {
+    const reportedIds = [...this.#sources.values()].flatMap(({ reader }) => reader.topics.get(topic)?.topicId ?? []);
+    return `${ends.some((end) => end > 0)} ${this.#kafka.cluster.metadata.topics.get(topic)?.id} ${reportedIds}`;
+  }
+
+  #discoverLater(): void {
+    this.#discover().catch((error) =>
+      this.#options.logger.debug("The progress topics of sources are not listed", { error: messageOf(error) }),
+    );
+  }
+
+  async #listSources(): Promise<void> {
+    const { cluster } = this.#kafka;
+    const { signal } = this.#closing;
+    this.#discoveredMs = cluster.world.clock.monotonicMs();
+    const deadline = new Deadline(cluster.world.clock, discoveryTimeoutMs, signal);
+    const { topics } = await cluster.uncachedMetadata(null, deadline);
+    const found = [...topics.values()].filter(
+      ({ name, id }) => parseSourceProgressTopic(name) && !this.#sources.has(id),
+    );
+    const names = found.map(({ name }) => name);
+    const readable =
+      names.length === 0
+        ? new Set()
+        : await deadline.within(permittedTopics(this.#kafka, names, "READ"), "the cluster returned no permissions");
+    deadline.check();
+    this.#topics = topics;
+    for (const topic of this.#fingerprints.keys()) if (!topics.has(topic)) this.#fingerprints.delete(topic);
+    for (const [id, { reader }] of this.#sources) {
+      if (topics.get(reader.topic.name)?.id === id) continue;
+      reader.close();
+      this.#sources.delete(id);
+      this.#options.changed();
+    }
+    const describe = (topic: string): TopicInfo | undefined => this.#topics.get(topic);
+    const options = { ...this.#options, signal, describe, failed: () => this.#discoverLater() };
+    for (const topic of found)
+      if (readable.has(topic.name)) this.#sources.set(topic.id, new FollowedSource(this.#kafka, topic, options));
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * The format of a database source's progress topic, which is compacted and has one partition.
+ *
+ *   key          value           writer
+ *   topic:NAME   TopicProgress   the connector, in each transaction that changes it
+ *   source       SourceProgress  the connector, after these; they apply together with it
+ *   request      empty           a reader that waits for a boundary
+ *
+ * A boundary is a point between two transactions of the database. A tombstone withdraws a topic, or the source.
+ */
+
+export interface TopicProgress {
+  /** Empty while the topic does not exist. */
+  readonly topicId: string;
+  /** By partition, the offset after all that the connector has written. Later records are another writer's. */
+  readonly written: readonly number[];
+  /** The end offsets at the source's last boundary; null if that does not cover the topic. */
+  readonly ends: readonly number[] | null;
+  /** While `ends` is null: the source's `completeMs` when the topic was last covered. */
+  readonly completeMs?: number;
+}
+
+export interface SourceProgress {
+  readonly version: 1;
+  readonly connector: string;
+  /** A copy of the progress topic has another id, and its offsets mean nothing. */
+  readonly progressTopicId: string;
+  /** The boundary has all that the database committed before this time of the worker's clock; 0 if none is known. */
+  readonly completeMs: number;
+  /** The boundary has all that the database committed before any record below this offset was appended. */
+  readonly completeOffset: number;
+}
+
+export const sourceProgressKeys = { source: "source", request: "request", topicPrefix: "topic:" } as const;
+
+/** A running source publishes at least so often. */
+export const sourceHeartbeatMs = 5000;
+
+const namePattern = /^_samsa-source-([0-9a-f]{8})-(.*)$/;
+
+export interface SourceProgressName {
+  /** Eight hexadecimal digits that identify the connector. */
+  readonly owner: string;
+  /** It tells which topics must wait while the progress topic cannot be read. */
+  readonly topicPrefix: string;
+}
+
+export function sourceProgressTopic({ owner, topicPrefix }: SourceProgressName): string {
+  return `_samsa-source-${owner}-${topicPrefix}`.slice(0, 249);
+}
+
+export function parseSourceProgressTopic(name: string): SourceProgressName | undefined {
+  const [, owner, topicPrefix = ""] = namePattern.exec(name) ?? [];
+  return owner === undefined ? undefined : { owner, topicPrefix };
+}
+
+/** Returns undefined for a tombstone, and for any other format. */
+export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
+  const { topicId, written, ends, completeMs } = parseFields(value);
+  if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
+  return { topicId, written, ends, ...(isCount(completeMs) && { completeMs }) };
+}
+
+/** Returns undefined for a tombstone, and for any other format. */
+export function parseSourceProgress(value: Buffer | null): SourceProgress | undefined {
+  const { version, connector, progressTopicId, completeMs, completeOffset } = parseFields(value);
+  if (version !== 1 || typeof connector !== "string" || typeof progressTopicId !== "string") return undefined;
+  if (!isCount(completeMs) || !isCount(completeOffset)) return undefined;
+  return { version, connector, progressTopicId, completeMs, completeOffset };
+}
+
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
+const isOffsets = (value: unknown): value is number[] => Array.isArray(value) && value.every(isCount);
+
+function parseFields(value: Buffer | null): Readonly<Record<string, unknown>> {
+  try {
+    return JSON.parse(String(value)) ?? {};
+  } catch {
+    return {};
+  }
+}
