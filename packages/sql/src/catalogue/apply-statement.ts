@@ -10,14 +10,17 @@ import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
 import type { CreateSource } from "../statements/create-source.ts";
-import type { CreateType, DropType } from "../statements/custom-types.ts";
+import type { AlterType, CreateType, DropType } from "../statements/custom-types.ts";
 import type { InsertSelect } from "../statements/insert.ts";
+import type { AlterTable } from "../statements/postgresql/alter-table.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { QueryControlStatement } from "../statements/running-queries.ts";
 import type { Statement } from "../statements/statement.ts";
 import type { CreateView } from "../statements/views.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
+import { alterTable } from "./alter-table.ts";
+import { alterType, sourcesDeclaredWith } from "./alter-type.ts";
 import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { alterSource, dropSource } from "./change-source.ts";
 import { applyQueryControl } from "./control-query.ts";
@@ -33,6 +36,8 @@ export type CatalogueStatement =
   | CreateSource
   | CreateView
   | AlterSource
+  | AlterTable
+  | AlterType
   | DropSource
   | CreateType
   | DropType
@@ -61,6 +66,10 @@ export interface StatementOutcome {
   readonly warnings?: readonly string[];
   /** The topic of a new stream or table, with its WITH properties. */
   readonly topic?: SourceTopic;
+  /** The topic of a table that will own it. */
+  readonly newTopic?: string;
+  /** The change would give the records of this topic another meaning, so it must have none. */
+  readonly emptyTopic?: string;
   readonly deletedTopic?: string;
   /** Those of the deleted topic in the registry. */
   readonly deletedSubjects?: readonly string[];
@@ -72,12 +81,16 @@ export interface SourceTopic {
   /** Set if a query writes to the topic: a missing topic is created with as many partitions as this one. */
   readonly likeTopic?: string;
   readonly isTable: boolean;
+  /** Without PARTITIONS it then gets the default of the brokers. */
+  readonly isCreatedIfMissing?: boolean | undefined;
 }
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
   "create view",
   "alter source",
+  "alter table",
+  "alter type",
   "drop source",
   "create type",
   "drop type",
@@ -116,8 +129,12 @@ export function applyStatement(
       return createView(statement, catalogue, context, options);
     case "alter source":
       return alterSource(statement, catalogue, context);
+    case "alter table":
+      return alterTable(statement, catalogue, context, options.formats);
+    case "alter type":
+      return alterType(statement, catalogue, context, options.formats);
     case "drop source":
-      return dropSource(statement, catalogue);
+      return dropSource(statement, catalogue, context);
     case "insert select":
       return insertSelect(statement, catalogue, context, options);
     case "create type":
@@ -180,6 +197,8 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
     if (isIfExists) return { catalogue, message };
     throw new StatementError(name, message);
   }
+  const [user] = sourcesDeclaredWith(name, catalogue);
+  if (user !== undefined) throw new StatementError(name, `Type ${name.name} is used by ${user.name}. DROP that first.`);
   return {
     catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
     message: `Dropped type '${name.name}'`,

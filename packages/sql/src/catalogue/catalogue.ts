@@ -2,6 +2,8 @@
  * All streams, tables, own types and queries of a service. Immutable: a statement creates a new catalogue, so a
  * statement that fails halfway has changed nothing.
  */
+
+import { defaultSpelling } from "../parser/names.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { Identifier } from "../parser/tree.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -29,14 +31,26 @@ export function withoutMapEntry<Value>(map: ReadonlyMap<string, Value>, name: st
   return result;
 }
 
+/** In the dialect `postgresql`, `orders` is also the name that another dialect has quoted in lower case. */
+export function tryFindSource(
+  { name, written = name, token }: Identifier,
+  { sources }: Pick<Catalogue, "sources">,
+): DataSource | undefined {
+  return sources.get(name) ?? (token === undefined ? undefined : sources.get(written));
+}
+
 /** Throws StatementError that suggests the closest name if there is no such source. */
 export function findSource(name: Identifier, { sources }: Catalogue): DataSource {
-  const source = sources.get(name.name);
+  const source = tryFindSource(name, { sources });
   if (source !== undefined) return source;
-  const nearest = findClosestName(name.name, sources.keys());
+  let nearest = findClosestName(name.name, sources.keys());
+  if (name.token !== undefined) {
+    const meant = [...sources.keys()].find((each) => each.toUpperCase() === name.name.toUpperCase()) ?? nearest;
+    nearest = meant && `"${defaultSpelling(meant)}"`;
+  }
   const hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
-  throw new StatementError(name, `Stream or table ${name.name} does not exist. ${hint}`);
+  throw new StatementError(name, `Stream or table ${name.token ?? name.name} does not exist. ${hint}`);
 }
 
 /** Throws StatementError that suggests the closest id if there is no such query. */

@@ -2,12 +2,20 @@
 
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames } from "../planning/read-source.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource, SourceColumn } from "../sources/source.ts";
 import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, findSource, queriesUsingSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import {
+  type Catalogue,
+  findSource,
+  queriesUsingSource,
+  tryFindSource,
+  withMapEntry,
+  withoutMapEntry,
+} from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
 
 export function alterSource(
@@ -31,7 +39,15 @@ export function alterSource(
       throw new StatementError(column, `${source.name} already has a column ${column.name}.`);
     return { name: column.name, type: context.resolveType(dataType), role: "value" };
   });
-  const changed: DataSource = { ...source, columns: [...source.columns, ...columns] };
+  const declaration = source.declaration && {
+    ...source.declaration,
+    columns: [...source.declaration.columns, ...addedColumns],
+  };
+  const changed: DataSource = {
+    ...source,
+    columns: [...source.columns, ...columns],
+    ...(declaration && { declaration }),
+  };
   checkSourceFormats(changed, name);
   return {
     catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) },
@@ -45,8 +61,9 @@ export function alterSource(
 export function dropSource(
   { kind, name, isIfExists, isTopicDeleted, isView }: DropSource,
   catalogue: Catalogue,
+  context: PlanContext,
 ): StatementOutcome {
-  if (!catalogue.sources.has(name.name) && isIfExists)
+  if (!tryFindSource(name, catalogue) && isIfExists)
     return {
       catalogue,
       message: `${kind === "STREAM" ? "Stream" : isView ? "View" : "Table"} ${name.name} does not exist.`,
@@ -73,12 +90,14 @@ export function dropSource(
     throw new StatementError(name, `${source.name} is used by ${ids}. ${advice} first.`);
   }
   const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));
+  const isShared = [...catalogue.sources.values()].some((each) => each !== source && each.topic === source.topic);
+  const losesRows = source.ownsTopic && isPostgresql(context) && !isShared;
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
     catalogue: { ...catalogue, queries, sources: withoutMapEntry(catalogue.sources, source.name) },
     message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
-    // A new view with that name must not find the old rows.
-    ...(isTopicDeleted || isView ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
+    // A new view or table with that name must not find the old rows.
+    ...(isTopicDeleted || isView || losesRows ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
 }
 

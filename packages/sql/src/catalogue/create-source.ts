@@ -11,6 +11,7 @@ import type { CreateSource } from "../statements/create-source.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
+import { declarationNotices } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
@@ -37,6 +38,11 @@ export function createSource(
     );
   if (query !== undefined) return createAs(create, query, catalogue, context, options);
   const { source, properties } = defineSource(create, context, options.formats);
+  if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
+    throw new StatementError(
+      name,
+      `The topic ${source.topic} is in use. To read it, add WITH (KAFKA_TOPIC = '${source.topic}').`,
+    );
   if (old !== undefined) {
     if (queriesUsingSource(old, catalogue).writers.length > 0)
       throw new StatementError(
@@ -54,7 +60,14 @@ export function createSource(
       ...(queries && { queries }),
     },
     message: `${kind === "STREAM" ? "Stream" : "Table"} created`,
-    topic: { name: source.topic, properties, isTable: kind === "TABLE" },
+    warnings: declarationNotices(source),
+    topic: {
+      name: source.topic,
+      properties,
+      isTable: kind === "TABLE",
+      isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
+    },
+    ...(source.ownsTopic && !old?.ownsTopic && { newTopic: source.topic }),
   };
 }
 

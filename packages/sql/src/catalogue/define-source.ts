@@ -10,11 +10,13 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
 import { planTimestampColumn } from "../planning/row-time.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
 import { columnsWithRole, type DataSource, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import { bigintType, formatSqlType, varcharType } from "../values/sql-type.ts";
+import { withDeclaration, withDeclaredDefaults, withGeneratedKey } from "./declared-source.ts";
 
 export function defineSource(
   create: CreateSource,
@@ -22,16 +24,22 @@ export function defineSource(
   defaults: DefaultFormats,
 ): { readonly source: DataSource; readonly properties: SourceProperties } {
   const { kind, name, columns: definitions, isReadOnly } = create;
-  const properties = readSourceProperties(create.properties);
+  const given = readSourceProperties(create.properties);
+  const isDeclared = isPostgresql(context);
+  const ownsTopic = isDeclared && given.topic === undefined;
   if (definitions.length === 0)
     throw new StatementError(
       name,
       `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`,
     );
-  const written = definitions.map((definition) => columnOf(definition, create, context));
+  const listed = definitions.map((definition) => columnOf(definition, create, context));
+  const written = ownsTopic ? withGeneratedKey(listed, create) : listed;
   checkColumns(written, create);
-  // Key columns first, as in SELECT *. INSERT without column names relies on this order.
-  const columns = [...columnsWithRole({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
+  // ksqlDB has the key columns first, as in SELECT *. INSERT without column names relies on this order.
+  const columns = isDeclared
+    ? written
+    : [...columnsWithRole({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
+  const properties = isDeclared ? withDeclaredDefaults(given, create, columns, defaults) : given;
   const { topic, window, envelope } = properties;
   if (topic === undefined)
     throw new StatementError(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
@@ -39,7 +47,7 @@ export function defineSource(
   if (valueFormat === undefined)
     throw new StatementError(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
   const hasKey = columns.some(({ role }) => role === "key");
-  const source: DataSource = {
+  const plain: DataSource = {
     name: name.name,
     kind,
     isReadOnly,
@@ -58,8 +66,10 @@ export function defineSource(
     ...(envelope === undefined ? {} : { envelope, isOfDatabase: true }),
     ...(window === undefined ? {} : { window }),
     ...timestampColumnOf(properties),
-    ...watermarkOf(create, columns, properties),
+    ...(ownsTopic && { ownsTopic }),
   };
+  const complete = isDeclared ? withDeclaration(plain, create, context) : plain;
+  const source = { ...complete, ...watermarkOf(create, complete, properties) };
   if (!hasKey && window !== undefined)
     throw new StatementError(name, `${name.name} needs a key column, because it has a WINDOW_TYPE.`);
   if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
@@ -72,7 +82,7 @@ export function defineSource(
 
 function watermarkOf(
   { kind, watermark }: CreateSource,
-  columns: readonly SourceColumn[],
+  { columns, declaration }: DataSource,
   { timestampColumn, window }: SourceProperties,
 ): Pick<DataSource, "watermark"> {
   if (watermark === undefined) return {};
@@ -82,7 +92,7 @@ function watermarkOf(
   if (column === undefined || !["TIMESTAMP", "BIGINT", "VARCHAR"].includes(column.type.kind))
     throw new StatementError(
       watermark.column,
-      "A WATERMARK needs a column of the stream with the type TIMESTAMP, BIGINT or VARCHAR, or ROWTIME.",
+      `A WATERMARK needs a column of the stream with the type TIMESTAMP, BIGINT or VARCHAR, or ROWTIME.${declaration ? " It can be a computed one, such as at AS to_timestamp(seconds)." : ""}`,
     );
   if (timestampColumn !== undefined && timestampColumn !== column.name)
     throw new StatementError(
@@ -202,6 +212,7 @@ function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context:
 function roleOf(role: ColumnDefinition["role"]): SourceColumnRole {
   if (role === undefined) return "value";
   if (typeof role === "object") return role;
+  if (role === "COMPUTED") return "computed";
   return role === "HEADERS" ? "headers" : "key";
 }
 

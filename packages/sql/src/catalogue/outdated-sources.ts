@@ -23,7 +23,7 @@ export class UnavailableSources {
 
   /** Throws a StatementError if servers that can execute all statements might not be able to execute this one. */
   check(statement: Statement): void {
-    if (!isSourceChange(statement) || statement.type === "alter source") return;
+    if (!isSourceChange(statement) || statement.type === "alter source" || statement.type === "alter table") return;
     const own = this.#reasons.get(statement.name.name);
     const isDrop = statement.type === "drop source";
     // Dropping an outdated source ends the difference.
@@ -82,7 +82,7 @@ export class UnavailableSources {
   }
 }
 
-const sourceChanges = ["create source", "create view", "drop source", "alter source"] as const;
+const sourceChanges = ["create source", "create view", "drop source", "alter source", "alter table"] as const;
 
 function isSourceChange(
   statement: Statement | undefined,

@@ -162,6 +162,7 @@ export function printDataType(dataType: DataType): string {
     case "STRUCT":
       return `STRUCT<${dataType.fields.map((field) => `${printIdentifier(field.name)} ${printDataType(field.dataType)}`).join(", ")}>`;
     case "own":
+      if (dataType.name.token !== undefined) return dataType.name.token;
       return typeWords.has(dataType.name.name) ? `\`${dataType.name.name}\`` : printIdentifier(dataType.name);
     default:
       return dataType.type;

@@ -21,6 +21,26 @@ export function printIdentifier({ name }: Pick<Identifier, "name">): string {
   return isBare ? name : `\`${name.replaceAll("`", "``")}\``;
 }
 
+/** The spelling names a field or a topic, so the log of statements must keep it. */
+export function printAsWritten({ name, written = name, token }: Identifier): string {
+  return token ?? (written === name ? printIdentifier({ name }) : written);
+}
+
+/**
+ * A name of the dialect `postgresql`. There `orders` and `"orders"` are one name, which the catalogue has as ORDERS,
+ * because ksqlDB folds to upper case. Backticks give a name of the catalogue exactly.
+ */
+export function foldName(value: string, token: string): Omit<Identifier, "at"> {
+  if (token.startsWith("`")) return { name: value, written: value, token };
+  const written = token.startsWith('"') ? value : token.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
+  return { name: /[A-Z]/.test(written) ? written : written.toUpperCase(), written, token };
+}
+
+/** How the dialect `postgresql` shows a name of the catalogue. */
+export function defaultSpelling(name: string): string {
+  return name === name.toUpperCase() ? name.toLowerCase() : name;
+}
+
 export function printTextLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

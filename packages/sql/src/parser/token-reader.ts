@@ -6,7 +6,7 @@ import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
 import { readTokens, type Token } from "./lexer.ts";
 import { chainedOperatorsMax, nestingDepthMax, relationsMax } from "./limits.ts";
-import { printTextLiteral, reservedWords } from "./names.ts";
+import { foldName, printTextLiteral, reservedWords } from "./names.ts";
 import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
 import type { Identifier, TextRange } from "./tree.ts";
@@ -91,6 +91,20 @@ export class TokenReader {
       copied = end;
     }
     return [result, (text + this.#text.slice(copied, this.since(copied).end)).trimEnd()];
+  }
+
+  /** Reads a text in dollar quotes, and returns a reader of the SQL in it. */
+  readBlock(): TokenReader {
+    const { kind, value, start } = this.next;
+    if (kind !== "text" || this.#text[start] !== "$") this.fail("a block in dollar quotes");
+    this.advance();
+    const offset = this.#text.indexOf("$", start + 1) + 1;
+    const tokens = readTokens(value, true).map((each) => ({
+      ...each,
+      start: each.start + offset,
+      end: each.end + offset,
+    }));
+    return new TokenReader(this.#text, tokens, true);
   }
 
   get next(): Token {
@@ -186,6 +200,7 @@ export class TokenReader {
     if (kind !== "word" && kind !== "quoted name") this.fail("a name");
     this.advance();
     if (this.dialect === undefined) return { name, at: { start, end } };
+    if (this.isPostgresql) return { ...foldName(name, this.#text.slice(start, end)), at: { start, end } };
     return { name, written: kind === "word" ? this.#text.slice(start, end) : name, at: { start, end } };
   }
 
@@ -256,7 +271,10 @@ export class TokenReader {
       found.kind === "word" ? findClosestName(found.value, [...expected, ...this.#possible.flat()]) : undefined;
     if (meant === undefined) this.#failBefore();
     const there = found.kind === "end" ? "the text ends" : `there is ${this.#shown(found)}`;
-    const hint = meant === undefined ? quotingHint(found, expected) : `. Did you mean ${meant}?`;
+    const hint =
+      meant === undefined
+        ? quotingHint(found, expected, this.isPostgresql ? "double quotes" : "backticks")
+        : `. Did you mean ${meant}?`;
     this.refuse(`expected ${listed(expected)}, but ${there}${hint}`);
   }
 
@@ -283,11 +301,11 @@ export class TokenReader {
 }
 
 /** Suggests backticks if a reserved word, such as the column LIMIT, stands where only a name is possible. */
-function quotingHint({ kind, value }: Token, expected: readonly string[]): string {
+function quotingHint({ kind, value }: Token, expected: readonly string[], quotes: string): string {
   const isNamePossible = expected.includes("a name") || expected.includes("a value");
   const isClausePossible = expected.some((word) => reservedWords.has(word));
   const isMeant = kind === "word" && reservedWords.has(value) && isNamePossible && !isClausePossible;
-  return isMeant ? ". With backticks it would be a name" : "";
+  return isMeant ? `. With ${quotes} it would be a name` : "";
 }
 
 /** `A`, `A or B`, `A, B or C`. */

@@ -15,6 +15,8 @@ export interface Identifier extends SyntaxNode {
   readonly name: string;
   /** The spelling in the text, without quotes. Only in standard queries. */
   readonly written?: string;
+  /** The name with its quotes. Only in the dialect `postgresql`, which folds an unquoted `written` to lower case. */
+  readonly token?: string;
 }
 
 /** `name = value` in WITH. The parser does not check the names. */

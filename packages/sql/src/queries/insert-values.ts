@@ -7,13 +7,23 @@ import { compileExpression } from "../expressions/compile.ts";
 import { createRowFormat, nullValueSkippedWarning, type RecordPart } from "../formats/create-format.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import type { Expression } from "../parser/expression-tree.ts";
+import { defaultSpelling } from "../parser/names.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { formatDidYouMeanHint } from "../planning/relation.ts";
 import { scopeOfRelation } from "../planning/stage.ts";
+import { compileAssignment } from "../postgresql/binding/row-expressions.ts";
+import { refusingAt } from "../postgresql/expressions/evaluation.ts";
+import { isPostgresql, postgresqlVersion } from "../settings/statement-version.ts";
 import { columnsAsWritten } from "../sources/field-names.ts";
-import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../sources/source.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  isGeneratedKey,
+  readOnlyReason,
+  type SourceColumn,
+} from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { InsertValues } from "../statements/insert.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
@@ -41,7 +51,7 @@ export function insertStatementToRecord(
 ): RecordToInsert {
   checkSourceWritable(source, insert);
   const { columns: names, values } = insert;
-  const own = source.columns.filter(({ role }) => role === "key" || role === "value");
+  const own = insertedColumns(source);
   const columns = names.length === 0 ? own : names.map((name) => columnCalled(name, source, own));
   if (columns.length !== values.length)
     throw new StatementError(
@@ -56,12 +66,33 @@ export function insertStatementToRecord(
     if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
   try {
-    const record = columnValuesToRecord(given, source, insert);
+    const record = columnValuesToRecord(withDefaults(given, source, context), source, insert);
     return { ...record, losses: [...losses, ...record.losses] };
   } catch (error) {
     if (error instanceof StatementError || error instanceof SchemaNotReady) throw error;
     throw new StatementError(insert, messageOf(error));
   }
+}
+
+/** The columns of an INSERT that names none. */
+export function insertedColumns(source: DataSource): SourceColumn[] {
+  return source.columns.filter(
+    ({ name, role }) => (role === "key" || role === "value") && !isGeneratedKey(source, name),
+  );
+}
+
+/** Adds the DEFAULT of each missing column, except for serial ones. */
+export function withDefaults(
+  given: Map<string, SqlValue>,
+  { columns }: DataSource,
+  context: PlanContext,
+): Map<string, SqlValue> {
+  for (const { name, type, default: initial } of columns)
+    if (typeof initial === "object" && !given.has(name)) {
+      const own = isPostgresql(context) ? context : { ...context, version: postgresqlVersion };
+      given.set(name, compileAssignment(initial.expression, type, [], own).evaluate([]));
+    }
+  return given;
 }
 
 type Named = InsertValues["columns"][number];
@@ -80,6 +111,8 @@ export function evaluateForColumn(
   context: PlanContext,
   losses?: Set<string>,
 ): SqlValue {
+  if (isPostgresql(context))
+    return refusingAt(expression, () => compileAssignment(expression, type, [], context).evaluate([]));
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") {
     const lines = expression.value.split(/[\r\n]/);
@@ -111,7 +144,7 @@ export function checkSourceWritable(source: DataSource, node: SyntaxNode): void 
   if (envelope !== undefined) throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`);
   if (window !== undefined)
     throw new StatementError(node, `${name} has windowed keys, so only queries can write to it.`);
-  if (columns.some(({ role }) => role !== "key" && role !== "value"))
+  if (columns.some(({ role }) => role === "headers" || typeof role === "object"))
     throw new StatementError(node, `${name} has header columns, which INSERT does not support.`);
 }
 
@@ -122,7 +155,16 @@ export function columnValuesToRecord(
   node: SyntaxNode,
 ): RecordToInsert {
   const keys = columnsWithRole(source, "key");
-  const values = columnsWithRole(source, "value");
+  // As in the topic of a view, the value is the whole row.
+  const isKeyOnly = source.declaration !== undefined && columnsWithRole(source, "value").length === 0;
+  const repeatsKey =
+    (source.ownsTopic ?? isKeyOnly) && source.valueFormat.name === "JSON" && source.valueFormat.isWrapped !== false;
+  const values = source.columns.filter(
+    ({ name, role }) => role === "value" || (repeatsKey && role === "key" && !isGeneratedKey(source, name)),
+  );
+  const missing = values.find(({ name, isNotNull }) => isNotNull && (given.get(name) ?? null) === null);
+  if (missing !== undefined)
+    throw new StatementError(node, `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`);
   const valuesOf = (columns: readonly SourceColumn[]): SqlValue[] => columns.map(({ name }) => given.get(name) ?? null);
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {
@@ -138,7 +180,11 @@ export function columnValuesToRecord(
   const omitted = values.map(({ name }) => omitsMissing && hasValue && !given.has(name));
   const encode = (part: RecordPart, row: readonly SqlValue[]): Uint8Array | null => {
     const isWritten = (_: unknown, index: number): boolean => part === "key" || !omitted[index];
-    const format = createRowFormat(source[`${part}Format`], columnsAsWritten(source, part).filter(isWritten), part);
+    const format = createRowFormat(
+      source[`${part}Format`],
+      columnsAsWritten(source, part, part === "key" ? keys : values).filter(isWritten),
+      part,
+    );
     return bytesOf(format.encode(row.filter(isWritten), 0, report));
   };
   const value = encode("value", valuesOf(values));
@@ -154,6 +200,10 @@ export function columnValuesToRecord(
     timestamp: time === null ? undefined : Number(time),
     losses,
   };
+}
+
+export function encodeKey(values: readonly SqlValue[], source: DataSource): Uint8Array | null {
+  return bytesOf(createRowFormat(source.keyFormat, columnsAsWritten(source, "key"), "key").encode(values, 0));
 }
 
 function bytesOf(written: string | Uint8Array | null): Uint8Array | null {

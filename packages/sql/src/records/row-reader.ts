@@ -1,5 +1,6 @@
 /** Decodes a record into a row, laid out as in `ReadStep`. */
 import type { RecordOrigin } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import {
@@ -13,7 +14,13 @@ import {
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
 import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
 import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
-import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  type KeyWindow,
+  type SourceColumn,
+  type SourceColumnRole,
+} from "../sources/source.ts";
 import { newRow } from "../values/new-row.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { SerializedKey } from "./flow.ts";
@@ -45,8 +52,10 @@ export interface RowReader {
   readonly width: number;
 }
 
-/** Columns whose positions are not among the `used` ones may be NULL. */
-export function createRowReader(source: DataSource, used?: readonly number[]): RowReader {
+/** Columns whose positions are not among the `needed` ones may be NULL. */
+export function createRowReader(source: DataSource, needed?: readonly number[]): RowReader {
+  const hasComputed = source.columns.some(({ role }) => role === "computed");
+  const used = hasComputed ? undefined : needed;
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const notes: ChangeEventMetadata = {
     operation: undefined,
@@ -85,16 +94,30 @@ export function createRowReader(source: DataSource, used?: readonly number[]): R
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
       }
+      if (hasComputed && !notes.isTombstone) computeColumns(row, headerColumns, headersAt, notes.losses);
       return row;
     },
     complete(row, { timestamp, headers, partition, offset }) {
       let at = headersAt;
-      for (const { role } of headerColumns) row[at++] = headerValue(headers, role);
+      for (const { role } of headerColumns) {
+        if (role !== "computed") row[at] = headerValue(headers, role);
+        at++;
+      }
       row[timeAt] = timestamp;
       row[timeAt + 1] = partition ?? null;
       row[timeAt + 2] = offset ?? null;
     },
   };
+}
+
+/** Computed columns are among those of the headers. One that fails stays NULL. */
+function computeColumns(row: SqlValue[], columns: readonly SourceColumn[], at: number, losses: Set<string>): void {
+  for (const [index, { name, compute }] of columns.entries())
+    try {
+      if (compute !== undefined) row[at + index] = compute(row);
+    } catch (error) {
+      losses.add(`${name} is NULL: ${messageOf(error)}`);
+    }
 }
 
 const noHeaders: readonly RecordHeader[] = [];

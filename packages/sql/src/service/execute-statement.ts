@@ -1,6 +1,6 @@
 /** Executes statements in order, and returns their results. */
 
-import { messageOf } from "@samsa/env";
+import { messageOf, silentLogger } from "@samsa/env";
 import {
   applyStatement,
   type CatalogueStatement,
@@ -11,14 +11,17 @@ import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
+import { planWrite } from "../queries/postgresql/plan-write.ts";
+import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { isSettingEffective, settingValueError } from "../settings/settings.ts";
+import { postgresqlVersion } from "../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { InsertValues } from "../statements/insert.ts";
+import type { WriteRows } from "../statements/postgresql/write-rows.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import { applySetting } from "../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../statements/statement.ts";
-import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
@@ -31,9 +34,9 @@ import type { ExecutedStatement } from "./service-state.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
 import { findStatementWarnings } from "./warnings.ts";
+import { executeWrite, type WriteContext } from "./write-rows.ts";
 
-export interface StatementContext extends IntrospectionContext {
-  readonly producer: RecordProducer;
+export interface StatementContext extends IntrospectionContext, WriteContext {
   readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
@@ -55,6 +58,8 @@ export function validateStatements(
     if (isCatalogueStatement(statement))
       ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
+    else if (statement.type === "write rows")
+      planWrite(statement, createPlanContext(catalogue, functions, postgresqlVersion));
     else if (statement.type === "set") {
       const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
@@ -78,7 +83,9 @@ export async function executeStatement(statement: Statement, context: StatementC
     const before = context.state.catalogue;
     const { losses = [], ...body } = await bodyOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
-    const warnings = [...losses, ...found].map((message) => ({ message }));
+    const warnings = [...("notices" in statement ? statement.notices : []), ...losses, ...found].map((message) => ({
+      message,
+    }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
@@ -120,6 +127,10 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
   switch (statement.type) {
     case "insert values":
       return insertValues(statement, context);
+    case "write rows":
+      return writeRows(statement, context);
+    case "without effect":
+      return succeeded("statement/skip", "Skipped.");
     case "set":
       applySetting(statement, session.properties);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
@@ -162,6 +173,21 @@ async function insertValues(statement: InsertValues, { producer, state, function
   return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
 }
 
+/** The message is PostgreSQL's command tag. */
+async function writeRows(statement: WriteRows, context: StatementContext): Promise<Body> {
+  const plan = planWrite(statement, createPlanContext(context.state.catalogue, context.functions, postgresqlVersion));
+  const problems = new QueryErrorLog("", { clock: context.world.clock, logger: silentLogger });
+  const records = await executeWrite(plan, context, problems.note);
+  const { command } = statement.action;
+  return {
+    ...succeeded(
+      `${command.toLowerCase()}/${plan.source.name}/execute`,
+      `${command === "INSERT" ? "INSERT 0" : command} ${records.length}`,
+    ),
+    losses: [...new Set(records.flatMap(({ losses }) => losses)), problems.summary ?? []].flat(),
+  };
+}
+
 function succeeded(commandId: string, message: string): CommandStatusEntity {
   return {
     "@type": "currentStatus",
@@ -186,6 +212,9 @@ function commandIdOf(statement: CatalogueStatement): string {
       return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
     case "create view":
       return `table/${statement.name.name}/create`;
+    case "alter type":
+      return `type/${statement.name.name}/alter`;
+    case "alter table":
     case "alter source":
       return `${statement.kind.toLowerCase()}/${statement.name.name}/alter`;
     case "drop source":

@@ -1,13 +1,16 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
 import { isMap, isOpaqueObject } from "@samsa/values";
+import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { findSource } from "../catalogue/catalogue.ts";
+import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { withHiddenProperties } from "../formats/hidden-properties.ts";
 import { runWithExactNumbers } from "../formats/json-digits.ts";
 import { jsonValueReader } from "../formats/json-readers.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import { checkSourceWritable, columnValuesToRecord, rowTimeColumn } from "../queries/insert-values.ts";
+import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults } from "../queries/insert-values.ts";
 import type { ProcessingLog } from "../records/graph-context.ts";
+import { postgresqlVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
@@ -24,7 +27,13 @@ export function createRowInserter(
     state,
     producer,
     log,
-  }: { readonly state: CatalogueAndQueries; readonly producer: RecordProducer; readonly log: ProcessingLog },
+    functions,
+  }: {
+    readonly state: CatalogueAndQueries;
+    readonly producer: RecordProducer;
+    readonly log: ProcessingLog;
+    readonly functions?: FunctionRegistry;
+  },
 ): RowInserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
@@ -37,6 +46,8 @@ export function createRowInserter(
     async insert(row) {
       // The caller may change the row as soon as this function yields.
       const values = valuesOf(row);
+      if (functions && source.declaration)
+        withDefaults(values, source, createPlanContext(state.catalogue, functions, postgresqlVersion));
       readying ??= fetchWriterSchemas(source);
       await readying;
       const { key, value, timestamp, losses } = columnValuesToRecord(values, source, nowhere);

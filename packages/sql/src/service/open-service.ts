@@ -52,6 +52,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
     return new SqlService({
       kafka,
       producer,
+      writes: new Map(),
       memory: new QueryMemory(queryBytesMax),
       world,
       logger,

@@ -6,6 +6,7 @@ import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
+import { countTopicOffsets } from "../queries/topic-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
@@ -13,7 +14,7 @@ import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from 
 import type { StatementToLog } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "./source-topics.ts";
-import { planViewTopic } from "./view-topic.ts";
+import { planViewTopic, requireUnusedTopic } from "./view-topic.ts";
 
 export interface PrepareStatementContext {
   readonly kafka: Kafka;
@@ -27,7 +28,7 @@ export interface PrepareStatementContext {
 
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
-  { catalogue, queryId, topic: givenTopic, deletedTopic }: StatementOutcome,
+  { catalogue, queryId, topic: givenTopic, deletedTopic, newTopic, emptyTopic }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
 ): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author"> & { readonly viewTasks?: number }> {
   const kafka = user?.kafka ?? own;
@@ -42,6 +43,11 @@ export async function prepareStatement(
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
+  if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
+  if (emptyTopic !== undefined && (await countTopicOffsets(kafka, emptyTopic)) > 0)
+    throw new Error(
+      `The topic ${emptyTopic} has records, so the key and the existing columns of its table cannot change.`,
+    );
   const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));

@@ -9,7 +9,10 @@ import { autoOffsetResetSetting } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
-export async function ensureTopic(kafka: Kafka, { name, properties, likeTopic, isTable }: SourceTopic): Promise<void> {
+export async function ensureTopic(
+  kafka: Kafka,
+  { name, properties, likeTopic, isTable, isCreatedIfMissing }: SourceTopic,
+): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
   const { partitions, replicas, retentionMs, cleanupPolicy } = properties;
@@ -19,17 +22,18 @@ export async function ensureTopic(kafka: Kafka, { name, properties, likeTopic, i
     throw new Error(`The topic ${name} already exists with ${count} partitions, not ${partitions}.`);
   }
   if (there?.error !== undefined && there.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw there.error;
-  if (partitions === undefined && likeTopic === undefined)
+  if (partitions === undefined && likeTopic === undefined && !isCreatedIfMissing)
     throw new Error(`Topic ${name} does not exist. To create it, add PARTITIONS = 1, or another number, to WITH.`);
   const configs: Record<string, string> = {};
   if (isTable && likeTopic !== undefined) configs["cleanup.policy"] = "compact";
   if (cleanupPolicy !== undefined) configs["cleanup.policy"] = cleanupPolicy;
   if (retentionMs !== undefined) configs["retention.ms"] = String(retentionMs);
+  const count = partitions ?? (likeTopic === undefined ? undefined : await partitionsOf(kafka, likeTopic));
   const [made] = await topics.create(
     [
       {
         name,
-        partitions: partitions ?? (await partitionsOf(kafka, likeTopic ?? name)),
+        ...(count === undefined ? {} : { partitions: count }),
         ...(replicas === undefined ? {} : { replicationFactor: replicas }),
         configs,
       },

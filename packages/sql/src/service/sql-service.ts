@@ -1,6 +1,5 @@
 /** A server of a service: executes statements and runs queries. */
 
-import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
@@ -12,7 +11,7 @@ import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
-import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
+import { withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { dialectOf, dialectSetting, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { versionOfSession } from "../settings/statement-version.ts";
@@ -24,7 +23,7 @@ import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
-import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
+import { createUserProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
 import type { PrintResult, QueryResult, RowInserter, Session, SqlEngine, StatementChangeListener } from "./engine.ts";
@@ -37,11 +36,9 @@ import type { SqlServiceState } from "./service-state.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { substituteVariables } from "./variables.ts";
+import type { WriteContext } from "./write-rows.ts";
 
-export interface SqlServiceDependencies {
-  readonly kafka: Kafka;
-  readonly producer: RecordProducer;
-  readonly memory: QueryMemory;
+export interface SqlServiceDependencies extends WriteContext {
   readonly world: World;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
@@ -176,9 +173,9 @@ export class SqlService implements SqlEngine {
   }
 
   async inserter(target: string): Promise<RowInserter> {
-    const { producer, world, logger } = this.#parts;
+    const { producer, world, logger, functions } = this.#parts;
     const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
-    return createRowInserter(target, { state: await this.#state(), producer, log });
+    return createRowInserter(target, { state: await this.#state(), producer, log, functions });
   }
 
   caughtUp(commandSequenceNumber: number): Promise<void> {

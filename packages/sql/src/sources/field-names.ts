@@ -24,9 +24,12 @@ export function findFieldNames(json: unknown, type: SqlType, prefix = ""): strin
 }
 
 /** The columns of the key or the value, with the names that are written. */
-export function columnsAsWritten(source: DataSource, part: RecordPart): StructField[] {
+export function columnsAsWritten(
+  source: DataSource,
+  part: RecordPart,
+  columns: StructField[] = columnsWithRole(source, part),
+): StructField[] {
   const format = part === "key" ? source.keyFormat : source.valueFormat;
-  const columns = columnsWithRole(source, part);
   if (format.fieldNames === undefined) return columns;
   const paths = new Map(format.fieldNames.map((path) => [path.toUpperCase(), path]));
   if (hasWrappedColumns(format, columns, part)) return renameFields(columns, paths, "");

@@ -1,8 +1,10 @@
 /** A stream or a table: a topic, and how its records are decoded. */
 import type { FormatSettings } from "../formats/row-format.ts";
-import type { SourceKind } from "../statements/create-source.ts";
+import type { ColumnDefinition } from "../parser/columns.ts";
+import type { CreateSource, SourceKind } from "../statements/create-source.ts";
 import type { StatementAuthor } from "../users/user.ts";
 import type { SqlType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
 
 export interface DataSource {
   readonly name: string;
@@ -25,6 +27,10 @@ export interface DataSource {
   readonly watermark?: { readonly column: string; readonly delayMs: number };
   /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. */
   readonly view?: { readonly isAppendOnly: boolean; readonly isStored: boolean };
+  /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
+  readonly declaration?: CreateSource;
+  /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
+  readonly ownsTopic?: true;
   /** Undefined if it was created without authentication. */
   readonly author?: StatementAuthor;
 }
@@ -36,10 +42,14 @@ export interface SourceColumn {
   readonly name: string;
   readonly type: SqlType;
   readonly role: SourceColumnRole;
+  readonly isNotNull?: boolean;
+  readonly default?: ColumnDefinition["default"];
+  /** Set for the role `computed`. The row is laid out as in `ReadStep`. */
+  readonly compute?: (row: Row) => SqlValue;
 }
 
 /** `headers` has all of them; an object the last header with that name. */
-export type SourceColumnRole = "key" | "value" | "headers" | { readonly header: string };
+export type SourceColumnRole = "key" | "value" | "headers" | "computed" | { readonly header: string };
 
 export type KeyWindow =
   | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number }
@@ -57,6 +67,11 @@ export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: 
 
 /** The last column of a view whose own columns are no unique key. */
 export const generatedKeyName = "_KEY";
+
+/** A table without a PRIMARY KEY has such a column too. It is not part of `*`. */
+export function isGeneratedKey({ view, ownsTopic }: DataSource, name: string): boolean {
+  return name === generatedKeyName && (view ?? ownsTopic) !== undefined;
+}
 
 /** The column with a row's time in standard SQL; undefined if that is the record's timestamp. */
 export function eventTimeColumnOf({ timestamp, watermark }: DataSource): TimestampColumn | undefined {

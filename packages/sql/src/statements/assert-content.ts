@@ -13,6 +13,7 @@ import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
 import { printColumnNames, readColumnNames, readValuesClause } from "./insert.ts";
+import { readColumn } from "./postgresql/columns.ts";
 
 export interface AssertValuesStatement extends SyntaxNode {
   readonly type: "assert values";
@@ -45,7 +46,7 @@ export function tryReadAssertValuesOrSource(
   if (!reader.isWord("STREAM") && !reader.isWord("TABLE")) return undefined;
   const kind = readSourceKind(reader);
   const name = reader.readName();
-  const columns = readColumnDefinitions(reader);
+  const columns = readColumnDefinitions(reader, reader.isPostgresql ? (own) => readColumn(own, []) : undefined);
   return { type: "assert source", kind, name, columns, properties: readProperties(reader) };
 }
 

@@ -5,10 +5,11 @@
  *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [DELETE TOPIC]
  */
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
-import { printIdentifier } from "../parser/names.ts";
+import { printAsWritten, printIdentifier } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../parser/tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
+import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface AlterSource extends SyntaxNode {
   readonly type: "alter source";
@@ -49,7 +50,9 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const isView = reader.takeWord("MATERIALIZED", "VIEW") || reader.takeWord("VIEW");
   const kind = isView ? "TABLE" : readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
-  const name = reader.readName();
+  const name = readCatalogueName(reader);
+  // Migrations write CASCADE for foreign keys. Views that read the table still refuse the DROP.
+  if (reader.isPostgresql && !reader.takeWord("CASCADE")) reader.takeWord("RESTRICT");
   return {
     type: "drop source",
     kind,
@@ -61,5 +64,5 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
 }
 
 export function printDropSource({ kind, isView, isIfExists, name, isTopicDeleted }: DropSource): string {
-  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printAsWritten(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
 }

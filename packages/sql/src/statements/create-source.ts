@@ -6,9 +6,12 @@
 
 import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
-import { printIdentifier, printProperties, readProperties } from "../parser/names.ts";
+import { printAsWritten, printProperties, readProperties } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
+import { refuseUnsupported } from "../postgresql/parser/words.ts";
+import { noticesOfUnenforced, readColumn, tryReadTableConstraint, withPrimaryKey } from "./postgresql/columns.ts";
+import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
 
 export interface CreateSource extends SyntaxNode {
@@ -23,6 +26,9 @@ export interface CreateSource extends SyntaxNode {
   readonly watermark?: WatermarkClause;
   readonly properties: readonly WithClauseProperty[];
   readonly query?: SelectStatement;
+  /** The KAFKA_TOPIC is the stream's name, and is created if it is missing. */
+  readonly createsTopic?: boolean;
+  readonly notices?: readonly string[];
 }
 
 export type SourceKind = "STREAM" | "TABLE";
@@ -39,13 +45,15 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   const isReadOnly = reader.takeWord("SOURCE");
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
-  const name = reader.readName();
+  const name = readCatalogueName(reader);
   const hasElements = reader.isSymbol("(");
-  const elements = hasElements ? readElements(reader, kind) : { columns: [] };
+  const elements = hasElements ? inOwnDialect(reader, (own) => readElements(own, kind)) : { columns: [] };
+  if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
   const properties = readProperties(reader);
   const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
+  if (isQuery && kind === "TABLE" && reader.isPostgresql) requireEmit(reader);
   const query = isQuery ? { query: readSelect(reader) } : {};
-  return {
+  const create: WithoutTextRange<CreateSource> = {
     type: "create source",
     kind,
     isReplacing,
@@ -56,17 +64,50 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     properties,
     ...query,
   };
+  return reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
 }
 
-function readElements(reader: TokenReader, kind: SourceKind): Pick<CreateSource, "columns" | "watermark"> {
-  const elements = reader.inParentheses(() =>
-    reader.list(() => tryReadWatermark(reader) ?? readColumnDefinition(reader)),
-  );
+/** PostgreSQL would copy the rows once. Only EMIT shows that ksqlDB's statement is meant. */
+function requireEmit(reader: TokenReader): void {
+  for (let ahead = 0; reader.wordAhead(ahead) !== "EMIT"; ahead++)
+    if (reader.peek(ahead).kind === "end")
+      reader.refuse("CREATE TABLE … AS is not supported. Use CREATE MATERIALIZED VIEW");
+}
+
+/** A writable table with columns stays without one, which shows that it owns its topic. */
+function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRange<CreateSource> {
+  const { kind, columns, isReadOnly, properties } = create;
+  const isDeclared = columns.length > 0 && !isReadOnly;
+  if ((kind === "TABLE" && isDeclared) || properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC"))
+    return create;
+  const { name, written: value = name, at } = create.name;
+  const topic: WithClauseProperty = { name: { name: "KAFKA_TOPIC", at }, value: { type: "text", value, at }, at };
+  return { ...create, properties: [topic, ...properties], createsTopic: isDeclared };
+}
+
+function readElements(reader: TokenReader, kind: SourceKind): Pick<CreateSource, "columns" | "watermark" | "notices"> {
+  const unenforced: string[] = [];
+  const readElement = () =>
+    reader.isPostgresql
+      ? (tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
+      : readColumnDefinition(reader);
+  const elements = reader.inParentheses(() => reader.list(() => tryReadWatermark(reader) ?? readElement()));
   const [watermark, second] = elements.filter((element) => "delayMs" in element);
   if (watermark !== undefined && kind === "TABLE")
     reader.refuse("only a stream can have a WATERMARK", watermark.at.start);
   if (second !== undefined) reader.refuse("a stream can have only one WATERMARK", second.at.start);
-  return { columns: elements.filter((element) => "dataType" in element), ...(watermark && { watermark }) };
+  let columns = elements.filter((element) => "dataType" in element);
+  for (const key of elements) {
+    if (!Array.isArray(key) || key.length === 0) continue;
+    if (columns.some(({ role }) => role === "PRIMARY KEY"))
+      reader.refuse("a table can have only one PRIMARY KEY", key[0]?.at.start);
+    columns = withPrimaryKey(columns, key, ({ at }, reason) => reader.refuse(reason, at.start));
+  }
+  return {
+    columns,
+    ...(watermark && { watermark }),
+    ...(unenforced.length > 0 && { notices: noticesOfUnenforced(unenforced) }),
+  };
 }
 
 export function printCreateSource(create: CreateSource): string {
@@ -78,7 +119,7 @@ export function printCreateSource(create: CreateSource): string {
     create.isReadOnly ? "SOURCE " : "",
     `${create.kind} `,
     create.isIfNotExists ? "IF NOT EXISTS " : "",
-    printIdentifier(create.name),
+    printAsWritten(create.name),
     elements.length === 0 ? "" : ` (${elements.join(", ")})`,
     printProperties(create.properties),
     create.query === undefined ? "" : ` AS ${printSelect(create.query)}`,

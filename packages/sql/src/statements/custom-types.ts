@@ -1,8 +1,11 @@
 /** Named types: `CREATE TYPE [IF NOT EXISTS] name AS type` and `DROP TYPE [IF EXISTS] name`. */
 import { type DataType, printDataType, readDataType } from "../parser/data-types.ts";
-import { printIdentifier } from "../parser/names.ts";
+import { printAsWritten, printIdentifier, readTextLiteral } from "../parser/names.ts";
+import { readPostgresqlType } from "../parser/postgresql-types.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
-import type { Identifier, SyntaxNode, WithoutTextRange } from "../parser/tree.ts";
+import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
+import { refuseUnsupported } from "../postgresql/parser/words.ts";
+import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface CreateType extends SyntaxNode {
   readonly type: "create type";
@@ -20,21 +23,52 @@ export interface DropType extends SyntaxNode {
 /** Parses what follows CREATE TYPE. */
 export function readCreateType(reader: TokenReader): WithoutTextRange<CreateType> {
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
-  const name = reader.readName();
+  const name = readCatalogueName(reader);
   reader.expectWord("AS");
-  return { type: "create type", isIfNotExists, name, dataType: readDataType(reader) };
+  if (reader.isPostgresql && reader.symbolAhead(0) === "(")
+    reader.refuse("a composite type is not supported. Use STRUCT<name type, …>");
+  return {
+    type: "create type",
+    isIfNotExists,
+    name,
+    dataType: reader.isPostgresql ? readPostgresqlType(reader) : readDataType(reader),
+  };
 }
 
 export function printCreateType({ isIfNotExists, name, dataType }: CreateType): string {
-  return `CREATE TYPE ${isIfNotExists ? "IF NOT EXISTS " : ""}${printIdentifier(name)} AS ${printDataType(dataType)}`;
+  return `CREATE TYPE ${isIfNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(name)} AS ${printDataType(dataType)}`;
 }
 
 /** Parses what follows DROP TYPE. */
 export function readDropType(reader: TokenReader): WithoutTextRange<DropType> {
   const isIfExists = reader.takeWord("IF", "EXISTS");
-  return { type: "drop type", isIfExists, name: reader.readName() };
+  return { type: "drop type", isIfExists, name: readCatalogueName(reader) };
 }
 
 export function printDropType({ isIfExists, name }: DropType): string {
   return `DROP TYPE ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}`;
+}
+
+/** `ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']`, in the dialect `postgresql`. */
+export interface AlterType extends SyntaxNode {
+  readonly type: "alter type";
+  readonly name: Identifier;
+  readonly isIfNotExists: boolean;
+  readonly label: TextLiteral;
+  readonly before: TextLiteral | undefined;
+  readonly after: TextLiteral | undefined;
+  readonly text: string;
+}
+
+export function readAlterType(reader: TokenReader): WithoutTextRange<AlterType> {
+  const labelAfter = (word: string) => (reader.takeWord(word) ? readTextLiteral(reader) : undefined);
+  const [parts, text] = reader.withText(() => {
+    const name = readCatalogueName(reader);
+    refuseUnsupported(reader, ["RENAME", "OWNER"], " in ALTER TYPE");
+    reader.expectWord("ADD", "VALUE");
+    const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+    const [label, before] = [readTextLiteral(reader), labelAfter("BEFORE")];
+    return { name, isIfNotExists, label, before, after: before ? undefined : labelAfter("AFTER") };
+  });
+  return { type: "alter type", ...parts, text: `ALTER TYPE ${text}` };
 }

@@ -7,6 +7,7 @@
 import { printIdentifier, readIdentifierOrText } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../parser/tree.ts";
+import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface DescribeStatement extends SyntaxNode {
   readonly type: "describe";
@@ -26,7 +27,7 @@ export function readDescribe(reader: TokenReader): WithoutTextRange<DescribeStat
     if (reader.takeWord(kind)) return { type: "describe other", kind, name: readIdentifierOrText(reader) };
   }
   const all = (["STREAMS", "TABLES"] as const).find((word) => reader.takeWord(word));
-  const what = all ?? reader.readName();
+  const what = all ?? readCatalogueName(reader);
   return { type: "describe", what, isExtended: reader.takeWord("EXTENDED") };
 }
 

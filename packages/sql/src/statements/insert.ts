@@ -12,6 +12,7 @@ import { printIdentifier, printProperties, readProperties } from "../parser/name
 import { printExpressions } from "../parser/print-expression.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
+import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface InsertSelect extends SyntaxNode {
   readonly type: "insert select";
@@ -31,7 +32,7 @@ export interface InsertValues extends SyntaxNode {
 /** Parses what follows INSERT. */
 export function readInsert(reader: TokenReader): WithoutTextRange<InsertSelect | InsertValues> {
   reader.expectWord("INTO");
-  const into = reader.readName();
+  const into = readCatalogueName(reader);
   const properties = readProperties(reader);
   if (properties.length > 0 || reader.isWord("SELECT")) {
     return { type: "insert select", into, properties, query: readSelect(reader) };

@@ -6,9 +6,11 @@ import { printIdentifier, printTextLiteral } from "../parser/names.ts";
 import type { DataSource, SourceColumn } from "../sources/source.ts";
 import { formatDuration } from "../values/durations.ts";
 import { formatSqlType } from "../values/sql-type.ts";
+import { printCreateSource } from "./create-source.ts";
 import { printWatermark } from "./watermark.ts";
 
 export function printSourceDefinition(source: DataSource): string {
+  if (source.declaration !== undefined) return printCreateSource(source.declaration);
   const { kind, isReadOnly, columns, watermark } = source;
   const list = columns.map(
     (column) => `${printIdentifier(column)} ${formatSqlType(column.type)}${roleText(column, kind)}`,
@@ -20,7 +22,7 @@ export function printSourceDefinition(source: DataSource): string {
 }
 
 function roleText({ role }: SourceColumn, kind: DataSource["kind"]): string {
-  if (role === "value") return "";
+  if (role === "value" || role === "computed") return "";
   if (role === "key") return kind === "TABLE" ? " PRIMARY KEY" : " KEY";
   return role === "headers" ? " HEADERS" : ` HEADER(${printTextLiteral(role.header)})`;
 }

@@ -1,22 +1,26 @@
 /** Parses a text into statements. */
 import { scanTokens, type Token } from "../parser/lexer.ts";
 import { statementsPerTextMax } from "../parser/limits.ts";
-import { readTextLiteral } from "../parser/names.ts";
 import { TokenReader } from "../parser/token-reader.ts";
 import type { WithoutTextRange } from "../parser/tree.ts";
+import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
 import { readAssertTopicOrSchema } from "./assert-existence.ts";
 import { readAlterSource, readDropSource } from "./change-source.ts";
 import { readCreateConnector, readDropConnector } from "./connectors.ts";
 import { readCreateSource } from "./create-source.ts";
-import { readCreateType, readDropType } from "./custom-types.ts";
+import { readAlterType, readCreateType, readDropType } from "./custom-types.ts";
 import { readDescribe } from "./describe.ts";
 import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
+import { readAlterTable } from "./postgresql/alter-table.ts";
+import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
+import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
+import { readWriteRows, startsWriteRows } from "./postgresql/write-rows.ts";
 import { readPrintStatement } from "./print-topic.ts";
 import { readQueryControl } from "./running-queries.ts";
-import { readDefineVariable, readSetProperty } from "./settings.ts";
+import { readDefineVariable, readSetProperty, readSettingName } from "./settings.ts";
 import { readShowStatement } from "./show.ts";
 import type { ExplainStatement, Statement } from "./statement.ts";
 import { readTopLevelQuery, tryReadCreateView } from "./views.ts";
@@ -38,10 +42,10 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
   ["PAUSE", (reader) => readQueryControl(reader, "PAUSE")],
   ["RESUME", (reader) => readQueryControl(reader, "RESUME")],
   ["SET", (reader) => readSetProperty(reader, "session")],
-  ["UNSET", (reader) => ({ type: "unset", name: readTextLiteral(reader) })],
+  ["UNSET", (reader) => ({ type: "unset", name: readSettingName(reader) })],
   ["DEFINE", readDefineVariable],
   ["UNDEFINE", (reader) => ({ type: "undefine", name: reader.readName() })],
-  ["ASSERT", (reader) => tryReadAssertValuesOrSource(reader) ?? readAssertTopicOrSchema(reader)],
+  ["ASSERT", (reader) => inOwnDialect(reader, tryReadAssertValuesOrSource) ?? readAssertTopicOrSchema(reader)],
   ["RUN", readRunScript],
   ["SPOOL", readSpool],
 ]);
@@ -96,14 +100,39 @@ function readStatement(reader: TokenReader): Statement {
   if (startsQuery(reader)) return readTopLevelQuery(reader);
   if (reader.wordAhead(0) === "REFRESH")
     reader.refuse("REFRESH is not supported, since a view is always kept up to date");
+  const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
+  if (own !== undefined) return { ...own, at: reader.since(start) };
   const read = kind === "word" ? readers.get(value) : undefined;
   if (read === undefined) return reader.fail();
   reader.advance();
   return { ...read(reader), at: reader.since(start) };
 }
 
+function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<Statement> | undefined {
+  if (startsWriteRows(reader)) return inOwnDialect(reader, readWriteRows);
+  if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
+  if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
+  return tryReadWithoutEffect(reader);
+}
+
+/** The only block that is supported is the one with which migrations say IF NOT EXISTS. */
+function readGuardedStatement(block: TokenReader): WithoutTextRange<Statement> {
+  const refuse = (): never =>
+    block.refuse(
+      "DO is not supported, except with one CREATE TYPE or ALTER TABLE and EXCEPTION WHEN duplicate_object THEN null",
+    );
+  if (!takePhrase(block, "BEGIN") || !["CREATE", "ALTER"].includes(block.wordAhead(0))) refuse();
+  const statement = readStatement(block);
+  for (const phrase of ["EXCEPTION WHEN DUPLICATE_OBJECT THEN NULL", "END"])
+    if (!block.takeSymbol(";") || !takePhrase(block, phrase)) refuse();
+  block.takeSymbol(";");
+  if (block.next.kind !== "end") refuse();
+  if (statement.type === "create type") return { ...statement, isIfNotExists: true };
+  return statement.type === "alter table" ? statement : refuse();
+}
+
 function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
-  if (reader.takeWord("TYPE")) return readCreateType(reader);
+  if (reader.takeWord("TYPE")) return inOwnDialect(reader, readCreateType);
   const isConnector = reader.isWord("SOURCE") && reader.peek(1).value === "CONNECTOR";
   return isConnector || reader.isWord("SINK")
     ? readCreateConnector(reader)
@@ -111,7 +140,9 @@ function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
 }
 
 function readAlter(reader: TokenReader): WithoutTextRange<Statement> {
-  return reader.takeWord("SYSTEM") ? readSetProperty(reader, "system") : readAlterSource(reader);
+  if (reader.takeWord("SYSTEM")) return readSetProperty(reader, "system");
+  if (!reader.isPostgresql) return readAlterSource(reader);
+  return reader.takeWord("TYPE") ? readAlterType(reader) : inOwnDialect(reader, readAlterTable);
 }
 
 function readDrop(reader: TokenReader): WithoutTextRange<Statement> {
@@ -127,6 +158,6 @@ function readExplain(reader: TokenReader): WithoutTextRange<ExplainStatement> {
     return { type: "explain", what: reader.nested(() => readStatement(reader)) };
   }
   reader.expecting("a statement", firstWords);
-  const id = reader.readName("the id of a query");
+  const id = readCatalogueName(reader, "the id of a query");
   return { type: "explain", what: { type: "query id", id, at: id.at } };
 }

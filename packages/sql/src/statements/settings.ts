@@ -2,11 +2,13 @@
  * Settings of the session and of the service, and the session's variables:
  *
  *     SET 'name' = 'value'          UNSET 'name'          ALTER SYSTEM 'name' = 'value'
+ *     SET name = | TO value         RESET name            (in the dialect `postgresql`)
  *     DEFINE name = 'value'         UNDEFINE name
  */
 import { printIdentifier, printTextLiteral, readTextLiteral } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
+import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import type { Statement } from "./statement.ts";
 
@@ -34,10 +36,38 @@ export interface UndefineVariable extends SyntaxNode {
 }
 
 /** Parses what follows SET or ALTER SYSTEM. */
-export function readSetProperty(reader: TokenReader, scope: SetProperty["scope"]): WithoutTextRange<SetProperty> {
-  const name = readTextLiteral(reader);
-  reader.expectSymbol("=");
-  return { type: "set", scope, name, value: readTextLiteral(reader) };
+export function readSetProperty(
+  reader: TokenReader,
+  scope: SetProperty["scope"],
+): WithoutTextRange<SetProperty | UnsetProperty> {
+  // Each dialect can be left in PostgreSQL's syntax.
+  if (!reader.isPostgresql && reader.wordAhead(4) !== "DIALECT") {
+    const name = readTextLiteral(reader);
+    reader.expectSymbol("=");
+    return { type: "set", scope, name, value: readTextLiteral(reader) };
+  }
+  takePhrase(reader, "SESSION");
+  if (reader.wordAhead(0).startsWith("TIME"))
+    reader.refuse("SET TIME ZONE is not supported, since it is always UTC. Use AT TIME ZONE");
+  const name = readSettingName(reader);
+  if (!reader.takeWord("TO")) reader.expectSymbol("=");
+  if (takePhrase(reader, "DEFAULT")) return { type: "unset", name };
+  const { start } = reader.next;
+  const given = reader.takeKind("text") ?? reader.takeKind("number");
+  const value = given ?? readLowerCase(reader).replace(/^on$/, "true").replace(/^off$/, "false");
+  return { type: "set", scope, name, value: { type: "text", value, at: reader.since(start) } };
+}
+
+export function readSettingName(reader: TokenReader): TextLiteral {
+  const { kind, start } = reader.next;
+  if (kind === "text" || (!reader.isPostgresql && reader.wordAhead(4) !== "DIALECT")) return readTextLiteral(reader);
+  let value = readLowerCase(reader);
+  while (reader.takeSymbol(".")) value += `.${readLowerCase(reader)}`;
+  return { type: "text", value, at: reader.since(start) };
+}
+
+function readLowerCase(reader: TokenReader): string {
+  return reader.next.kind === "word" ? reader.readLabel().name.toLowerCase() : reader.readLabel().name;
 }
 
 export function printSetProperty({ scope, name, value }: SetProperty): string {

@@ -6,10 +6,13 @@ import type { AssertSchema, AssertTopic } from "./assert-existence.ts";
 import type { AlterSource, DropSource } from "./change-source.ts";
 import type { CreateConnector, DropConnector } from "./connectors.ts";
 import type { CreateSource } from "./create-source.ts";
-import type { CreateType, DropType } from "./custom-types.ts";
+import type { AlterType, CreateType, DropType } from "./custom-types.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "./describe.ts";
 import type { RunScriptStatement, SpoolStatement } from "./files.ts";
 import type { InsertSelect, InsertValues } from "./insert.ts";
+import type { AlterTable } from "./postgresql/alter-table.ts";
+import type { StatementWithoutEffect } from "./postgresql/without-effect.ts";
+import type { WriteRows } from "./postgresql/write-rows.ts";
 import type { PrintStatement } from "./print-topic.ts";
 import type { QueryControlStatement } from "./running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./settings.ts";
@@ -22,6 +25,10 @@ export type Statement =
   | CreateView
   | CreateSource
   | AlterSource
+  | AlterTable
+  | AlterType
+  | WriteRows
+  | StatementWithoutEffect
   | DropSource
   | CreateType
   | DropType

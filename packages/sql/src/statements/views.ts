@@ -7,7 +7,7 @@
 
 import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
 import { scanTokens, type Token } from "../parser/lexer.ts";
-import { printIdentifier, printProperties, readProperties } from "../parser/names.ts";
+import { printAsWritten, printProperties, readProperties } from "../parser/names.ts";
 import { type Reading, TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextRange, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { present } from "../parser/tree.ts";
@@ -15,7 +15,7 @@ import { standardDialect } from "../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
 import type { Query } from "../postgresql/parser/query-tree.ts";
-import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
 
 interface EmittedQuery {
   readonly query: Query;
@@ -49,6 +49,7 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
     );
   if (!reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
   const ifNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+  takeSchema(reader);
   if (!reader.isName()) reader.fail();
   const names = reader.firstOf({
     dialect: standardDialect,
@@ -105,11 +106,6 @@ export function printCreateView(view: CreateView): string {
   const columns = view.columns.length === 0 ? "" : ` (${view.columns.map(printAsWritten).join(", ")})`;
   const head = `${view.ifNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(view.name)}${columns}`;
   return `CREATE MATERIALIZED VIEW ${head}${printProperties(view.properties)} AS ${printEmittedQuery(view)}`;
-}
-
-/** The spelling names a field, so the log of statements must keep it. Only an unquoted name differs from it. */
-function printAsWritten({ name, written = name }: Identifier): string {
-  return written === name ? printIdentifier({ name }) : written;
 }
 
 export function printStandardSelect(select: StandardSelect): string {

@@ -19,7 +19,11 @@ export function tryReadWatermark(reader: TokenReader): WatermarkClause | undefin
   const column = reader.readName();
   reader.expectWord("AS");
   const { name, at } = reader.readName();
-  if (name !== column.name) reader.refuse(`expected ${printIdentifier(column)}, the column of the WATERMARK`, at.start);
+  const hint = reader.isPostgresql
+    ? ". An expression needs a computed column, as in (at AS to_timestamp(seconds), WATERMARK FOR at AS at)"
+    : "";
+  if (name !== column.name)
+    reader.refuse(`expected ${printIdentifier(column)}, the column of the WATERMARK${hint}`, at.start);
   const delayMs = reader.takeSymbol("-") ? reader.firstOf({ dialect: standardDialect, read: readDelayMs }) : 0;
   return { column, delayMs, at: reader.since(start) };
 }

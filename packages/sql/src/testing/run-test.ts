@@ -1,17 +1,18 @@
 /** Runs one test of a test file: its statements in order, without a broker. */
 
 import { messageOf } from "@samsa/env";
-import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { findSource } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { formatHasSchema } from "../formats/create-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { windowColumnNames } from "../planning/read-source.ts";
+import { matchingName } from "../postgresql/binding/scope.ts";
 import { evaluateForColumn, rowTimeColumn } from "../queries/insert-values.ts";
 import { createRowReader, serializedKeyType } from "../records/row-reader.ts";
+import { dialectSetting } from "../settings/settings.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
-import { columnsWithRole, type DataSource, generatedKeyName, type SourceColumn } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { AssertSourceStatement, AssertValuesStatement } from "../statements/assert-content.ts";
@@ -43,13 +44,15 @@ export async function runSqlTest(
   test: SqlTest,
   functions: FunctionRegistry,
   readScript: (path: string) => string,
+  dialect?: string,
 ): Promise<SqlTestOutcome> {
   const { name, text, failure: expected } = test;
   const service = new TestService(functions);
+  if (dialect !== undefined) service.set(dialectSetting, dialect);
   const read: ReadCounts = new Map();
   const runOne = async (statement: Statement, depth: number): Promise<void> => {
-    if (statement.type === "assert values") assertValues(statement, service, functions, read);
-    else if (statement.type === "assert source") assertSource(statement, service, functions);
+    if (statement.type === "assert values") assertValues(statement, service, read);
+    else if (statement.type === "assert source") assertSource(statement, service);
     else if (statement.type !== "run script") await service.execute(statement);
     else if (depth < scriptDepthMax) await runAll(readScript(statement.path.value), depth + 1);
     else throw new StatementError(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
@@ -79,12 +82,7 @@ export async function runSqlTest(
 }
 
 /** Throws StatementError unless the next record of the topic has these values. */
-function assertValues(
-  statement: AssertValuesStatement,
-  service: TestService,
-  functions: FunctionRegistry,
-  read: ReadCounts,
-): void {
+function assertValues(statement: AssertValuesStatement, service: TestService, read: ReadCounts): void {
   const source = findSource(statement.source, service.catalogue);
   const records = service.records(source.topic);
   const position = read.get(records) ?? 0;
@@ -107,7 +105,7 @@ function assertValues(
   } catch (error) {
     throw new StatementError(statement, `Record ${position + 1} of ${source.name} cannot be read: ${messageOf(error)}`);
   }
-  const context = createPlanContext(service.catalogue, functions);
+  const context = service.context;
   for (const [index, column] of columns.entries()) {
     const expression = values[index];
     if (expression === undefined) continue;
@@ -135,9 +133,10 @@ function columnsOfAssertion({ columns, isDeletion }: AssertValuesStatement, sour
   if (columns.length === 0)
     return isDeletion
       ? columnsWithRole(source, "key")
-      : source.columns.filter(({ name }) => source.view === undefined || name !== generatedKeyName);
+      : source.columns.filter(({ name }) => !isGeneratedKey(source, name));
   return columns.map((name) => {
-    const column = [...source.columns, ...furtherColumns].find((each) => each.name === name.name);
+    const all = [...source.columns, ...furtherColumns];
+    const column = name.token === undefined ? all.find((each) => each.name === name.name) : matchingName(all, name)[0];
     if (column === undefined) throw new StatementError(name, `${source.name} has no column ${name.name}.`);
     return column;
   });
@@ -163,13 +162,15 @@ function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, sour
 }
 
 /** Throws StatementError unless the stream or table has these columns and properties. */
-function assertSource(statement: AssertSourceStatement, service: TestService, functions: FunctionRegistry): void {
+function assertSource(statement: AssertSourceStatement, service: TestService): void {
   const { kind, name, columns, properties } = statement;
   const source = findSource(name, service.catalogue);
   if (source.kind !== kind) throw new StatementError(statement, `${source.name} is a ${source.kind.toLowerCase()}.`);
-  const { resolveType } = createPlanContext(service.catalogue, functions);
+  const { resolveType } = service.context;
   const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
-  const inOrder = [...columns.filter(isKey), ...columns.filter((column) => !isKey(column))];
+  const inOrder = source.declaration
+    ? columns
+    : [...columns.filter(isKey), ...columns.filter((column) => !isKey(column))];
   const expected = inOrder.map(({ name: column, dataType, role }) => {
     return `${column.name} ${formatSqlType(resolveType(dataType))}${role === undefined ? "" : " KEY"}`;
   });

@@ -15,8 +15,11 @@ import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { insertStatementToRecord, type RecordToInsert } from "../queries/insert-values.ts";
 import type { SampleRecord } from "../queries/newest-records.ts";
+import { planWrite } from "../queries/postgresql/plan-write.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
+import { keyWithoutWindow } from "../records/row-reader.ts";
+import { SourceChangeDecoder } from "../records/source-changes.ts";
 import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
 import { defaultFormats } from "../settings/settings.ts";
@@ -25,10 +28,12 @@ import {
   type SqlSemanticsVersion,
   versionOfSession,
 } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
 import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
+import type { Row } from "../values/sql-value.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
 export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {
@@ -88,7 +93,8 @@ export class TestService {
       version: this.version,
       recordsOf,
     });
-    const isInsert = statement.type === "insert values" || statement.type === "insert select";
+    const isInsert =
+      statement.type === "insert values" || statement.type === "insert select" || statement.type === "write rows";
     if (isInsert) await fetchWriterSchemas(findSource(statement.into, catalogue));
     const { queryId, deletedSubjects = [] } = this.run(statement) ?? {};
     for (const subject of deletedSubjects) await this.registry.delete(subject);
@@ -106,10 +112,13 @@ export class TestService {
     if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
-      const { losses, ...record } = insertStatementToRecord(statement, source, this.context);
-      for (const reason of losses) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
-      this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
-    } else throw new StatementError(statement, "This statement is not allowed in a test.");
+      this.#insert(source, insertStatementToRecord(statement, source, this.context));
+    } else if (statement.type === "write rows") {
+      const { source, reads, recordsFor } = planWrite(statement, this.context);
+      for (const record of recordsFor(reads === "all" || reads.length > 0 ? this.#rowsOf(source) : []))
+        this.#insert(source, record);
+    } else if (statement.type !== "without effect")
+      throw new StatementError(statement, "This statement is not allowed in a test.");
     return undefined;
   }
 
@@ -135,6 +144,21 @@ export class TestService {
 
   get #formats(): ApplyStatementOptions["formats"] {
     return { ...defaultFormats(this.properties), registry: this.registry };
+  }
+
+  #insert({ topic }: DataSource, { losses, ...record }: RecordToInsert): void {
+    for (const reason of losses) this.problems.push({ doing: `writing a row to ${topic}`, reason });
+    this.write(topic, { ...record, timestamp: record.timestamp ?? 0 });
+  }
+
+  #rowsOf(source: DataSource): Row[] {
+    const decoder = new SourceChangeDecoder({ source }, () => {});
+    const rows = new Map<string, Row | null>();
+    for (const record of this.records(source.topic)) {
+      const change = decoder.changeOf({ headers: [], ...record }, undefined);
+      if (typeof change === "object" && change.key) rows.set(keyWithoutWindow(change.key).join(), change.row);
+    }
+    return [...rows.values()].filter((row) => row !== null);
   }
 
   #newestRecords(topic: string): SampleRecord[] {

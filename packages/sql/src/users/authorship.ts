@@ -52,7 +52,8 @@ export function topicsOfOtherAuthors(
   const targets = queries.flatMap(({ into }) => before.sources.get(into) ?? []);
   const topics = new Set([...sources, ...targets].map(({ topic }) => topic));
   for (const name of before.types.keys())
-    if (!after.types.has(name) && before.typeAuthors?.get(name) !== principal) topics.add(statementTopic);
+    if (after.types.get(name) !== before.types.get(name) && before.typeAuthors?.get(name) !== principal)
+      topics.add(statementTopic);
   return [...topics];
 }
 

@@ -125,7 +125,7 @@ export class ExpressionBinder {
   idOf(part: object): string {
     const all = [this.fields, ...this.context.outer].flat();
     return JSON.stringify(part, (key, value: Expression | undefined) => {
-      if (key === "at" || key === "written") return undefined;
+      if (key === "at" || key === "written" || key === "token") return undefined;
       if (value?.type === "subquery") return value.at;
       const column = value?.type === "column" ? this.fieldOf(value)?.column : undefined;
       return column === undefined ? value : all.findIndex((field) => field.column === column);

@@ -51,9 +51,9 @@ export function bindFrom(node: FromItem | undefined, context: BindContext): Boun
   }
 }
 
-function bindNamed({ name }: NamedTable, context: BindContext): BoundTable {
+function bindNamed({ name, hasSchema }: NamedTable, context: BindContext): BoundTable {
   const [common] = matchingName(context.commonTables, name);
-  if (common === undefined) return bindSource(name, context);
+  if (common === undefined || hasSchema) return bindSource(name, context);
   context.useTable(name);
   // Each reference gets its own steps, which keep only the rows and columns that it needs.
   return withAlias(requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH"), common.alias);

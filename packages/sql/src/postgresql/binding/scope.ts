@@ -69,8 +69,10 @@ export interface BindContext {
 /** Case only decides between names that are otherwise equal, because PostgreSQL folds to lower case and ksqlDB to upper. */
 export function matchingName<Item extends { readonly name: string }>(
   items: readonly Item[],
-  { name }: Pick<Identifier, "name">,
+  { name, written, token }: Omit<Identifier, "at">,
 ): Item[] {
+  const asSpelled = token === undefined ? [] : items.filter((item) => item.name === written);
+  if (asSpelled.length > 0) return asSpelled;
   const exact = items.filter((item) => item.name === name);
   return exact.length > 0 ? exact : items.filter((item) => item.name.toUpperCase() === name.toUpperCase());
 }

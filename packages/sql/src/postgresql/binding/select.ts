@@ -137,8 +137,12 @@ function itemsOf(item: QueryItem, binder: ExpressionBinder): Item[] {
     }));
   }
   const { value, alias } = item;
-  if (value.type === "column")
-    return [{ ...spelling(alias ?? value.name), nestedNames: binder.fieldOf(value)?.nestedNames, value }];
+  if (value.type === "column") {
+    const field = binder.fieldOf(value);
+    // In the dialect `postgresql` a column keeps its name, however the query spells it.
+    const named = alias ?? (value.name.token === undefined ? undefined : field) ?? value.name;
+    return [{ ...spelling(named), nestedNames: field?.nestedNames, value }];
+  }
   const written = defaultColumnName(value);
   const literal = value.type === "null" || value.type === "text" ? binder.bind(value) : undefined;
   return [{ ...spelling(alias ?? { name: written.toUpperCase(), written }), literal, value }];

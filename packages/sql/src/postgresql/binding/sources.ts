@@ -1,8 +1,10 @@
 /** A stream, table or view in FROM. */
+
+import { defaultSpelling } from "../../parser/names.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../../planning/read-source.ts";
-import { type DataSource, eventTimeColumnOf, generatedKeyName } from "../../sources/source.ts";
+import { type DataSource, eventTimeColumnOf, isGeneratedKey } from "../../sources/source.ts";
 import { bigintType, type SqlType } from "../../values/sql-type.ts";
 import { extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
@@ -42,7 +44,7 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
     columns.set("ROWTIME", extended[1]);
   }
   const shown = [...source.columns.map((each) => each.name), ...windowNames].filter(
-    (own) => view === undefined || own !== generatedKeyName,
+    (own) => !isGeneratedKey(source, own),
   );
   const fieldOf = (own: string): Field => ({
     name: own,
@@ -61,12 +63,7 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
   return { relation, fields: [...new Set([...shown, ...columns.keys()])].map(fieldOf) };
 }
 
-/** PostgreSQL folds an unquoted name to lower case. */
-function defaultSpelling(name: string): string {
-  return name === name.toUpperCase() ? name.toLowerCase() : name;
-}
-
-function nestedPaths(type: SqlType): string[] {
+export function nestedPaths(type: SqlType): string[] {
   if (type.kind === "ARRAY") return nestedPaths(type.items);
   if (type.kind === "MAP") return nestedPaths(type.values);
   return (type.kind === "STRUCT" ? type.fields : []).flatMap((field) => {

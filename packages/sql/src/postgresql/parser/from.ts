@@ -7,7 +7,7 @@ import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { operatorCall, rowItems } from "./nodes.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
 import type { DerivedTable, FromItem, JoinedTable, NamedTable, TableAlias, WindowTable } from "./query-tree.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readFrom(reader: TokenReader): FromItem {
   const { start } = reader.next;
@@ -79,10 +79,14 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
   const { start } = reader.next;
   if (reader.isSymbol("("))
     return { type: "derived", query: readSubquery(reader), ...takeTableAlias(reader), at: reader.since(start) };
-  const name = reader.readName();
+  const hasSchema = takeSchema(reader);
+  const name = hasSchema ? reader.readLabel() : reader.readName();
   if (reader.symbolAhead(0) === "." && reader.advance())
-    reader.refuse("a schema is not supported. Write only the name of the stream, table or view", start);
-  return { type: "named", name, ...takeTableAlias(reader), at: reader.since(start) };
+    reader.refuse(
+      `a schema ${reader.isPostgresql ? "other than public " : ""}is not supported. Write only the name of the stream, table or view`,
+      start,
+    );
+  return { type: "named", name, ...(hasSchema && { hasSchema }), ...takeTableAlias(reader), at: reader.since(start) };
 }
 
 function readWindowTable(reader: TokenReader, kind: WindowTable["kind"], start: number): WindowTable {

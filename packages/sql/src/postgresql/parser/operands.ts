@@ -9,11 +9,12 @@ import { precedences, readExpressions, readStandardExpression } from "./expressi
 import { operatorCall } from "./nodes.ts";
 import { readOrderBy, readOver } from "./over.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 const callsWithoutParentheses = ["CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP"];
 
 export function readStandardOperand(reader: TokenReader): Expression {
+  if (reader.symbolAhead(3) === "." || reader.symbolAhead(3) === "(") takeSchema(reader);
   const { start, end } = reader.next;
   const word = reader.wordAhead(0);
   if (reader.symbolAhead(0) === "(" && !isAtLambda(reader)) return readParenthesised(reader);

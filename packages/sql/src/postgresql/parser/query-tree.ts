@@ -68,6 +68,8 @@ export type FromItem = NamedTable | DerivedTable | WindowTable | FunctionTable |
 
 export interface NamedTable extends SyntaxNode {
   readonly type: "named";
+  /** `public.name` is never a WITH query. */
+  readonly hasSchema?: true;
   readonly name: Identifier;
   readonly alias?: TableAlias;
 }

@@ -9,7 +9,7 @@ import { readColumnNames, readFrom } from "./from.ts";
 import { rowItems } from "./nodes.ts";
 import { readOrderBy, takeWindowDefinitions, withNamedWindows } from "./over.ts";
 import type { CommonTable, Query, QueryBody, QueryItem, QuerySelect } from "./query-tree.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readQuery(reader: TokenReader): Query {
   return reader.nested(() => {
@@ -115,6 +115,7 @@ function takeDistinct(reader: TokenReader): QuerySelect["distinct"] {
 
 function readItem(reader: TokenReader): QueryItem {
   const { start } = reader.next;
+  if (reader.symbolAhead(3) === ".") takeSchema(reader);
   const source = reader.symbolAhead(1) === "." && reader.symbolAhead(2) === "*" ? reader.readName() : undefined;
   if (source !== undefined) reader.advance();
   if (reader.takeSymbol("*")) return { type: "all", ...present("source", source), at: reader.since(start) };

@@ -20,3 +20,9 @@ export function refuseUnsupported(reader: TokenReader, phrases: readonly string[
   const found = phrases.find((phrase) => takePhrase(reader, phrase));
   if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start);
 }
+
+/** Skips `public.` or `pg_catalog.`, since all names are in one schema. */
+export function takeSchema(reader: TokenReader): boolean {
+  if (!reader.isPostgresql || reader.symbolAhead(1) !== ".") return false;
+  return /^(?:public|pg_catalog)$/i.test(reader.next.value) && reader.advance() && reader.advance();
+}

@@ -146,7 +146,7 @@ async function* storedRows(
   yield batch;
 }
 
-function topicRows(
+export function topicRows(
   step: ReadStep,
   { kafka, signal, log, memory }: TopicRowsOptions,
   keys: RowsRequest["keys"],

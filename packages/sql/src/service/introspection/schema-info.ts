@@ -27,7 +27,7 @@ export function toFieldInfos(columns: readonly SourceColumn[]): FieldInfo[] {
 
 function fieldInfo({ name, type, role }: SourceColumn): FieldInfo {
   const field = { name, schema: toSchemaInfo(type) };
-  if (role === "value") return field;
+  if (role === "value" || role === "computed") return field;
   if (role === "key") return { ...field, type: "KEY" };
   return { ...field, type: "HEADER", ...(role === "headers" ? {} : { headerKey: role.header }) };
 }

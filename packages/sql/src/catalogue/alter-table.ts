@@ -1,0 +1,113 @@
+/** ALTER TABLE and ALTER STREAM in the dialect `postgresql`: changes the declaration, and defines the source again. */
+import type { ColumnDefinition } from "../parser/columns.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { matchingName } from "../postgresql/binding/scope.ts";
+import { type DataSource, readOnlyReason } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { CreateSource } from "../statements/create-source.ts";
+import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
+import { withPrimaryKey } from "../statements/postgresql/columns.ts";
+import type { StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
+import { alterSource } from "./change-source.ts";
+import { type DefaultFormats, defineSource } from "./define-source.ts";
+
+export function alterTable(
+  statement: AlterTable,
+  catalogue: Catalogue,
+  context: PlanContext,
+  formats: DefaultFormats,
+): StatementOutcome {
+  const { name, kind, changes } = statement;
+  if (statement.isIfExists && !tryFindSource(name, catalogue))
+    return { catalogue, message: `${name.token} does not exist.` };
+  const old = findSource(name, catalogue);
+  const message = `ALTER ${kind}`;
+  if (changes.length === 0) return { catalogue, message };
+  if (old.isReadOnly) throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`);
+  if (old.declaration === undefined) {
+    const addedColumns = changes.map((change) => {
+      if (change.type === "add" && !change.column.isNotNull && !change.column.default) return change.column;
+      throw new StatementError(
+        name,
+        `${name.token} was created in another dialect, so ALTER can only add plain columns.`,
+      );
+    });
+    return alterSource({ ...statement, type: "alter source", addedColumns }, catalogue, context);
+  }
+  const columns = changes.reduce(applyChange, old.declaration.columns);
+  if (columns === old.declaration.columns) return { catalogue, message };
+  const source = redefineSource(old, { ...old.declaration, columns }, name, context, formats);
+  const changesRecords = changes.some(changesMeaningOfRecords);
+  if (changesRecords) requireUnused(old, catalogue, name);
+  return {
+    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, source) },
+    message,
+    warnings: changes.flatMap(noticesOfChange),
+    ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
+  };
+}
+
+/** Errors get the position of `node`, because the declaration is from an earlier text. */
+export function redefineSource(
+  old: DataSource,
+  declaration: CreateSource,
+  node: SyntaxNode,
+  context: PlanContext,
+  { registry }: DefaultFormats,
+): DataSource {
+  // The defaults of this session must not change the formats.
+  const { name: value, isWrapped } = old.valueFormat;
+  const formats = {
+    key: old.keyFormat.name,
+    value,
+    ...(registry && { registry }),
+    ...(isWrapped !== undefined && { isWrapped }),
+  };
+  try {
+    const { source } = defineSource(declaration, context, formats);
+    if (isWrapped !== false || source.valueFormat.isWrapped === false) return source;
+    throw new StatementError(node, "A single value that is not wrapped cannot get further columns.");
+  } catch (error) {
+    throw error instanceof StatementError ? new StatementError(node, error.message) : error;
+  }
+}
+
+export function requireUnused(source: DataSource, catalogue: Catalogue, node: SyntaxNode): void {
+  const { readers, writers } = queriesUsingSource(source, catalogue);
+  const names = [...readers, ...writers].map(({ into }) => into).join(", ");
+  if (names !== "")
+    throw new StatementError(node, `The queries of ${names} use the columns of ${source.name}. DROP them first.`);
+}
+
+function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
+  if (change.type === "key")
+    return withPrimaryKey(columns, change.columns, (node, reason) => {
+      throw new StatementError(node, `${reason}.`);
+    });
+  const { name } = change.type === "add" ? change.column : change;
+  const [match] = matchingName(
+    columns.map((column) => column.name),
+    name,
+  );
+  const index = columns.findIndex((column) => column.name === match);
+  const old = columns[index];
+  if (change.type === "add") return old && change.isIfNotExists ? columns : [...columns, change.column];
+  if (old !== undefined)
+    return change.type === "drop" ? columns.toSpliced(index, 1) : columns.with(index, { ...old, ...change.to });
+  if (change.type === "drop" && change.isIfExists) return columns;
+  throw new StatementError(name, `The column ${name.token} does not exist.`);
+}
+
+function changesMeaningOfRecords(change: TableChange): boolean {
+  if (change.type === "add") return change.column.role === "KEY" || change.column.role === "PRIMARY KEY";
+  return change.type !== "change" || (change.to.name ?? change.to.dataType ?? change.to.role) !== undefined;
+}
+
+function noticesOfChange(change: TableChange): string[] {
+  if (change.type === "change" && change.to.isNotNull)
+    return [`Not enforced for existing rows: ${change.name.token} NOT NULL.`];
+  if (change.type !== "add" || !(change.column.isNotNull || change.column.default)) return [];
+  return [`Existing rows have NULL in ${change.column.name.token}, until an UPDATE sets it.`];
+}

@@ -1,0 +1,56 @@
+/** Expressions over one row of a source: computed columns, defaults, and the values and conditions of writes. */
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { ColumnScope } from "../../expressions/scope.ts";
+import type { Expression } from "../../parser/expression-tree.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { replaceSubexpressions } from "../../parser/visit.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import { compileStandardExpression } from "../expressions/compile.ts";
+import { convertTo } from "../expressions/conversions.ts";
+import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
+
+/** The columns of a row that is laid out as in `ReadStep`. */
+export function fieldsOfRow(source: DataSource, table: string = source.name): Field[] {
+  return relationOfSource(source, table).columns.map(({ name, type }) => ({
+    name,
+    written: defaultSpelling(name),
+    table,
+    column: { name, type },
+  }));
+}
+
+/** `fields` has undefined for the values of the row that the expression cannot use. */
+export function compileOverRow(
+  expression: Expression,
+  fields: readonly (Field | undefined)[],
+  context: PlanContext,
+): CompiledExpression {
+  const visible = fields.filter((field) => field !== undefined);
+  const scope: ColumnScope = {
+    known: () => undefined,
+    column(node) {
+      const field = findField([visible], node);
+      if (field === undefined) throw unknownColumnError(visible, node);
+      return { index: fields.indexOf(field), type: field.column.type };
+    },
+  };
+  // In `address.city`, the first name is a column unless a table has it.
+  const resolved = replaceSubexpressions(expression, (part) =>
+    part.type === "column" && part.source && fieldsOfTable(visible, part.source).length === 0
+      ? { type: "field", of: { type: "column", name: part.source, at: part.at }, name: part.name, at: part.at }
+      : undefined,
+  );
+  return compileStandardExpression(resolved, scope, context);
+}
+
+export function compileAssignment(
+  expression: Expression,
+  type: SqlType,
+  fields: readonly (Field | undefined)[],
+  context: PlanContext,
+): CompiledExpression {
+  return convertTo(expression, compileOverRow(expression, fields, context), type);
+}

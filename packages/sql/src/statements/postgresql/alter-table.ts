@@ -1,0 +1,93 @@
+/**
+ * The changes of a migration:
+ *
+ *     ALTER TABLE | STREAM [IF EXISTS] [ONLY] name change, …
+ *
+ *     ADD [COLUMN] [IF NOT EXISTS] column | ADD constraint | DROP [COLUMN | CONSTRAINT] [IF EXISTS] name
+ *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type | RENAME [COLUMN] name TO name
+ */
+import type { ColumnDefinition } from "../../parser/columns.ts";
+import { readPostgresqlType } from "../../parser/postgresql-types.ts";
+import type { TokenReader } from "../../parser/token-reader.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../../parser/tree.ts";
+import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { readSourceKind, type SourceKind } from "../create-source.ts";
+import { noticesOfUnenforced, readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
+import { readCatalogueName, readWrittenExpression } from "./parts.ts";
+
+export interface AlterTable extends SyntaxNode {
+  readonly type: "alter table";
+  readonly kind: SourceKind;
+  readonly name: Identifier;
+  readonly isIfExists: boolean;
+  readonly changes: readonly TableChange[];
+  readonly notices: readonly string[];
+  readonly text: string;
+}
+
+export type TableChange =
+  | { readonly type: "add"; readonly column: ColumnDefinition; readonly isIfNotExists: boolean }
+  | { readonly type: "drop"; readonly name: Identifier; readonly isIfExists: boolean }
+  | { readonly type: "change"; readonly name: Identifier; readonly to: Partial<ColumnDefinition> }
+  | { readonly type: "key"; readonly columns: readonly Identifier[] };
+
+/** Parses what follows ALTER. */
+export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable> {
+  const notices: string[] = [];
+  const [parts, text] = reader.withText(() => {
+    const kind = readSourceKind(reader);
+    const isIfExists = takePhrase(reader, "IF EXISTS");
+    takePhrase(reader, "ONLY");
+    const name = readCatalogueName(reader);
+    return { kind, isIfExists, name, changes: reader.list(() => readChange(reader, notices) ?? []).flat() };
+  });
+  return { type: "alter table", ...parts, notices, text: `ALTER ${text}` };
+}
+
+/** Returns undefined for a change without an effect. */
+function readChange(reader: TokenReader, notices: string[]): TableChange | undefined {
+  refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA"]);
+  if (reader.takeWord("ADD")) return readAddition(reader, notices);
+  const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO"].find((phrase) => takePhrase(reader, phrase));
+  if (idle !== undefined) {
+    while (reader.isName()) reader.advance();
+    notices.push(`${idle} has no effect.`);
+    return undefined;
+  }
+  const action = ["DROP", "ALTER", "RENAME"].find((word) => reader.takeWord(word)) ?? reader.fail();
+  takePhrase(reader, "COLUMN");
+  const isIfExists = action === "DROP" && takePhrase(reader, "IF EXISTS");
+  const name = reader.readLabel();
+  if (action === "ALTER") return { type: "change", name, to: readColumnChange(reader) };
+  if (action === "DROP") {
+    takePhrase(reader, "CASCADE");
+    return { type: "drop", name, isIfExists };
+  }
+  reader.expectWord("TO");
+  return { type: "change", name, to: { name: reader.readLabel() } };
+}
+
+function readAddition(reader: TokenReader, notices: string[]): TableChange | undefined {
+  const unenforced: string[] = [];
+  const columns = takePhrase(reader, "COLUMN") ? undefined : tryReadTableConstraint(reader, unenforced);
+  const change: TableChange = columns
+    ? { type: "key", columns }
+    : { type: "add", isIfNotExists: takePhrase(reader, "IF NOT EXISTS"), column: readColumn(reader, unenforced) };
+  notices.push(...noticesOfUnenforced(unenforced));
+  return columns?.length === 0 ? undefined : change;
+}
+
+function readColumnChange(reader: TokenReader): Partial<ColumnDefinition> {
+  if (takePhrase(reader, "DROP DEFAULT")) return { default: undefined };
+  if (reader.takeWord("DROP", "NOT", "NULL")) return { isNotNull: false };
+  if (takePhrase(reader, "SET DATA TYPE") || reader.takeWord("TYPE")) {
+    const dataType = readPostgresqlType(reader);
+    // Only an empty table can change a type, so there is nothing to convert.
+    if (reader.takeWord("USING")) readWrittenExpression(reader);
+    return { dataType };
+  }
+  if (!takePhrase(reader, "ADD")) reader.expectWord("SET");
+  return (
+    (["DEFAULT", "NOT", "GENERATED"].some((word) => reader.isWord(word)) && takeColumnOption(reader)) || reader.fail()
+  );
+}
