@@ -20,7 +20,7 @@ import {
   compileIn,
   compileIsDistinct,
 } from "./comparisons.ts";
-import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
+import { asPlainOperand, type CompiledExpression, compiledLiteral } from "./compiled.ts";
 import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
@@ -33,7 +33,7 @@ export function compileExpression(
   scope: ColumnScope,
   context: CompilerContext,
 ): CompiledExpression {
-  return new ScopedCompiler(scope, context, new Map()).compile(expression);
+  return new ScopedCompiler(scope, context, new Map()).compileWhole(expression);
 }
 
 /** For callers that compile a call's arguments themselves, as plans do for aggregate functions. */
@@ -58,6 +58,11 @@ class ScopedCompiler implements ExpressionCompiler {
   }
 
   compile(expression: Expression): CompiledExpression {
+    return asPlainOperand(this.compileWhole(expression));
+  }
+
+  /** A column of the dialect `postgresql` keeps its type if it is the whole expression. */
+  compileWhole(expression: Expression): CompiledExpression {
     // An expression that uses a lambda parameter cannot be precomputed in the row.
     const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
     if (slot === undefined) {

@@ -1,4 +1,7 @@
 /** A compiled expression: its type, and a function from a row to the value. */
+
+import { plainConversion, plainType } from "../values/plain-types.ts";
+import { hasExactType } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
@@ -36,4 +39,15 @@ export function composeExpression(
   evaluate: CompiledExpression["evaluate"],
 ): CompiledExpression {
   return parts.every((part) => part.isLiteral) ? { type, evaluate, isLiteral: true } : { type, evaluate };
+}
+
+/** Converts a value of the dialect `postgresql` for the operators and functions of ksqlDB. */
+export function asPlainOperand(value: CompiledExpression): CompiledExpression {
+  const { type, evaluate } = value;
+  if (type === null || !hasExactType(type)) return value;
+  const convert = plainConversion(type);
+  return composeExpression(plainType(type), [value], (row) => {
+    const given = evaluate(row);
+    return given === null ? null : convert(given);
+  });
 }

@@ -53,7 +53,7 @@ interface Field {
 }
 
 function fieldOf({ name, type }: FormatColumn, { check, report }: FormatReadOptions): Field {
-  if (type.kind === "ARRAY" || type.kind === "MAP" || type.kind === "STRUCT") {
+  if (type.kind === "ARRAY" || type.kind === "MAP" || (type.kind === "STRUCT" && type.variant !== "interval")) {
     throw new Error(`The format DELIMITED does not support ${type.kind}, the type of \`${name}\`.`);
   }
   const read = textValueParser(type);

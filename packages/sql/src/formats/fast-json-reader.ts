@@ -6,6 +6,7 @@
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isTimeOfDay } from "../values/time-text.ts";
+import { variantParser } from "../values/variant-values.ts";
 import { readIsoTimestamp } from "./fast-timestamp-reader.ts";
 import type { FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn } from "./row-format.ts";
@@ -19,7 +20,14 @@ interface KnownField {
   readonly before: Pattern;
   readonly name: string;
   /** Undefined if no column has that name. */
-  readonly column: { readonly index: number; readonly type: SqlType; readonly isUsed: boolean } | undefined;
+  readonly column:
+    | {
+        readonly index: number;
+        readonly type: SqlType;
+        readonly isUsed: boolean;
+        readonly parse: ReturnType<typeof variantParser>;
+      }
+    | undefined;
 }
 
 /** At least four bytes, as words. The last word ends with them, so it may overlap the one before. */
@@ -32,6 +40,7 @@ interface Pattern {
 const fieldsMax = 1_000;
 
 const otherKinds: readonly SqlType["kind"][] = ["ARRAY", "MAP", "STRUCT", "BYTES"];
+const otherVariants: readonly SqlType["variant"][] = ["json", "jsonb", "float4"];
 
 /** Returns undefined if the fast path does not support the columns. The `unused` ones are checked, but may stay NULL. */
 export function fastJsonRowReader(
@@ -40,9 +49,16 @@ export function fastJsonRowReader(
   unused?: ReadonlySet<number>,
 ): FastJsonRowReader | undefined {
   const byName = new Map(
-    columns.map(({ name, type }, index) => [name.toUpperCase(), { index, type, isUsed: !unused?.has(index) }]),
+    columns.map(({ name, type }, index) => [
+      name.toUpperCase(),
+      { index, type, isUsed: !unused?.has(index), parse: variantParser(type) },
+    ]),
   );
-  if (byName.size < columns.length || columns.some(({ type }) => otherKinds.includes(type.kind))) return undefined;
+  if (
+    byName.size < columns.length ||
+    columns.some(({ type }) => otherKinds.includes(type.kind) || otherVariants.includes(type.variant))
+  )
+    return undefined;
   const lastFields: KnownField[] = [];
   /** The number of fields of the last row; 0 if `lastFields` has changed since. */
   let lastCount = 0;
@@ -173,6 +189,16 @@ function readValue(column: KnownField["column"]): SqlValue | undefined {
 
 const literals = [null, true, false].map((value) => ({ pattern: patternOf(Buffer.from(String(value))), value }));
 
+const msTimestampLength = "2026-01-31T12:00:00.000Z".length;
+
+function tryParse(parse: (text: string) => SqlValue, text: string): SqlValue | undefined {
+  try {
+    return parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
 function readText(column: KnownField["column"]): SqlValue | undefined {
   const source = bytes;
   const start = at + 1;
@@ -185,6 +211,11 @@ function readText(column: KnownField["column"]): SqlValue | undefined {
   at = end + 1;
   if (column === undefined) return null;
   const { kind } = column.type;
+  if (
+    column.parse !== undefined &&
+    (kind !== "TIMESTAMP" || end - start > msTimestampLength || isDigit(source[end - 1]))
+  )
+    return bits < 128 ? tryParse(column.parse, source.latin1Slice(start, end)) : undefined;
   if (kind !== "VARCHAR") return kind === "TIMESTAMP" ? readIsoTimestamp(source, start, end) : undefined;
   if (bits < 128) return column.isUsed ? source.latin1Slice(start, end) : null;
   const decoded = source.utf8Slice(start, end);

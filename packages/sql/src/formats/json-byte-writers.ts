@@ -1,4 +1,6 @@
 /** Writes the JSON of json-writers.ts as bytes. Integers and plain texts need no string in between. */
+
+import { isJsonType } from "../values/postgresql-types.ts";
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { ByteWriter } from "./byte-writer.ts";
@@ -15,8 +17,8 @@ const special = /[^ !#-[\]-\ud7ff]/;
 
 export function jsonValueByteWriter(type: SqlType): JsonByteWriter {
   const textOf = jsonValueWriter(type);
-  const isInteger = type.kind === "INT" || type.kind === "BIGINT" || isMoment(type);
-  const isText = type.kind === "VARCHAR";
+  const isInteger = type.kind === "INT" || type.kind === "BIGINT" || (isMoment(type) && !type.isExact);
+  const isText = type.kind === "VARCHAR" && !isJsonType(type);
   return (out, value) => {
     if (isInteger && isNaturalNumber(value)) writeNaturalNumber(out, value);
     else if (isText && typeof value === "string" && !special.test(value)) {

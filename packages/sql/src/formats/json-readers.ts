@@ -20,11 +20,12 @@ import {
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldWarning, lossyPrimaryKeyWarnings, lossyTextWarnings } from "../values/insert-losses.ts";
 import { findEqualMapKey } from "../values/maps.ts";
-import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
+import { formatPostgresqlType, hasExactType, isJsonType } from "../values/postgresql-types.ts";
+import { type DecimalSqlType, formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../values/time-text.ts";
+import { variantParser } from "../values/variant-values.ts";
 import { isNumericType } from "../values/widening.ts";
-
 import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
@@ -39,6 +40,7 @@ import {
   typedValueReader,
 } from "./typed/typed-readers.ts";
 import { fieldMismatchReport, isFieldIgnored, joinFieldPath } from "./typed/unread-fields.ts";
+import { jsonInString } from "./typed/variant-texts.ts";
 
 /** Never called with null. */
 type Reader = (json: NonNullable<unknown>) => SqlValue;
@@ -100,6 +102,7 @@ function toJson(value: NonNullable<unknown>): NonNullable<unknown> {
 /** Whether the JSON alone would be misread: a number of microseconds, a decimal in base64, a map as a list. */
 function isEncoded(written: Type, column: SqlType): boolean {
   const { kind } = column;
+  if (column.variant === "interval" || isJsonType(column)) return false;
   if (written.kind === "union")
     return kind === "STRUCT" || written.branches.some(({ type }) => needsWriterSchemaType(type, column));
   const encoding = "encoding" in written ? written.encoding : undefined;
@@ -237,6 +240,9 @@ function fieldsChecker(
 const year10000Ms = 253_402_300_800_000;
 
 function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Reader {
+  if (isJsonType(type)) return documentReader(type, options);
+  if (type.variant === "numeric") return numericReader(type as DecimalSqlType, path, options);
+  if (variantParser(type) !== undefined && !isMoment(type)) return otherReader(type, path, options);
   const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
     case "INT": {
@@ -331,6 +337,27 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
   }
 }
 
+/** A connector has the document in a string, and all other writers have it inline. */
+function documentReader(type: SqlType, { written, check }: JsonReaderOptions): Reader {
+  const parse = textValueParser(type);
+  const isInline =
+    written === undefined ? check?.hasAllFields !== true : written.kind === "json" && written.encoding === "inline";
+  return (json) => {
+    if (typeof json === "string") return parse(isInline ? JSON.stringify(json) : jsonInString(json));
+    return isReadingExactNumbers() ? parse(printJson(json)) : requestExactNumbers();
+  };
+}
+
+function numericReader(type: DecimalSqlType, path: string, options: JsonReaderOptions): Reader {
+  const read = otherReader(type, path, options);
+  return (json) => {
+    const text = isRawJsonNumber(json) ? json.rawJSON : String(json);
+    if ((text.length > type.scale || /e-/i.test(text)) && (parseDecimal(text)?.scale ?? 0) > type.scale)
+      options.report?.(`${path} is rounded to ${type.scale} decimal places.`);
+    return read(json);
+  };
+}
+
 /** The names of an object are texts, but AVRO and PROTOBUF have maps with other keys. Undefined for VARCHAR. */
 function mapKeyReader(type: SqlType, path: string, options: JsonReaderOptions): Reader | undefined {
   if (type.kind === "VARCHAR") return undefined;
@@ -353,7 +380,7 @@ function otherReader(type: SqlType, path: string, options: JsonReaderOptions): R
       : undefined;
   const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
-  const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
+  const isWhole = type.kind !== "VARCHAR" && type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
   const findLosses =
     check?.part === "primaryKey" ? lossyPrimaryKeyWarnings : isInserted === true ? lossyTextWarnings : undefined;
   // In a database's column of text, 20240101 is rarely a number of days.
@@ -414,5 +441,7 @@ function shown(json: unknown): string {
 const base64Hint = ' If that is a decimal in base64, others such as "1234" are misread as numbers.';
 
 function wrong(path: string, type: SqlType, json: unknown, hint = ""): Error {
-  return new Error(`${path} is ${formatSqlType(type)}, but the JSON has ${shown(json)}.${hint}`);
+  return new Error(
+    `${path} is ${(hasExactType(type) ? formatPostgresqlType : formatSqlType)(type)}, but the JSON has ${shown(json)}.${hint}`,
+  );
 }

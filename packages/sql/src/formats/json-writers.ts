@@ -1,4 +1,6 @@
 /** Writes column values as JSON. DECIMAL keeps trailing zeros, and DOUBLE is formatted as in Java. */
+
+import { valueToJson } from "../values/json-text.ts";
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatDouble } from "../values/value-text.ts";
@@ -27,6 +29,7 @@ export function jsonFieldsWriter(fields: readonly StructField[]): (row: Row, fro
 
 /** The writer is never called with null. */
 function writerOf(type: SqlType): (value: never) => string {
+  if (type.isExact) return (value) => valueToJson(value, type);
   switch (type.kind) {
     case "VARCHAR":
       return JSON.stringify;

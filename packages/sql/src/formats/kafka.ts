@@ -3,6 +3,7 @@
 import { normalizeInteger } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import { variantParser } from "../values/variant-values.ts";
 import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
 import { decodeUtf8, reportLoneSurrogates } from "./utf8-text.ts";
 
@@ -56,12 +57,14 @@ export function kafkaFormat(columns: readonly FormatColumn[], options: FormatRea
     throw new Error(`The format KAFKA does not support ${type.kind}, the type of \`${name}\`.`);
   }
   const { size, read, write } = serializer;
+  const parseVariant = variantParser(type);
   return {
     decode(bytes, row, from) {
       if (size !== undefined && bytes.length !== size) {
         throw new Error(`\`${name}\` is ${type.kind} with ${size} bytes, but the record has ${bytes.length} bytes.`);
       }
-      row[from] = read(bytes, options.report);
+      const value = read(bytes, options.report);
+      row[from] = parseVariant === undefined ? value : parseVariant(String(value));
     },
     encode(row, from, report) {
       const value = row[from] ?? null;

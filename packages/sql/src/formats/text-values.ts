@@ -6,9 +6,12 @@ import { type DecimalSqlType, type SqlType, varcharType } from "../values/sql-ty
 import type { SqlValue } from "../values/sql-value.ts";
 import { isTimeOfDay } from "../values/time-text.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { variantParser } from "../values/variant-values.ts";
 
 /** The returned function throws if the text is invalid. ARRAY, MAP and STRUCT have no text form here. */
 export function textValueParser(type: SqlType): (text: string) => SqlValue {
+  const parseVariant = variantParser(type);
+  if (parseVariant !== undefined) return parseVariant;
   if (type.kind === "BYTES") return readBase64;
   if (type.kind === "BOOLEAN") return readBoolean;
   if (isMoment(type)) return (text) => readMoment(text, type.kind);
@@ -24,7 +27,7 @@ export function textValueParser(type: SqlType): (text: string) => SqlValue {
 }
 
 export function textValuePrinter(type: SqlType): (value: NonNullable<SqlValue>) => string {
-  return isMoment(type) ? String : (value) => formatSqlValue(value, type);
+  return isMoment(type) && !type.isExact ? String : (value) => formatSqlValue(value, type);
 }
 
 /** Throws if the type has too few digits, instead of rounding silently. */

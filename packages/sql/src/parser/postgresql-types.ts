@@ -74,7 +74,11 @@ function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
   if (takeWords(reader, "opaque")) return { type: "opaque", name: readText() };
   if (takeWords(reader, "enum")) {
     const name = reader.takeKind("text") ?? "";
-    return { type: "enum", name, labels: reader.inParentheses(() => reader.list(readText)) };
+    return {
+      type: "enum",
+      name,
+      labels: reader.inParentheses(() => (reader.isSymbol(")") ? [] : reader.list(readText))),
+    };
   }
   if (opaqueTypeNames.has(reader.wordAhead(0).toLowerCase()))
     return { type: "opaque", name: reader.readLabel().name.toLowerCase() };

@@ -4,6 +4,7 @@ import type { Expression } from "../parser/expression-tree.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { TimestampColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import { plainConversion } from "../values/plain-types.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
 import { type Relation, resolveColumnReference } from "./relation.ts";
@@ -26,9 +27,10 @@ export function planTimestampColumn(
     throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
   const result = planExpression(expression, scopeOfRelation({ kind: "STREAM", keys: [], ...relation }), context);
+  const toWholeMs = plainConversion(result.type);
   if (result.type.kind === "BIGINT" || result.type.kind === "TIMESTAMP")
     // A row without a timestamp is skipped: Kafka Streams skips records with a negative one.
-    return { ...result, evaluate: (row) => result.evaluate(row) ?? -1 };
+    return { ...result, evaluate: (row) => toWholeMs(result.evaluate(row) ?? -1) };
   throw new StatementError(
     node,
     `TIMESTAMP requires a column of BIGINT, TIMESTAMP or VARCHAR, but ${column} is ${formatSqlType(result.type)}.`,

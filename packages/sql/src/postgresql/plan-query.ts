@@ -2,9 +2,13 @@
 
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import { isSameType, type SqlType } from "../values/sql-type.ts";
+import { identityConversion } from "../values/casts.ts";
+import { plainConversion } from "../values/plain-types.ts";
+import { exactType, isJsonType } from "../values/postgresql-types.ts";
+import type { SqlType } from "../values/sql-type.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { Field, QueryKind } from "./binding/scope.ts";
 import { asResult } from "./expressions/conversions.ts";
@@ -68,9 +72,13 @@ export function planStandardQuery(
   });
   if (kind !== "pull" && sources.size === 0)
     throw new StatementError(query, "A query that keeps running must read a stream, a table or a view.");
-  const results = bound.fields.map(({ column }) => resultScalar(column));
+  const results = bound.fields.map(({ column }) =>
+    isPostgresql(plan) ? { ...columnScalar(column), type: exactType(column.type) } : resultScalar(column),
+  );
   const { input: relation, columns } = withColumns(bound.relation, results);
-  const plain = columns.filter(({ type }) => !["ARRAY", "MAP", "STRUCT"].includes(type.kind));
+  // In a record's key, JSON would look like several columns, and its null like NULL.
+  const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
+  const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
   const shownKey = relation.keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
@@ -91,10 +99,11 @@ export function planStandardQuery(
   };
 }
 
+/** The results of the standard dialect have ksqlDB's types. */
 function resultScalar(column: Column): Scalar {
   const given = columnScalar(column);
   const type = asResult(withoutRow(given)).type ?? column.type;
-  if (isSameType(type, column.type)) return { ...given, type };
+  if (plainConversion(column.type) === identityConversion) return { ...given, type };
   return { text: column.name, type, inputs: [column], compile: (indexOf) => asResult(given.compile(indexOf)) };
 }
 

@@ -1,5 +1,6 @@
 /** Converts result rows to JavaScript objects. */
 import { formatMapKey } from "../values/json-text.ts";
+import { isJsonType } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
@@ -16,6 +17,8 @@ export function rowToObject<Result>({ columns }: ResultColumns, row: Row, bigint
 
 function plain(value: SqlValue, type: SqlType, column: string, bigints: boolean): unknown {
   if (value === null) return null;
+  if (isJsonType(type)) return JSON.parse(value as string);
+  if (type.variant === "interval") return formatSqlValue(value, type);
   switch (type.kind) {
     case "BIGINT":
       if (typeof value === "bigint" && !bigints)

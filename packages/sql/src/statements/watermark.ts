@@ -3,7 +3,7 @@ import { printIdentifier } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../parser/tree.ts";
 import { readStandardExpression, standardDialect } from "../postgresql/parser/expressions.ts";
-import { parseIntervalText } from "../postgresql/parser/interval-text.ts";
+import { parseIntervalText } from "../values/interval-text.ts";
 
 export interface WatermarkClause extends SyntaxNode {
   readonly column: Identifier;

@@ -9,6 +9,7 @@ import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
 import { reportOverflow, reportValueLoss } from "./value-losses.ts";
 import { formatSqlValue } from "./value-text.ts";
+import { variantParser } from "./variant-values.ts";
 
 export type ValueConversion = (value: SqlValue) => SqlValue;
 
@@ -36,7 +37,8 @@ export function findCast(
       return createSqlMap(entries.map(([key, item]) => [orNull(castKey, key), orNull(castValue, item)]));
     });
   }
-  if (from.kind === "STRUCT" && to.kind === "STRUCT") return castOfStruct(from, to, castPlain);
+  if (from.kind === "STRUCT" && to.kind === "STRUCT" && to.variant !== "interval")
+    return castOfStruct(from, to, castPlain);
   return castPlain(from, to);
 }
 
@@ -74,6 +76,8 @@ function orNull(convert: ValueConversion, value: SqlValue): SqlValue {
 }
 
 export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | undefined {
+  const parse = from.kind === "VARCHAR" && from.variant !== to.variant ? variantParser(to) : undefined;
+  if (parse !== undefined) return parse as ValueConversion;
   if (to.kind === "VARCHAR") {
     if (from.kind === "VARCHAR") return identityConversion;
     return from.kind === "BYTES" ? undefined : (value) => formatSqlValue(value, from);

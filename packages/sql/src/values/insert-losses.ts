@@ -34,8 +34,9 @@ export const droppedFieldWarning = (path: string, name: string): string =>
   `${path} has no field ${name}, so that value is not written.`;
 
 export function* lossyTextWarnings(text: string, to: SqlType, path: string): Generator<string> {
-  if ((to.kind === "TIME" || to.kind === "TIMESTAMP") && /[.,]\d{3}0*[1-9]/.test(text))
-    yield `${path} stores only milliseconds, so '${text}' is truncated.`;
+  const [unit, finer] = to.isExact ? ["microseconds", /[.,]\d{6}0*[1-9]/] : ["milliseconds", /[.,]\d{3}0*[1-9]/];
+  if ((to.kind === "TIME" || to.kind === "TIMESTAMP") && finer.test(text))
+    yield `${path} stores only ${unit}, so '${text}' is truncated.`;
   if (to.kind !== "DECIMAL") return;
   const { digits = 0n, scale = 0 } = parseDecimal(text.trim()) ?? {};
   if (scale > to.scale && rescaleDecimal(rescaleDecimal(digits, scale, to.scale), to.scale, scale) !== digits)

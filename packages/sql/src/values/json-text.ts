@@ -2,6 +2,8 @@
  * Writes values as JSON: integers and decimals with all their digits, dates and times as text, BYTES in base64.
  * `JSON.stringify` cannot do this: a number does not hold every BIGINT or DECIMAL, and an object not every field name.
  */
+
+import { isJsonType } from "./postgresql-types.ts";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { formatSqlValue } from "./value-text.ts";
@@ -13,6 +15,9 @@ export function rowToJson(row: Row, types: readonly SqlType[]): string {
 
 export function valueToJson(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";
+  // Valid JSON has line breaks only between its tokens. Results and files have a row on each line.
+  if (type.isExact && isJsonType(type)) return (value as string).replaceAll(/[\n\r]/g, " ");
+  if (type.variant === "interval") return `"${formatSqlValue(value, type)}"`;
   switch (type.kind) {
     case "BOOLEAN":
     case "INT":

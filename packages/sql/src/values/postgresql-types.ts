@@ -2,7 +2,16 @@
 import { type DataType, printDataType } from "../parser/data-types.ts";
 import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";
 import type { TextRange } from "../parser/tree.ts";
-import { bigintType, booleanType, doubleType, intType, type SqlType, varcharType } from "./sql-type.ts";
+import {
+  bigintType,
+  booleanType,
+  type DecimalSqlType,
+  doubleType,
+  intType,
+  type SqlType,
+  type Variant,
+  varcharType,
+} from "./sql-type.ts";
 
 const intervalField = "interval in ms";
 
@@ -15,37 +24,89 @@ export function isInterval(type: SqlType | null): boolean {
   return type?.kind === "STRUCT" && type.fields[0]?.name === intervalField;
 }
 
-export const opaqueType = (name: string): SqlType => ({ kind: "VARCHAR", variant: "opaque", name });
+export const opaqueType = (name: string): SqlType => ({ kind: "VARCHAR", variant: "opaque", isExact: true, name });
+
+/** It holds an integer of 256 bits, and the product of two quotients. */
+export const numericType: DecimalSqlType = {
+  kind: "DECIMAL",
+  precision: 120,
+  scale: 40,
+  variant: "numeric",
+  isExact: true,
+};
+
+/** From this scale on, a computed number shows no trailing zeros. It is that of a quotient in the standard dialect. */
+export const openScale = 20;
+
+export const isJsonType = ({ variant }: SqlType): boolean => variant === "json" || variant === "jsonb";
 
 /** Without modifiers. */
 export const postgresqlTypes: Readonly<Record<PostgresqlTypeName, SqlType>> = {
   boolean: booleanType,
-  smallint: { kind: "INT", variant: "int2" },
+  smallint: { kind: "INT", variant: "int2", isExact: true },
   integer: intType,
   bigint: bigintType,
-  real: { kind: "DOUBLE", variant: "float4" },
+  real: { kind: "DOUBLE", variant: "float4", isExact: true },
   "double precision": doubleType,
   float: doubleType,
-  // It holds an integer of 256 bits, and the product of two quotients.
-  numeric: { kind: "DECIMAL", precision: 120, scale: 40, variant: "numeric" },
+  numeric: numericType,
   text: varcharType,
-  varchar: { kind: "VARCHAR", variant: "varchar" },
-  char: { kind: "VARCHAR", variant: "char", modifier: 1 },
-  bpchar: { kind: "VARCHAR", variant: "char" },
+  varchar: { kind: "VARCHAR", variant: "varchar", isExact: true },
+  char: { kind: "VARCHAR", variant: "char", isExact: true, modifier: 1 },
+  bpchar: { kind: "VARCHAR", variant: "char", isExact: true },
   bytea: { kind: "BYTES" },
-  date: { kind: "DATE", variant: "date" },
-  time: { kind: "TIME", variant: "time", hasMicroseconds: true },
-  timestamp: { kind: "TIMESTAMP", variant: "local", hasMicroseconds: true },
-  timestamptz: { kind: "TIMESTAMP", variant: "timestamptz", hasMicroseconds: true },
-  interval: { ...intervalType, variant: "interval", hasMicroseconds: true },
-  json: { kind: "VARCHAR", variant: "json" },
-  jsonb: { kind: "VARCHAR", variant: "jsonb" },
-  uuid: { kind: "VARCHAR", variant: "uuid" },
+  date: { kind: "DATE", variant: "date", isExact: true },
+  time: { kind: "TIME", variant: "time", isExact: true },
+  timestamp: { kind: "TIMESTAMP", variant: "local", isExact: true },
+  timestamptz: { kind: "TIMESTAMP", variant: "timestamptz", isExact: true },
+  interval: { ...intervalType, variant: "interval", isExact: true },
+  json: { kind: "VARCHAR", variant: "json", isExact: true },
+  jsonb: { kind: "VARCHAR", variant: "jsonb", isExact: true },
+  uuid: { kind: "VARCHAR", variant: "uuid", isExact: true },
   varbit: opaqueType("varbit"),
   bit: opaqueType("bit"),
   timetz: opaqueType("timetz"),
   vector: opaqueType("vector"),
 };
+
+/** Replaces the members that have no parts. Returns the same object if none has changed. */
+export function mapScalarSqlTypes(type: SqlType, replace: (scalar: SqlType) => SqlType): SqlType {
+  const inner = (member: SqlType): SqlType => mapScalarSqlTypes(member, replace);
+  if (type.kind === "ARRAY") {
+    const items = inner(type.items);
+    return items === type.items ? type : { ...type, items };
+  }
+  if (type.kind === "MAP") {
+    const [keys, values] = [inner(type.keys), inner(type.values)];
+    return keys === type.keys && values === type.values ? type : { ...type, keys, values };
+  }
+  if (type.kind !== "STRUCT" || isInterval(type)) return replace(type);
+  const fields = type.fields.map((field) => ({ ...field, type: inner(field.type) }));
+  return fields.every((field, at) => field.type === type.fields[at]?.type) ? type : { ...type, fields };
+}
+
+/** Whether the type or one of its members is of the dialect `postgresql`. */
+export function hasExactType(type: SqlType | null): boolean {
+  return type !== null && mapScalarSqlTypes(type, (each) => (each.isExact ? varcharType : each)) !== type;
+}
+
+const variantsOfKinds: Partial<Record<SqlType["kind"], Variant>> = {
+  DATE: "date",
+  TIME: "time",
+  TIMESTAMP: "timestamptz",
+  STRUCT: "interval",
+};
+
+/** How the dialect `postgresql` sees a type of the older ones. The values are the same. */
+export function exactType(type: SqlType): SqlType {
+  return mapScalarSqlTypes(type, (each) => {
+    if (each.isExact) return each;
+    if (each.kind === "DECIMAL")
+      return { ...each, variant: each.scale < openScale ? undefined : "numeric", isExact: true };
+    const variant = each.variant ?? variantsOfKinds[each.kind];
+    return variant === undefined ? each : { ...each, variant, isExact: true };
+  });
+}
 
 /** The names of the variants, and of the kinds without one. A TIMESTAMP of the older dialects is an instant. */
 const names: Readonly<Record<string, PostgresqlTypeName>> = {
@@ -95,5 +156,7 @@ export function printPostgresqlType(type: SqlType): string {
 
 /** The name for people, such as `numeric(10,2)`, `uuid[]`, or that of an enum. */
 export function formatPostgresqlType(type: SqlType): string {
+  // A computed number has a precision here, but none in PostgreSQL.
+  if (type.kind === "DECIMAL" && type.isExact && type.variant !== "decimal") return "numeric";
   return type.kind === "ARRAY" ? `${formatPostgresqlType(type.items)}[]` : type.name || printPostgresqlType(type);
 }

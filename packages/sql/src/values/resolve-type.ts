@@ -18,7 +18,7 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       const seen = new Set<string>();
       const repeated = labels.find((label) => seen.size === seen.add(label).size);
       if (repeated !== undefined) throw new StatementError(dataType, `The enum has the label '${repeated}' twice.`);
-      return { kind: "VARCHAR", variant: "enum", name, labels };
+      return { kind: "VARCHAR", variant: "enum", isExact: true, name, labels };
     }
     case "DECIMAL":
       return resolveDecimal(dataType);
@@ -72,13 +72,13 @@ function resolveBuiltIn(dataType: PostgresqlDataType): SqlType {
   if (modifiers.length > (name === "numeric" ? 2 : 1))
     throw new StatementError(dataType, `The type ${name} has too many numbers in its parentheses.`);
   if (name === "numeric")
-    return { ...resolveDecimal({ type: "DECIMAL", precision: first, scale, at }), variant: "decimal" };
+    return { ...resolveDecimal({ type: "DECIMAL", precision: first, scale, at }), variant: "decimal", isExact: true };
   const within = (min: number, max: number): number => {
     if (/^\d+$/.test(first) && Number(first) >= min && Number(first) <= max) return Number(first);
     throw new StatementError(dataType, `The number after ${name} must be from ${min} to ${max}, not ${first}.`);
   };
   if (name === "float") return within(1, 53) <= 24 ? postgresqlTypes.real : type;
-  if (type.hasMicroseconds) return { ...type, modifier: within(0, 6) };
+  if (type.kind.startsWith("TIME") || name === "interval") return { ...type, modifier: within(0, 6) };
   if (type.variant === "varchar" || type.variant === "char") return { ...type, modifier: within(1, declaredLengthMax) };
   throw new StatementError(dataType, `The type ${name} takes no length or precision.`);
 }

@@ -16,8 +16,10 @@ interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
   /** The length of a text, or the decimal places of a second. */
   readonly modifier?: number | undefined;
-  /** The milliseconds of a time can have a fraction. */
-  readonly hasMicroseconds?: true;
+  /** It has the rules of the dialect `postgresql`, such as microseconds. The standard dialect keeps those of 0.9. */
+  readonly isExact?: true;
+  /** Returns the sort key of a text with COLLATE. */
+  readonly collation?: ((text: string) => readonly number[]) | undefined;
   /** That of an enum or an opaque type. */
   readonly name?: string;
   /** Those of an enum, in their order. */

@@ -16,6 +16,8 @@
  * | ARRAY | an array |
  * | MAP | a `Map`, in insertion order |
  * | STRUCT | an array of the values of its fields, in their order |
+ *
+ * PostgreSQL's types have the values of their kinds: see variant-values.ts, microseconds.ts and intervals.ts.
  */
 export type SqlValue =
   | null

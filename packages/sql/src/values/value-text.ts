@@ -3,9 +3,12 @@ import { formatDecimal, formatIsoDate } from "@samsa/values";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { formatTime, formatTimestamp } from "./time-text.ts";
+import { variantText } from "./variant-values.ts";
 
 export function formatSqlValue(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";
+  const text = variantText(value, type);
+  if (text !== undefined) return text;
   switch (type.kind) {
     case "DOUBLE":
       return formatDouble(value as number);

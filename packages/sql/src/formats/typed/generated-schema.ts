@@ -1,8 +1,11 @@
 /** The schemas that SQL writes for columns, with ksqlDB's names and forms. */
 import type { SchemaSource, SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, generateSchemaText } from "@samsa/registry/types";
+import { plainType } from "../../values/plain-types.ts";
+import { mapScalarSqlTypes } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
+import { withVariantsAsText } from "./variant-texts.ts";
 
 /** How Protobuf represents NULL: by an optional field, or by one of Google's wrapper messages. */
 export type ProtobufNullRepresentation = "OPTIONAL" | "WRAPPER";
@@ -43,14 +46,22 @@ export function generateSchema(schemaType: SchemaType, type: SqlType, options: S
         };
       }
       default: {
-        const own = valueTypeOfSqlType(each);
+        const own = { ...valueTypeOfSqlType(each), ...(each.isExact && { encoding: undefined }) };
         const isWrapper = isProtobuf && nullable === "WRAPPER" && wrappedKinds.includes(each.kind);
         return isWrapper ? ({ ...own, encoding: "wrapper" } as AnnotatedType) : own;
       }
     }
   };
-  const schema = generateSchemaText(schemaType, typeOf(type), { dialect: "ksqldb", fullName, isNullable });
+  const schema = generateSchemaText(schemaType, typeOf(mapScalarSqlTypes(type, inSchema)), {
+    dialect: "ksqldb",
+    fullName,
+    isNullable,
+  });
   return { schemaType, schema, references: [], dependencies: new Map() };
 }
+
+/** Of PostgreSQL's types, all three formats have only the times. */
+const inSchema = (type: SqlType): SqlType =>
+  type.kind.startsWith("TIME") ? type : plainType(withVariantsAsText(type));
 
 const wrappedKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "VARCHAR", "BYTES"];

@@ -1,7 +1,15 @@
 /** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
 import type { Field, StructType, Type } from "@samsa/values";
 import { decimalPrecisionMax } from "../../values/limits.ts";
-import { bigintType, doubleType, intType, type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
+import {
+  bigintType,
+  doubleType,
+  intType,
+  type SqlType,
+  type StructField,
+  type Variant,
+  varcharType,
+} from "../../values/sql-type.ts";
 
 const types = {
   BOOLEAN: { kind: "boolean" },
@@ -15,8 +23,24 @@ const types = {
   TIMESTAMP: { kind: "timestamptz", digits: 3 },
 } as const;
 
-/** The encodings are those of the format JSON. */
+const variantTypes: Partial<Record<Variant, Type>> = {
+  int2: { kind: "int16" },
+  float4: { kind: "float32" },
+  numeric: { kind: "numeric", encoding: "number" },
+  json: { kind: "json", encoding: "inline" },
+  jsonb: { kind: "json", encoding: "inline" },
+  uuid: { kind: "uuid" },
+  date: { kind: "date", encoding: "text" },
+  time: { kind: "time", digits: 6, encoding: "text" },
+  local: { kind: "timestamp", digits: 6, encoding: "text" },
+  timestamptz: { kind: "timestamptz", digits: 6, encoding: "text" },
+  interval: { kind: "string" },
+};
+
+/** The encodings are those of the format JSON. A variant's value needs variant-texts.ts to be one of its type. */
 export function valueTypeOfSqlType(type: SqlType): Type {
+  const ofVariant = type.variant && variantTypes[type.variant];
+  if (ofVariant !== undefined) return ofVariant;
   switch (type.kind) {
     case "DECIMAL":
       return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "number" };

@@ -1,4 +1,6 @@
 /** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
+
+import { messageOf } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   ConversionError,
@@ -16,6 +18,7 @@ import { formatSqlType, type SqlType, type StructField, varcharType } from "../.
 import type { SqlValue } from "../../values/sql-value.ts";
 import { alignTypeToColumn, mapScalarColumns, matchFieldsToColumns } from "./aligned-types.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
+import { variantsFromText, withVariantsAsText } from "./variant-texts.ts";
 
 /** Throws an Error with the path, the original and the reason if the value does not fit. */
 export type PlainValueReader = (plain: unknown) => SqlValue;
@@ -28,6 +31,18 @@ export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => Pla
 
 /** `path` names the value in errors. */
 export function typedValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
+  const texts = withVariantsAsText(column);
+  if (texts !== column) {
+    const [read, parse] = [typedValueReader(written, texts, path), variantsFromText(column)];
+    return (plain) => {
+      const value = read(plain);
+      try {
+        return value === null ? null : parse(value);
+      } catch (cause) {
+        throw new Error(`${path}: ${messageOf(cause)}`, { cause });
+      }
+    };
+  }
   const from = alignTypeToColumn(written, column);
   const exact = mapScalarColumns(from, column, exactType);
   const decode = createDecoder(from, valueTypeOfSqlType(exact));
@@ -93,6 +108,7 @@ const beyondTimestamps = "is outside the range of TIMESTAMP";
 
 /** Returns why no value of the type can be read into the column; undefined if some can. */
 export function findColumnTypeMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
-  const reason = findTypeMismatch(alignTypeToColumn(written, type), valueTypeOfSqlType(type));
+  const read = withVariantsAsText(type);
+  const reason = findTypeMismatch(alignTypeToColumn(written, read), valueTypeOfSqlType(read));
   return reason && `The column ${name} is ${formatSqlType(type)}, but ${reason}.`;
 }

@@ -8,7 +8,7 @@ import {
   withReadableEncodings,
 } from "@samsa/values";
 import { findCast, identityConversion } from "../../values/casts.ts";
-import type { SqlType, StructField } from "../../values/sql-type.ts";
+import type { SqlType, StructField, StructSqlType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import {
   alignTypeToColumn,
@@ -22,6 +22,7 @@ import {
 import { createJsonDoubleFormatter } from "./json-doubles.ts";
 import { createJsonTimeNormalizer } from "./json-times.ts";
 import { valueTypeOfSqlType } from "./sql-types.ts";
+import { variantsToText, withVariantsAsText } from "./variant-texts.ts";
 import { createWriteLossCheck } from "./write-losses.ts";
 
 /**
@@ -35,6 +36,11 @@ export function typedRowWriter(
   { isJson = false }: { readonly isJson?: boolean } = {},
 ): (row: Row, from: number, report?: (loss: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
+  const texts = withVariantsAsText(struct) as StructSqlType;
+  if (texts !== struct) {
+    const [write, print] = [typedRowWriter(schema, texts.fields, isWrapped, { isJson }), variantsToText(struct)];
+    return (row, from, report) => write(print(row.slice(from, from + columns.length)) as Row, 0, report);
+  }
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
   const aligned = alignTypeToColumn(schema.withEncodings?.(valueTypeOfSqlType(whole)) ?? schema, whole);
   if (isWrapped && aligned.kind !== "struct" && aligned.kind !== "json")

@@ -1,11 +1,6 @@
 /** The functions that read or write JSON in a VARCHAR. */
 
 import { parseDecimal, rescaleDecimalExactly } from "@samsa/values";
-import { valueToJson } from "../../values/json-text.ts";
-import type { SqlType } from "../../values/sql-type.ts";
-import type { SqlValue } from "../../values/sql-value.ts";
-import { memoizeLast } from "../collections/memoize-last.ts";
-import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 import {
   compactJson,
   jsonToUnquotedText,
@@ -13,7 +8,12 @@ import {
   splitJsonArray,
   splitJsonObject,
   trimIfValidJson,
-} from "./json-parts.ts";
+} from "../../values/json-parts.ts";
+import { valueToJson } from "../../values/json-text.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
+import { memoizeLast } from "../collections/memoize-last.ts";
+import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 import { parseJsonPath } from "./json-path.ts";
 
 export const jsonFunctions: readonly SqlFunction[] = [

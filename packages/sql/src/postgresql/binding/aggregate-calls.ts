@@ -3,13 +3,18 @@ import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { planAggregateCall } from "../../planning/plan-calls.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
+import { jsonbOf } from "../../values/jsonb.ts";
+import type { SecondDigits } from "../../values/microseconds.ts";
+import { exactType, hasExactType } from "../../values/postgresql-types.ts";
 import { booleanType, doubleType, formatSqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { jsonbOf, jsonOf } from "../expressions/texts.ts";
-import { isInterval, types } from "../expressions/types.ts";
+import { withoutModifiers } from "../expressions/conversions.ts";
+import { jsonOf } from "../expressions/texts.ts";
+import { isInterval, secondDigitsOf, types } from "../expressions/types.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
-import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
+import { orderedKeyOfType, type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
 import { continuousPercentile, discretePercentile, listedTuples, mostFrequent } from "../functions/lists.ts";
 import { rowItems } from "../parser/nodes.ts";
 import type { AggregateCall } from "../relations/relation.ts";
@@ -23,7 +28,8 @@ import {
   tupleType,
   withoutRow,
 } from "../relations/scalar.ts";
-import { ascending, orderedKey, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
+import { ascending, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
+import { keyScalar, sortableScalar } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 
 type Bound = TypedAccumulator & { readonly value: Scalar };
@@ -35,7 +41,10 @@ const listFunctions: ReadonlyMap<string, number> = new Map([
   ["JSON_AGG", 1],
   ["JSONB_AGG", 1],
 ]);
-const orderedSetFunctions: ReadonlyMap<string, (values: CountedValues, fraction: number) => SqlValue> = new Map([
+const orderedSetFunctions: ReadonlyMap<
+  string,
+  (values: CountedValues, fraction: number, digits: SecondDigits) => SqlValue
+> = new Map([
   ["PERCENTILE_CONT", continuousPercentile],
   ["PERCENTILE_DISC", discretePercentile],
   ["MODE", mostFrequent],
@@ -76,7 +85,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
       ? bindOrderedSet(call, binder)
       : bindList(call, binder);
   return {
-    column: { name: binder.context.textOf(call), type },
+    column: { name: binder.context.textOf(call), type: isPostgresql(binder.context.plan) ? exactType(type) : type },
     accumulator,
     value: condition ? filtered(value, condition) : value,
   };
@@ -115,9 +124,17 @@ export function filtered(value: Scalar, condition: Scalar): Scalar {
 function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): Bound {
   const { name } = call.name;
   const nodes = name === "COUNT" ? argumentsOf(call, 0, 1).flatMap(rowItems) : argumentsOf(call, 1);
-  const parts = nodes.map((node) => binder.bind(node));
+  const parts = nodes.map((node) => {
+    const part = binder.bind(node);
+    if (name === "MIN" || name === "MAX") return sortableScalar(node, part);
+    if (name === "COUNT" && call.isDistinct) return keyScalar(node, part, "equality");
+    return part.type.variant === "float4" && name !== "ANY_VALUE"
+      ? { ...convertScalar(node, part, doubleType), type: part.type }
+      : part;
+  });
   const value = parts.length > 1 ? tupleScalar(parts) : (parts[0] ?? constantScalar(booleanType, true));
-  const typed = unaryAggregates.get(name)?.(value.type, isAppendOnly);
+  const isExact = isPostgresql(binder.context.plan) || hasExactType(value.type);
+  const typed = unaryAggregates.get(name)?.(withoutModifiers(value.type), isAppendOnly, isExact);
   if (typed === undefined) throw new StatementError(call, `${name} does not take ${formatSqlType(value.type)}.`);
   const { type, accumulator: fold } = typed;
   return {
@@ -133,10 +150,15 @@ function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
   const [argument] = argumentsOf(call, name === "MODE" ? 0 : 1);
   const fraction = argument === undefined ? 0 : constantNumber(argument, binder);
   if (!(fraction >= 0 && fraction <= 1)) throw new StatementError(call, "A percentile must be between 0 and 1.");
-  const given = binder.bind(order.value);
+  const given = sortableScalar(order, binder.bind(order.value));
   const value = name === "PERCENTILE_CONT" && !isInterval(given.type) ? convertScalar(order, given, doubleType) : given;
-  const result = (values: CountedValues): SqlValue => orderedSetFunctions.get(name)?.(values, fraction) ?? null;
-  return { type: value.type, value, accumulator: { kind: "list", keyOf: (each) => orderedKey(each, order), result } };
+  const result = (values: CountedValues): SqlValue =>
+    orderedSetFunctions.get(name)?.(values, fraction, secondDigitsOf(value.type)) ?? null;
+  return {
+    type: withoutModifiers(value.type),
+    value,
+    accumulator: { kind: "list", keyOf: orderedKeyOfType(value.type, order), result },
+  };
 }
 
 /** The value of a row is a tuple of the arguments and the sort values. The arguments decide the remaining ties. */
@@ -152,11 +174,19 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
     isDistinct || count === undefined
       ? []
       : [...binder.order, ...binder.relation.keys[0].map((column) => ({ column, ...ascending }))];
+  // DISTINCT sorts the values.
+  const distinctKeys = isDistinct
+    ? given.map((each) => keyScalar(call, each, "order")).filter((key) => !given.includes(key))
+    : [];
   const sortValues = [
-    ...orderBy.map(({ value }) => binder.bind(value)),
+    ...orderBy.map(({ value }) => keyScalar(value, binder.bind(value), "order")),
     ...ties.map(({ column }) => columnScalar(column)),
+    ...distinctKeys,
   ];
-  const order = [...orderBy, ...ties].map((item, index) => ({ ...item, index: given.length + index }));
+  const order = [...orderBy, ...ties, ...distinctKeys.map(() => ascending)].map((item, index) => ({
+    ...item,
+    index: given.length + index,
+  }));
   const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
   const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
     kind: "list",
@@ -178,7 +208,7 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   const value = tupleScalar([...given, ...sortValues]);
   if (name.name === "ARRAY_AGG")
     return {
-      type: { kind: "ARRAY", items: (given[0] as Scalar).type },
+      type: { kind: "ARRAY", items: withoutModifiers((given[0] as Scalar).type) },
       value,
       accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
     };

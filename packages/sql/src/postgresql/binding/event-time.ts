@@ -31,5 +31,5 @@ export function planEventTime(
     scopeOfRelation({ kind: "STREAM", keys: [], columns }),
     context,
   );
-  return { ...planned, evaluate: (row) => evaluate(row) ?? -1 };
+  return { ...planned, evaluate: (row) => Math.floor((evaluate(row) ?? -1) as number) };
 }

@@ -1,10 +1,15 @@
 /** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
 import type { ColumnScope } from "../../expressions/scope.ts";
+import type { DataType } from "../../parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import type { SyntaxNode } from "../../parser/tree.ts";
 import { replaceSubexpressions } from "../../parser/visit.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
+import { exactType } from "../../values/postgresql-types.ts";
 import { booleanType, varcharType } from "../../values/sql-type.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
+import { cast } from "../expressions/conversions.ts";
 import { isVolatile } from "../expressions/volatile.ts";
 import { rowItems } from "../parser/nodes.ts";
 import type { SortItem } from "../parser/query-tree.ts";
@@ -22,6 +27,7 @@ import {
   withoutRow,
 } from "../relations/scalar.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
+import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -80,7 +86,17 @@ export class ExpressionBinder {
   }
 
   sortColumn({ value, isDescending, areNullsFirst }: SortItem): SortColumn {
-    return { column: this.column(value), isDescending, areNullsFirst };
+    return { column: this.sortKeyOf(value, this.column(value)), isDescending, areNullsFirst };
+  }
+
+  /** Returns a column whose values sort as those of the given one do in its type. */
+  sortKeyOf(node: SyntaxNode, column: Column): Column {
+    return this.add(keyScalar(node, this.#scalarOf(column), "order"));
+  }
+
+  #scalarOf(column: Column): Scalar {
+    const scalar = columnScalar(column);
+    return isPostgresql(this.context.plan) ? { ...scalar, type: exactType(column.type) } : scalar;
   }
 
   remember(expression: Expression, column: Column): void {
@@ -154,7 +170,7 @@ export class ExpressionBinder {
       plan,
     );
     const whole = columns.get(expression);
-    if (whole !== undefined) return columnScalar(whole);
+    if (whole !== undefined) return this.#scalarOf(whole);
     return {
       text: textOf(expression),
       type: type ?? varcharType,
@@ -193,6 +209,11 @@ export class ExpressionBinder {
         call,
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
       );
+    if (kind !== "pull" && call.name.name === "COLLATE" && isPostgresql(plan))
+      throw new StatementError(
+        call,
+        "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
+      );
     if (kind !== "pull" && isVolatile(call))
       throw new StatementError(
         call,
@@ -208,8 +229,8 @@ export class ExpressionBinder {
     if (!("left" in parts) || !isComparisonOperator(parts.operator) || isRow(parts.left)) return undefined;
     const operands = [this.#bind(parts.left), this.#bind(parts.right)] as const;
     // Equal values of these types can have different keys, such as one month and thirty days.
-    if (operands.some(({ type }) => type.kind === "STRUCT")) return undefined;
-    const [left, right] = unifyScalars(node, operands);
+    if (operands.some(({ type }) => type.kind === "STRUCT" && !type.isExact)) return undefined;
+    const [left, right] = comparedScalars(node, operands, /^[<>]/.test(parts.operator) ? "order" : "equality");
     return { operator: parts.operator, left, right };
   }
 
@@ -220,7 +241,11 @@ export class ExpressionBinder {
     if (equal[0]?.type !== "column" && equal[1]?.type === "column") operands.reverse();
     if (operands[0]?.column === undefined || !lookupKinds.has(operands[0].type.kind)) return undefined;
     const [first, ...others] = unifyScalars(node, operands);
-    const constants = others.map(withoutRow);
+    const { type } = operands[0];
+    // Equal values of a char(n) are identical once they are padded.
+    const isPadded = type.variant === "char" && type.modifier !== undefined;
+    if (!isPadded && keyFunctionOf(node, type, "equality") !== undefined) return undefined;
+    const constants = others.map(withoutRow).map((each) => (isPadded ? cast(each, type) : each));
     if (
       first?.type.kind !== operands[0].type.kind ||
       first.column === undefined ||
@@ -274,7 +299,9 @@ function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Sc
   const column = columns.get(node);
   if (column !== undefined) return { column, ms: 0 };
   if (node.type === "cast")
-    return columns.has(node.value) && node.to.type !== "DATE" ? shiftOf(node.value, columns) : undefined;
+    return columns.has(node.value) && node.to.type !== "DATE" && !isRounding(node.to)
+      ? shiftOf(node.value, columns)
+      : undefined;
   if (node.type !== "infix" || (node.operator !== "+" && node.operator !== "-")) return undefined;
   const base = shiftOf(node.left, columns);
   const ms = node.right.type === "number" ? Number(node.right.digits) : intervalMsOf(node.right);
@@ -282,6 +309,8 @@ function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Sc
     ? undefined
     : { ...base, ms: base.ms + (node.operator === "+" ? ms : -ms) };
 }
+
+const isRounding = (to: DataType): boolean => to.type === "postgresql" && to.modifiers.length > 0;
 
 function strictColumnsOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Column[] {
   const column = columns.get(node);

@@ -15,6 +15,7 @@ import {
 } from "../relations/scalar.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { filter } from "../rules/push-down-filter.ts";
+import { comparedScalars } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import {
   type BindContext,
@@ -124,7 +125,9 @@ function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): Boun
   const operands = pairs.map(([one, other]) =>
     unifyScalars(node, [columnScalar(one.column), columnScalar(other.column)]),
   );
-  const conditions = operands.map(([one, other]) => comparisonScalar({ operator: "=", left: one, right: other }));
+  const conditions = operands
+    .map((sides) => comparedScalars(node, sides, "equality"))
+    .map(([one, other]) => comparisonScalar({ operator: "=", left: one, right: other }));
   const merged = operands.map(([one, other]) => {
     if (kind !== "FULL") return kind === "RIGHT" ? other : one;
     return computedScalar(one.text, one.type, [one, other], (values) => values[0] ?? values[1] ?? null);

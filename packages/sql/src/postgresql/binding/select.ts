@@ -6,6 +6,7 @@ import { StatementError } from "../../statement-error.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
 import { aggregate, firstRows } from "../relations/build.ts";
+import type { SortColumn } from "../relations/relation.ts";
 import {
   type Column,
   columnScalar,
@@ -16,6 +17,7 @@ import {
   type Scalar,
 } from "../relations/scalar.ts";
 import { filter } from "../rules/push-down-filter.ts";
+import { requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
 import { bindGroups, findCalls } from "./groups.ts";
@@ -70,6 +72,7 @@ export function bindSelect(
     const keys = groupBy.map((value) =>
       columnOf(value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items)),
     );
+    requireComparable(select, keys);
     bindGroups([...correlationKeys(correlation, select), ...keys], aggregates, binder);
     if (groupBy.length === 0 && correlation.keys.length > 0) correlation = { ...correlation, hasEmptyGroup: true };
   }
@@ -87,8 +90,11 @@ export function bindSelect(
     isDescending,
     areNullsFirst,
   }));
-  const order = ownOrder.length > 0 || distinct === "rows" ? ownOrder : binder.order;
+  const bindOrder = (): SortColumn[] =>
+    ownOrder.map((each, index) => ({ ...each, column: binder.sortKeyOf(orderBy[index] ?? select, each.column) }));
+  const order = distinct === "rows" ? ownOrder : ownOrder.length > 0 ? bindOrder() : binder.order;
   const distinctOn = distinctValues.map(resultOf);
+  requireComparable(select, distinct === "rows" ? fields.map(({ column }) => column) : distinctOn);
   if (distinct === undefined || correlation.hasEmptyGroup)
     return { relation: binder.relation, fields, order, correlation };
   const outerKeys = correlationKeys(correlation, select);
@@ -103,7 +109,9 @@ export function bindSelect(
   const hidden = orderBy[order.findIndex(({ column }) => !columns.includes(column))];
   if (hidden !== undefined)
     throw new StatementError(hidden, "With SELECT DISTINCT, ORDER BY can only have columns of the result.");
-  return { relation: aggregate(binder.relation, [...outerKeys, ...columns]), fields, order, correlation };
+  binder.relation = aggregate(binder.relation, [...outerKeys, ...columns]);
+  const distinctOrder = bindOrder();
+  return { relation: binder.relation, fields, order: distinctOrder, correlation };
 }
 
 /** Applies the conditions over the query's own columns, and returns the others. */

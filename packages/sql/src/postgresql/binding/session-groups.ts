@@ -34,7 +34,7 @@ export function overWholeSessions(node: Aggregate, appendOnlyCalls: () => Aggreg
     [columnScalar(time)],
     (values) => (values[0] as number) + gapMs,
   );
-  const latest = unaryAggregates.get("MAX")?.(timestampType, mergesSessions) as TypedAccumulator;
+  const latest = unaryAggregates.get("MAX")?.(timestampType, mergesSessions, false) as TypedAccumulator;
   const calls = [
     { column: end, value, accumulator: latest.accumulator },
     ...(mergesSessions ? folds : withConditions(node.calls)),

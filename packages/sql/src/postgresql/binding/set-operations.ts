@@ -17,6 +17,7 @@ import {
   tupleType,
   unifyScalars,
 } from "../relations/scalar.ts";
+import { requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
@@ -43,6 +44,7 @@ export function bindSetOperation(node: SetOperation, left: BoundTable, right: Bo
     nestedNames,
     column: columns[index] as Column,
   }));
+  if (operator !== "UNION" || !isAll) requireComparable(node, columns);
   if (operator === "UNION") return { relation: isAll ? union.input : aggregate(union.input, columns), fields };
 
   const calls = union.columns.slice(-2).map((mark) => ({

@@ -18,10 +18,10 @@ import {
   isSubset,
   type Scalar,
   tupleScalar,
-  unifyScalars,
 } from "../relations/scalar.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { sortKey } from "../state/sort-keys.ts";
+import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { type BoundQuery, correlationKeys } from "./scope.ts";
 
@@ -48,7 +48,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
     );
   if (node.kind === "exists") return hasMatch(binder, relation, correlation.conditions);
   const pairs = values.map((value, index) =>
-    unifyScalars(node, [value, columnScalar(fields[index]?.column as Column)]),
+    comparedScalars(node, [value, columnScalar(fields[index]?.column as Column)], "equality"),
   );
   const { input, columns } = withColumns(
     relation,

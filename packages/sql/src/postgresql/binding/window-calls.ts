@@ -35,6 +35,7 @@ import {
   constantNumber,
   isAggregateCall,
 } from "./aggregate-calls.ts";
+import { keyScalar } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrame, peersOf } from "./window-frames.ts";
 
@@ -74,7 +75,7 @@ export function bindWindowCalls(
       const { over } = group[0] as OverCall;
       const partitionBy = distinctColumns(
         outerKeys,
-        over.partitionBy.map((each) => binder.column(each)),
+        over.partitionBy.map((each) => binder.add(keyScalar(each, columnScalar(binder.column(each)), "equality"))),
       );
       const calls =
         kind === "whole partition"

@@ -2,11 +2,13 @@
 import { messageOf } from "@samsa/env";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
-import type { CompiledExpression } from "../../expressions/compiled.ts";
-import type { ExpressionCompiler } from "../../expressions/compiler.ts";
-import type { FunctionCall } from "../../parser/expression-tree.ts";
+import { asPlainOperand, type CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
+import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { collated } from "./collation.ts";
 import { arrayFunctions } from "./functions/arrays.ts";
 import { conditionalFunctions } from "./functions/conditionals.ts";
 import { formattingFunctions } from "./functions/formatting.ts";
@@ -38,13 +40,18 @@ export function isSetFunction(name: string): boolean {
   return standardFunctions.has(`SETOF ${name}`);
 }
 
-export function applyOperator(name: string, values: readonly CompiledExpression[]): CompiledExpression {
+export function applyOperator(
+  name: string,
+  values: readonly CompiledExpression[],
+  context: CompilerContext,
+): CompiledExpression {
   const overloads = standardFunctions.get(name) ?? [];
-  const result = applyOverloads(overloads, values);
+  const result = applyOverloads(overloads, values, context);
   if (result !== undefined) return result;
-  const hint = /^\w/.test(name)
-    ? `It accepts ${overloads.map(({ parameters }) => `(${parameters.join(", ")})`).join(", ")}`
-    : "Use a CAST";
+  const shown = overloads
+    .filter((overload) => isPostgresql(context) || !overload.isPostgresql)
+    .map(({ parameters }) => `(${parameters.join(", ")})`);
+  const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
   throw new Error(`${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`);
 }
 
@@ -58,9 +65,14 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   if (nodes.length > argumentsMax) throw new Error(`A function can have at most ${argumentsMax} arguments.`);
   if (isVolatile(call)) return compileVolatile(call, compiler);
   const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
+  if (name === "COLLATE" && isPostgresql(compiler.context) && nodes[1]?.type === "text")
+    return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, compiler.context);
   if (functions.find(name).length > 0)
-    return (overloads && applyOverloads(overloads, compileArguments())) ?? compileRegistered(call, compiler);
-  if (overloads !== undefined) return applyOperator(name, compileArguments());
+    return (
+      (overloads && applyOverloads(overloads, compileArguments(), compiler.context)) ??
+      compileRegistered(call, compiler)
+    );
+  if (overloads !== undefined) return applyOperator(name, compileArguments(), compiler.context);
   if (isSetFunction(name)) throw new Error(`${name} returns several rows. Call it in FROM.`);
   if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
@@ -68,7 +80,7 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
 }
 
 function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
-  const { definition, types, arguments: values } = resolveCall(call, compiler);
+  const { definition, types, arguments: values } = resolveCall(call, withPlainOperands(compiler));
   if (definition.kind === "aggregate")
     throw new Error(`The aggregate function ${definition.name} is not allowed here.`);
   if (definition.kind !== "scalar") throw new Error(`${definition.name} returns several rows. Use UNNEST in FROM.`);
@@ -79,5 +91,14 @@ function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): Co
   return {
     type: types.result,
     evaluate: applyFunction({ call: implementation, takesNull: definition.takesNull, fail }, values),
+  };
+}
+
+/** The registry's functions know only ksqlDB's types. */
+function withPlainOperands(compiler: ExpressionCompiler): ExpressionCompiler {
+  return {
+    context: compiler.context,
+    compile: (node) => asPlainOperand(compiler.compile(node)),
+    withVariables: (variables) => withPlainOperands(compiler.withVariables(variables)),
   };
 }

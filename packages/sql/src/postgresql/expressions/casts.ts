@@ -9,18 +9,69 @@ import {
   type ValueConversion,
 } from "../../values/casts.ts";
 import { rescaleDecimal, toDecimalType } from "../../values/decimals.ts";
+import { parseIntervalText } from "../../values/interval-text.ts";
+import { type Interval, intervalOf, partsOf } from "../../values/intervals.ts";
+import { checkedJson, jsonbOf } from "../../values/jsonb.ts";
+import { roundHalfEven, withMicros } from "../../values/microseconds.ts";
+import { plainType } from "../../values/plain-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
-import { parseIntervalText } from "../parser/interval-text.ts";
-import { intervalOf } from "./intervals.ts";
-import { checkedJson, itemsOfText, jsonbOf, jsonOf, textOf } from "./texts.ts";
-import { dayOf, timeOfText, timestampOfText } from "./times.ts";
-import { isInterval, typeName, types, variantOf } from "./types.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
+import { invalidText, realOf, uuidOfText, withoutPadding, withPadding } from "../../values/variant-values.ts";
+import { itemsOfText, jsonOf, textOf } from "./texts.ts";
+import { dayMs, dayOf, floorTo, modulo, timeOfText, timestampOfText } from "./times.ts";
+import { isInterval, secondDigitsOf, typeName, types, variantOf } from "./types.ts";
 
 export function findStandardCast(from: SqlType, to: SqlType): ValueConversion | undefined {
-  return findCast(from, to, castOfPlain);
+  return findCast(from, to, castOfScalar);
+}
+
+function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
+  const convert = castOfPlain(from, to);
+  if (convert === undefined) return undefined;
+  const steps = [leavingVariant(from, to), convert, enteringVariant(from, to)] as (ValueConversion | undefined)[];
+  const [first = identityConversion, ...others] = steps.flatMap((step) =>
+    step === identityConversion ? [] : (step ?? []),
+  );
+  return others.reduce((before, step) => (value) => step(before(value)), first);
+}
+
+type Step = (value: never) => SqlValue;
+
+function leavingVariant(from: SqlType, to: SqlType): Step | undefined {
+  if (from.variant === to.variant) return undefined;
+  if (from.variant === "char") return withoutPadding;
+  if (from.variant === "float4" && to.kind === "DECIMAL")
+    return (real: number) => Number(Math.fround(real).toPrecision(6));
+  if (from.variant === "float4" && to.kind !== "VARCHAR") return Math.fround;
+  return from.isExact && !to.isExact && from.kind.startsWith("TIME") && to.kind !== "VARCHAR" ? Math.floor : undefined;
+}
+
+/** PostgreSQL counts timestamps from here, and rounds away from it. */
+const year2000Ms = 946_684_800_000;
+
+function enteringVariant(from: SqlType, { variant, modifier }: SqlType): Step | undefined {
+  if (from.variant === variant && from.modifier === modifier) return undefined;
+  if (variant === "float4") return realOf;
+  if (modifier === undefined) return undefined;
+  const cut = (text: string): string => (text.length <= modifier ? text : [...text].slice(0, modifier).join(""));
+  if (variant === "varchar") return cut;
+  if (variant === "char") return (text: string) => withPadding(cut(text), modifier);
+  const step = 10 ** (6 - modifier);
+  const round = (ms: number, zeroMs = 0): number => {
+    const secondMs = floorTo(ms, 1000);
+    const steps = Math.round((ms - secondMs) * 1000) / step;
+    return withMicros(secondMs, (ms < zeroMs ? -Math.round(-steps) : Math.round(steps)) * step);
+  };
+  if (variant === "interval")
+    return (value: Interval) => intervalOf({ ...partsOf(value), ms: round(partsOf(value).ms) });
+  return variant === "time" ? (ms: number) => round(ms) % dayMs : (ms: number) => round(ms, year2000Ms);
 }
 
 function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
+  if (from.isExact && from.kind !== "DECIMAL" && from.variant === to.variant && from.name === to.name)
+    return identityConversion;
+  if (isInterval(from) && isInterval(to)) return identityConversion;
+  if (from.kind === "TIMESTAMP" && to.kind === "TIME") return (ms) => modulo(ms as number, dayMs);
   if (from.kind === "VARCHAR")
     return typeName(from) === "json" && variantOf(from) === variantOf(to)
       ? identityConversion
@@ -31,13 +82,13 @@ function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (from.kind === "TIME" && isInterval(to)) return (ms) => intervalOf({ ms: ms as number });
   if (from.kind === "DOUBLE" && to.kind === "DECIMAL")
     return (value) => toDecimalType(decimalOfText((value as number).toPrecision(15)), to);
-  return findScalarCast(from, to);
+  return isInterval(from) || isInterval(to) ? undefined : findScalarCast(plainType(from), plainType(to));
 }
 
 function castToText(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (variantOf(to) === "json") return (value) => jsonOf(value, from);
   if (variantOf(to) === "jsonb") return (value) => jsonbOf(jsonOf(value, from));
-  if (variantOf(to) === "uuid") return undefined;
+  if (variantOf(to) === "uuid" || variantOf(to) === "enum") return undefined;
   return from.kind === "BOOLEAN" ? String : (value) => textOf(value, from);
 }
 
@@ -54,11 +105,8 @@ export function checkedBigint(value: BigintValue): BigintValue {
 
 function rangeCheckOf(type: SqlType): (value: BigintValue) => BigintValue {
   if (variantOf(type) !== "int2") return type.kind === "INT" ? checkedInt : checkedBigint;
-  return (value) => (value >= -0x8000 && value <= 0x7fff ? checkedInt(value) : invalid(String(value), "a smallint"));
-}
-
-export function roundHalfEven(value: number): number {
-  return Math.abs(value % 1) === 0.5 ? 2 * Math.round(value / 2) : Math.round(value);
+  return (value) =>
+    value >= -0x8000 && value <= 0x7fff ? checkedInt(value) : invalidText(String(value), "a smallint");
 }
 
 function castToInteger(from: SqlType, to: SqlType): ValueConversion | undefined {
@@ -72,45 +120,39 @@ function castToInteger(from: SqlType, to: SqlType): ValueConversion | undefined 
     : (check as ValueConversion);
 }
 
-function invalid(text: string, what: string): never {
-  throw new Error(`'${text.slice(0, 100)}' is not ${what}.`);
-}
-
 type TextParser = (text: string) => ReturnType<ValueConversion>;
 
-const parsers: Readonly<Record<string, TextParser>> = {
+const parsers: Readonly<Record<string, (text: string, to: SqlType) => SqlValue>> = {
   boolean: (text) =>
     /^(?:t|true|y|yes|on|1)$/i.test(text.trim()) ||
-    (!/^(?:f|false|n|no|off|0)$/i.test(text.trim()) && invalid(text, "a boolean")),
+    (!/^(?:f|false|n|no|off|0)$/i.test(text.trim()) && invalidText(text, "a boolean")),
   double: (text) => {
     const [, sign, word] = /^([+-]?)(nan|inf)(?:inity)?$/.exec(text.trim().toLowerCase()) ?? [];
     if (word !== undefined) return word === "nan" ? Number.NaN : Number(`${sign}Infinity`);
-    return text.trim() !== "" && Number.isFinite(Number(text)) ? Number(text) : invalid(text, "a number");
+    return text.trim() !== "" && Number.isFinite(Number(text)) ? Number(text) : invalidText(text, "a number");
   },
-  date: (text) => dayOf(timestampOfText(text, "ignored")),
-  time: timeOfText,
-  local: (text) => timestampOfText(text, "ignored"),
-  timestamp: (text) => timestampOfText(text, "applied"),
-  interval: (text) => intervalOf(parseIntervalText(text) ?? invalid(text, "an interval such as '1 day 2 hours'")),
+  date: (text) => dayOf(timestampOfText(text, "ignored", 3)),
+  time: (text, to) => timeOfText(text, secondDigitsOf(to)),
+  local: (text, to) => timestampOfText(text, "ignored", secondDigitsOf(to)),
+  timestamp: (text, to) => timestampOfText(text, "applied", secondDigitsOf(to)),
+  interval: (text, to) =>
+    intervalOf(parseIntervalText(text, secondDigitsOf(to)) ?? invalidText(text, "an interval such as '1 day 2 hours'")),
   json: checkedJson,
   jsonb: (text) => jsonbOf(checkedJson(text)),
-  uuid: (text) => {
-    const digits = text.replaceAll(/^\{|-|\}$/g, "").toLowerCase();
-    return /^[\da-f]{32}$/.test(digits)
-      ? digits.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
-      : invalid(text, "a UUID");
-  },
+  uuid: uuidOfText,
+  enum: (text, { name, labels = [] }) =>
+    labels.length === 0 || labels.includes(text) ? text : invalidText(text, `a label of the enum ${name}`.trim()),
   bytea: (text) => {
     if (!text.includes("\\")) return Buffer.from(text);
     return /^\\x[\da-f]*$/i.test(text) && text.length % 2 === 0
       ? Buffer.from(text.slice(2), "hex")
-      : invalid(text, "a bytea such as '\\x01ff'");
+      : invalidText(text, "a bytea such as '\\x01ff'");
   },
 };
 
 function parserOf(to: SqlType): TextParser | undefined {
   if (to.kind === "ARRAY") {
-    const parseItem = parserOf(to.items);
+    const parseItem = findStandardCast(types.text, to.items);
     return parseItem && ((text) => itemsOfText(text).map((item) => (item === null ? null : parseItem(item))));
   }
   if (to.kind === "INT" || to.kind === "BIGINT") {
@@ -118,7 +160,8 @@ function parserOf(to: SqlType): TextParser | undefined {
     return (text) =>
       /^\s*[+-]?\d{1,40}\s*$/.test(text)
         ? check(text.length < 16 ? Number(text) : BigInt(text))
-        : invalid(text, "a whole number");
+        : invalidText(text, "a whole number");
   }
-  return parsers[variantOf(to) ?? ""] ?? parsers[typeName(to)] ?? findScalarCast(types.text, to);
+  const parse = parsers[variantOf(to) ?? ""] ?? parsers[typeName(to)];
+  return parse === undefined ? findScalarCast(types.text, plainType(to)) : (text) => parse(text, to);
 }

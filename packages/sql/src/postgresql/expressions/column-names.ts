@@ -16,7 +16,7 @@ function ownName(node: Expression | undefined): string | undefined {
     case "field":
       return node.name.written ?? node.name.name;
     case "call":
-      return ["::", "[:]"].includes(node.name.name) && node.arguments !== "*"
+      return ["::", "[:]", "COLLATE"].includes(node.name.name) && node.arguments !== "*"
         ? ownName(node.arguments[0])
         : node.name.written?.toLowerCase();
     case "cast":
@@ -52,7 +52,20 @@ const typeNames: Partial<Record<DataType["type"], string>> = {
   BYTES: "bytea",
 };
 
+const catalogNames: Readonly<Record<string, string>> = {
+  boolean: "bool",
+  smallint: "int2",
+  integer: "int4",
+  bigint: "int8",
+  real: "float4",
+  float: "float8",
+  "double precision": "float8",
+  char: "bpchar",
+};
+
 function nameOfType(type: DataType): string {
+  if (type.type === "postgresql") return catalogNames[type.name] ?? type.name;
+  if (type.type === "opaque") return type.name;
   if (type.type === "ARRAY") return nameOfType(type.items);
   return typeNames[type.type] ?? (type.type === "own" ? type.name.name : type.type).toLowerCase();
 }

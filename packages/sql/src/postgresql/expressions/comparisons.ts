@@ -3,11 +3,12 @@
 import { createCachedOperand } from "../../expressions/cached-operand.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
+import type { Interval } from "../../values/intervals.ts";
 import { booleanType, type SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { unify } from "./conversions.ts";
+import { comparisonKeyOf } from "./comparison-keys.ts";
+import { comparedType, sharedType, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, strict } from "./evaluation.ts";
-import type { Interval } from "./intervals.ts";
 import { isInterval, typeName } from "./types.ts";
 
 /** Returns a negative number if `one` is smaller. Both have one type. Texts are compared by their code points. */
@@ -50,6 +51,8 @@ const plainKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DEC
 export function testOf(operator: Comparison, type: SqlType): Test {
   const test = tests[operator];
   const isEquality = operator === "=" || operator === "<>";
+  const keyOf = comparisonKeyOf(type, isEquality ? "equality" : "order");
+  if (keyOf !== undefined) return (one, other) => test(compareStandard(keyOf(one), keyOf(other)), 0);
   if (plainKinds.includes(type.kind) || (isEquality && type.kind === "VARCHAR")) return test as Test;
   if (isInterval(type)) return (one, other) => test((one as Interval)[0], (other as Interval)[0]);
   if (isEquality) return (one, other) => isSameValue(one, other) === (operator === "=");
@@ -58,7 +61,7 @@ export function testOf(operator: Comparison, type: SqlType): Test {
 }
 
 export function compare(operator: Comparison, left: CompiledExpression, right: CompiledExpression): CompiledExpression {
-  const { type, values } = unify([left, right]);
+  const { type, values } = unify([left, right], comparedType);
   return strict(booleanType, values, testOf(operator, type));
 }
 
@@ -71,7 +74,7 @@ function pairsOf(
 ): { readonly type: SqlType; readonly values: readonly [CompiledExpression, CompiledExpression] }[] {
   if (left.length !== right.length)
     throw new Error(`A row of ${left.length} cannot be compared with one of ${right.length}.`);
-  return left.map((item, index) => unify([item, right[index] ?? item]));
+  return left.map((item, index) => unify([item, right[index] ?? item], comparedType));
 }
 
 export function compareRows(operator: Comparison, left: Operand, right: Operand): CompiledExpression {
@@ -148,10 +151,13 @@ export function holding(operand: Operand, use: (held: Operand) => CompiledExpres
 
 export function isIn(operand: Operand, list: readonly Operand[]): CompiledExpression {
   if ([operand, ...list].every(({ length }) => length === 1)) {
-    const { values } = unify([...operand, ...list.flat()]);
+    const { type, values } = unify([...operand, ...list.flat()], list.length === 1 ? comparedType : sharedType);
     const constants = new Set(values.slice(1).map(constantOf));
     const otherwise = constants.delete(null) ? null : false;
-    if ([...constants].every((item) => item !== undefined && typeof item !== "object"))
+    if (
+      comparisonKeyOf(type, "equality") === undefined &&
+      [...constants].every((item) => item !== undefined && typeof item !== "object")
+    )
       return strict(booleanType, values.slice(0, 1), (value: SqlValue) => constants.has(value) || otherwise);
   }
   return holding(operand, (held) =>

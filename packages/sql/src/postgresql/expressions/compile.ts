@@ -18,12 +18,15 @@ import type {
   PrefixExpression,
 } from "../../parser/expression-tree.ts";
 import type { NumberLiteral } from "../../parser/tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { decimalOfText } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
+import type { IntervalParts } from "../../values/interval-text.ts";
+import { partsOf } from "../../values/intervals.ts";
+import { exactType, numericType } from "../../values/postgresql-types.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import type { SqlType } from "../../values/sql-type.ts";
-import type { IntervalParts } from "../parser/interval-text.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
@@ -31,7 +34,6 @@ import { cast, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
-import { partsOf } from "./intervals.ts";
 import { types, typesByName } from "./types.ts";
 
 export function compileStandardExpression(
@@ -88,7 +90,7 @@ class StandardCompiler implements ExpressionCompiler {
     ) {
       const slot = referencesColumn(part, this.#variables) ? undefined : this.#scope.known(part);
       if (slot !== undefined) {
-        this.#compiled.set(part, readSlot(slot));
+        this.#compiled.set(part, this.#inDialect(readSlot(slot)));
         break;
       }
       chain.push(part);
@@ -96,9 +98,13 @@ class StandardCompiler implements ExpressionCompiler {
     for (const part of chain.reverse())
       this.#compiled.set(
         part,
-        refusingAt(part, () => this.#compileParts(part)),
+        refusingAt(part, () => this.#inDialect(this.#compileParts(part))),
       );
     return this.#compiled.get(node) as CompiledExpression;
+  }
+
+  #inDialect(value: CompiledExpression): CompiledExpression {
+    return isPostgresql(this.context) && value.type !== null ? { ...value, type: exactType(value.type) } : value;
   }
 
   #compileParts(node: Expression): CompiledExpression {
@@ -131,7 +137,7 @@ class StandardCompiler implements ExpressionCompiler {
       case "field":
         return fieldOf(this.compile(node.of), node.name.name);
       case "subscript":
-        return applyOperator("[]", this.#all([node.of, node.index]));
+        return applyOperator("[]", this.#all([node.of, node.index]), this.context);
       case "call":
         return compileStandardCall(node, this);
       case "cast":
@@ -179,12 +185,14 @@ class StandardCompiler implements ExpressionCompiler {
 
   #compilePrefix({ operator, operand }: PrefixExpression): CompiledExpression {
     if (operator === "NOT") return compileNot(this.#condition(operand, operator));
-    return operand.type === "number" ? numberOf(operand, operator) : applyOperator(operator, [this.compile(operand)]);
+    return operand.type === "number"
+      ? numberOf(operand, operator)
+      : applyOperator(operator, [this.compile(operand)], this.context);
   }
 
   #compileInfix({ operator, left, right }: InfixExpression): CompiledExpression {
     if (isComparison(operator)) return compareRows(operator, this.#row(left), this.#row(right));
-    if (operator !== "AND" && operator !== "OR") return applyOperator(operator, this.#all([left, right]));
+    if (operator !== "AND" && operator !== "OR") return applyOperator(operator, this.#all([left, right]), this.context);
     return (operator === "AND" ? compileAnd : compileOr)(
       this.#condition(left, operator),
       this.#condition(right, operator),
@@ -194,7 +202,8 @@ class StandardCompiler implements ExpressionCompiler {
   #compileCast(node: CastExpression): CompiledExpression {
     const value = this.compile(node.value);
     const type = this.#resolveType(node.to);
-    return cast(value, type === types.numeric ? numericTypeOf(value) : type);
+    if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
+    return cast(value, isPostgresql(this.context) ? exactType(type) : type);
   }
 
   #resolveType(type: DataType): SqlType {

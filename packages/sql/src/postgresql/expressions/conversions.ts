@@ -2,9 +2,20 @@
 
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
-import { decimalOfText, identityConversion } from "../../values/casts.ts";
+import { decimalOfText, findCast, identityConversion } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
-import type { SqlType } from "../../values/sql-type.ts";
+import { plainConversion, plainType } from "../../values/plain-types.ts";
+import {
+  exactType,
+  formatPostgresqlType,
+  hasExactType,
+  isJsonType,
+  mapScalarSqlTypes,
+  numericType,
+  postgresqlTypes,
+} from "../../values/postgresql-types.ts";
+import { isSameType, type SqlType } from "../../values/sql-type.ts";
+import { withoutPadding } from "../../values/variant-values.ts";
 import { asDecimalType, widerType } from "../../values/widening.ts";
 import { findStandardCast } from "./casts.ts";
 import { constantOf, refusingAt, strict } from "./evaluation.ts";
@@ -25,31 +36,85 @@ export function cast(value: CompiledExpression, type: SqlType): CompiledExpressi
 }
 
 /** The type of `value::numeric`. */
-export function numericTypeOf(value: CompiledExpression): SqlType {
+export function numericTypeOf(value: CompiledExpression, isExact = false): SqlType {
   const constant = constantOf(value);
   return typeof constant === "string"
     ? typeOfDecimal(decimalOfText(constant))
-    : (asDecimalType(value.type ?? types.integer) ?? types.numeric);
+    : withoutModifiers(asDecimalType(value.type ?? types.integer) ?? (isExact ? numericType : types.numeric));
+}
+
+/** The type of a computed value, which has no declared length or precision. */
+export function withoutModifiers(type: SqlType): SqlType {
+  return mapScalarSqlTypes(type, (each) => {
+    if (each.variant === "decimal") return { ...each, variant: undefined };
+    return each.modifier === undefined ? each : { ...each, modifier: undefined };
+  });
+}
+
+/** A text that is computed from one with COLLATE has its order. */
+export function withCollationOf(values: readonly CompiledExpression[], type: SqlType): SqlType {
+  const [collation, other] = new Set(values.flatMap((value) => value.type?.collation ?? []));
+  if (other !== undefined) throw new Error("The texts have different collations.");
+  return collation !== undefined && typeName(type) === "text" ? { ...type, collation } : type;
+}
+
+function mismatch(one: SqlType, other: SqlType): never {
+  throw new Error(`The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`);
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
+  if (!hasExactType(one) && !hasExactType(other)) return widerKind(one, other);
+  if (one.kind === "ARRAY" && other.kind === "ARRAY") return { kind: "ARRAY", items: wider(one.items, other.items) };
+  if (one.name !== other.name) return mismatch(one, other);
+  const both = [one, other];
+  if (one.kind !== "DECIMAL" && one.variant !== undefined && one.variant === other.variant) return exactType(one);
+  if (both.every(isJsonType)) return postgresqlTypes.jsonb;
+  if (both.every(isCharacterType)) return one;
+  const type = exactType(widerKind(one, other));
+  const isReal = type.kind === "DOUBLE" && both.every(({ kind, variant }) => kind !== "DOUBLE" || variant === "float4");
+  return isReal ? postgresqlTypes.real : type;
+}
+
+const isCharacterType = ({ kind, variant = "varchar" }: SqlType): boolean =>
+  kind === "VARCHAR" && (variant === "varchar" || variant === "char");
+
+function widerKind(one: SqlType, other: SqlType): SqlType {
   const names = [typeName(one), typeName(other)];
   if (names.includes("text") && (names.includes("timestamp") || names.includes("date"))) return types.timestamp;
   if (one.kind === "DATE" && other.kind === "TIMESTAMP") return other;
   if (one.kind === "TIMESTAMP" && other.kind === "DATE") return one;
   const type = isInterval(one) === isInterval(other) ? widerType(one, other) : undefined;
-  if (type === undefined)
-    throw new Error(`The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`);
+  if (type === undefined) return mismatch(one, other);
   return variantOf(one) === variantOf(other) || variantOf(type) === undefined ? type : plainType(type);
 }
 
+/** A length or precision only remains if all values have it. */
 export function sharedType(values: readonly CompiledExpression[]): SqlType {
+  const first = values[0]?.type ?? types.text;
+  const isLikeFirst = ({ type }: CompiledExpression): boolean =>
+    type !== null && isSameType(type, first) && formatPostgresqlType(type) === formatPostgresqlType(first);
+  return withCollationOf(
+    values,
+    hasExactType(first) && values.every(isLikeFirst) ? first : withoutModifiers(widestType(values)),
+  );
+}
+
+/** The type in which two values are compared. A real meets other numbers as a double, and a char a text as a text. */
+export function comparedType(values: readonly CompiledExpression[]): SqlType {
+  const type = sharedType(values);
+  const variants = values.filter((value) => !isUntyped(value)).map((value) => value.type?.variant);
+  if (type.variant === "float4" && variants.some((each) => each !== "float4")) return types.double;
+  if (!variants.includes("char") || !isCharacterType(type)) return type;
+  return withCollationOf(values, variants.includes(undefined) ? types.text : postgresqlTypes.bpchar);
+}
+
+function widestType(values: readonly CompiledExpression[]): SqlType {
   const known = values.flatMap((value) => (isUntyped(value) ? [] : (value.type ?? [])));
   const type = known.length === 0 ? types.text : known.reduce(wider);
   return type.kind === "DECIMAL"
     ? values
         .filter((value) => !isUntyped(value) || constantOf(value) !== null)
-        .map(numericTypeOf)
+        .map((value) => numericTypeOf(value))
         .reduce(wider)
     : type;
 }
@@ -57,8 +122,9 @@ export function sharedType(values: readonly CompiledExpression[]): SqlType {
 /** Converts all values to their common type. */
 export function unify<const Values extends readonly CompiledExpression[]>(
   values: Values,
+  typeOf: typeof sharedType = sharedType,
 ): { readonly type: SqlType; readonly values: Values } {
-  const type = sharedType(values);
+  const type = typeOf(values);
   return { type, values: values.map((value) => cast(value, type)) as readonly CompiledExpression[] as Values };
 }
 
@@ -71,21 +137,29 @@ export function commonType(node: SyntaxNode, values: readonly CompiledExpression
 export function convertTo(node: SyntaxNode, value: CompiledExpression, type: SqlType): CompiledExpression {
   return refusingAt(node, () => {
     if (value.type !== null && !isUntyped(value)) wider(type, value.type);
-    return cast(value, type);
+    return cast(requiringLength(value, type), type);
   });
 }
 
-/** Converts a column of a result to a type that clients and formats know. An interval becomes its text. */
-export function asResult(value: CompiledExpression): CompiledExpression & { readonly type: SqlType } {
-  const type = plainType(value.type ?? types.text);
-  return { ...cast(value, type), type };
+/** A cast cuts a text, while an assignment only cuts spaces. */
+function requiringLength(value: CompiledExpression, type: SqlType): CompiledExpression {
+  const unlimited = withoutModifiers(type);
+  const check = findCast(unlimited, type, (_, to) => {
+    const { kind, modifier } = to;
+    if (kind !== "VARCHAR" || modifier === undefined) return identityConversion;
+    return (text) => {
+      if ([...withoutPadding(text as string)].length <= modifier) return text;
+      throw new Error(`The value is too long for the type ${formatPostgresqlType(to)}.`);
+    };
+  });
+  return check === undefined || check === identityConversion
+    ? value
+    : strict(unlimited, [cast(value, unlimited)], check);
 }
 
-function plainType(type: SqlType): SqlType {
-  if (isInterval(type)) return types.text;
-  if (type.kind === "ARRAY") return { ...type, items: plainType(type.items) };
-  if (type.kind === "MAP") return { ...type, keys: plainType(type.keys), values: plainType(type.values) };
-  if (type.kind === "STRUCT")
-    return { ...type, fields: type.fields.map((field) => ({ ...field, type: plainType(field.type) })) };
-  return type.kind === "DECIMAL" ? type : { kind: type.kind };
+/** Converts a column of a result in the standard dialect, whose clients and formats know only ksqlDB's types. */
+export function asResult(value: CompiledExpression): CompiledExpression & { readonly type: SqlType } {
+  const given = value.type ?? types.text;
+  const [type, convert] = [plainType(given), plainConversion(given)];
+  return { ...(convert === identityConversion ? value : strict(type, [value], convert)), type };
 }

@@ -4,9 +4,12 @@
  */
 
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext } from "../../expressions/compiler.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { checkValueSize } from "../../values/limits.ts";
+import { exactType, hasExactType } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
-import { cast, isUntyped, numericTypeOf } from "./conversions.ts";
+import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
 import { type Implementation, strict } from "./evaluation.ts";
 import { typeName, types, typesByName } from "./types.ts";
 
@@ -18,6 +21,13 @@ export interface Overload {
   /** Names of types, or `any`. One with `?` is optional, and a last one with `*` repeats. */
   readonly parameters: readonly string[];
   readonly compile: (...values: Argument[]) => CompiledExpression;
+  /** Set if only the dialect `postgresql` has it. */
+  readonly isPostgresql?: true;
+}
+
+/** They replace later overloads with the same parameters. */
+export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
+  return overloads.map((overload) => ({ ...overload, isPostgresql: true }));
 }
 
 /** Commas separate the names, and spaces the parameters. */
@@ -47,8 +57,12 @@ const conversions: Readonly<Record<string, readonly string[]>> = {
   text: ["json", "timestamp"],
 };
 
+/** A value of such a variant prefers the parameter to that of its kind. */
+const variantParameters: readonly string[] = ["int2", "float4", "char"];
+
 function costOf(value: CompiledExpression, parameter: string, given: readonly string[]): number {
   if (parameter === "any") return 50;
+  if (variantParameters.includes(parameter)) return value.type?.variant === parameter ? -1 : Number.POSITIVE_INFINITY;
   if (isUntyped(value)) {
     if (!typesByName.has(parameter)) return parameter === "array" ? 60 : Number.POSITIVE_INFINITY;
     return parameter === "text" ? 0 : 2 - Number(given.includes(parameter));
@@ -59,30 +73,48 @@ function costOf(value: CompiledExpression, parameter: string, given: readonly st
   return name === parameter ? 0 : Number.POSITIVE_INFINITY;
 }
 
-function asArgument(value: CompiledExpression, parameter: string): Argument {
-  const name = typeName(value.type);
-  if (name === parameter) return value as Argument;
-  if (parameter === "numeric") return cast(value, numericTypeOf(value)) as Argument;
-  if (parameter === "timestamp") return cast(value, types.timestamptz) as Argument;
-  if (parameter === "array") return cast(value, types["text[]"]) as Argument;
-  return cast(value, typesByName.get(parameter) ?? value.type ?? types.text) as Argument;
+function asArgument(value: CompiledExpression, parameter: string, isExact: boolean): Argument {
+  const type = parameterType(value, parameter, isExact);
+  return (type === value.type ? value : cast(value, isExact ? exactType(type) : type)) as Argument;
+}
+
+function parameterType(value: CompiledExpression, parameter: string, isExact: boolean): SqlType {
+  const { type } = value;
+  if (type !== null && typeName(type) === parameter) {
+    if (!type.isExact) return type;
+    // A result can have the type of its argument, but neither its length nor its precision.
+    return parameter === "text" || parameter === "double" ? types[parameter] : withoutModifiers(type);
+  }
+  if (parameter === "numeric") return numericTypeOf(value, isExact);
+  if (parameter === "timestamp") return types.timestamptz;
+  if (parameter === "array") return types["text[]"];
+  return typesByName.get(parameter) ?? type ?? types.text;
 }
 
 /** Compiles the overload that needs the fewest conversions, the first of several; undefined if none takes the values. */
 export function applyOverloads(
   overloads: readonly Overload[],
   values: readonly CompiledExpression[],
+  context: Pick<CompilerContext, "version">,
 ): CompiledExpression | undefined {
+  // The standard dialect can read a source of the dialect `postgresql`.
+  const isExact = isPostgresql(context) || values.some(({ type }) => hasExactType(type));
   const given = values.map(({ type }) => typeName(type));
   let best: Overload | undefined;
   let lowest = Number.POSITIVE_INFINITY;
-  for (const overload of overloads.filter((each) => takesCount(each, values.length))) {
+  for (const overload of overloads.filter(
+    (each) => takesCount(each, values.length) && (isExact || !each.isPostgresql),
+  )) {
     const cost = values.reduce((sum, value, index) => sum + costOf(value, parameterAt(overload, index), given), 0);
     if (cost < lowest) [best, lowest] = [overload, cost];
   }
-  return (
-    best && withSizeLimit(best.compile(...values.map((value, index) => asArgument(value, parameterAt(best, index)))))
+  if (best === undefined) return undefined;
+  const result = withSizeLimit(
+    best.compile(...values.map((value, at) => asArgument(value, parameterAt(best, at), isExact))),
   );
+  return isExact && result.type !== null
+    ? { ...result, type: withCollationOf(values, exactType(result.type)) }
+    : result;
 }
 
 /** Arguments of a function with any number of them. */

@@ -1,15 +1,14 @@
-/** Values as PostgreSQL writes them, as text and as JSON. */
-import { formatDecimal } from "@samsa/values";
-import { compactJson, splitJsonArray, splitJsonObject, trimIfValidJson } from "../../functions/json/json-parts.ts";
-import { parseDecimal } from "../../values/decimals.ts";
+import { intervalText } from "../../values/intervals.ts";
 import { formatMapKey } from "../../values/json-text.ts";
+import { objectText } from "../../values/jsonb.ts";
 import { checkValueSize } from "../../values/limits.ts";
+import { clockText } from "../../values/microseconds.ts";
+import { openScale } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
-import { intervalText } from "./intervals.ts";
-import { clockText, timestampText } from "./times.ts";
-import { isInterval, openScale, typeName, variantOf } from "./types.ts";
+import { timestampText } from "./times.ts";
+import { isInterval, typeName, variantOf } from "./types.ts";
 
 /** The value is not NULL. */
 export function textOf(value: SqlValue, type: SqlType): string {
@@ -17,9 +16,11 @@ export function textOf(value: SqlValue, type: SqlType): string {
     case "BOOLEAN":
       return value ? "t" : "f";
     case "DOUBLE":
-      return doubleText(value as number);
+      return doubleText(value as number, type.variant === "float4" ? 1e6 : 1e15);
     case "DECIMAL":
-      return type.scale < openScale ? formatSqlValue(value, type) : formatSqlValue(value, type).replace(/\.?0+$/, "");
+      return type.scale < openScale || type.isExact
+        ? formatSqlValue(value, type)
+        : formatSqlValue(value, type).replace(/\.?0+$/, "");
     case "TIME":
       return clockText(value as number);
     case "TIMESTAMP":
@@ -36,9 +37,9 @@ export function textOf(value: SqlValue, type: SqlType): string {
   }
 }
 
-function doubleText(value: number): string {
+function doubleText(value: number, exponentFrom: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
-  return Math.abs(value) >= 1e-4 && Math.abs(value) < 1e15
+  return Math.abs(value) >= 1e-4 && Math.abs(value) < exponentFrom
     ? String(value)
     : value.toExponential().replace(/(?<=e[+-])\d$/, "0$&");
 }
@@ -80,37 +81,4 @@ export function jsonOf(value: SqlValue, type: SqlType): string {
   const text = textOf(value, type);
   if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/\+00$/, "+00:00")}"`;
   return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
-}
-
-export function objectText(entries: readonly (readonly [string, string])[], colon = ":", comma = ","): string {
-  return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
-}
-
-export function checkedJson(text: string): string {
-  const json = trimIfValidJson(text);
-  if (json === undefined) throw new Error(`'${text.slice(0, 100)}' is not valid JSON.`);
-  return json;
-}
-
-/** Each level of a jsonb value reads its text once more. */
-export const jsonDepthMax = 100;
-
-/** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
-export function jsonbOf(json: string, depth = 0): string {
-  if (depth > jsonDepthMax) throw new Error(`The JSON has more than ${jsonDepthMax} levels.`);
-  const items = splitJsonArray(json);
-  if (items !== undefined) return `[${items.map((item) => jsonbOf(item, depth + 1)).join(", ")}]`;
-  const fields = splitJsonObject(json);
-  if (fields === undefined) {
-    const number = parseDecimal(json);
-    return number === undefined ? compactJson(json) : formatDecimal(number.digits, number.scale);
-  }
-  const sorted = [...fields].sort(
-    ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : 1),
-  );
-  return objectText(
-    sorted.map(([key, item]) => [key, jsonbOf(item, depth + 1)]),
-    ": ",
-    ", ",
-  );
 }

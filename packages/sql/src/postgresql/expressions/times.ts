@@ -2,6 +2,7 @@
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
+import { addMs, clockText, roundToMicros, type SecondDigits } from "../../values/microseconds.ts";
 import { utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
 import { parseTimestamp } from "../../values/time-text.ts";
 
@@ -9,14 +10,13 @@ export const dayMs = 86_400_000;
 export const hourMs = 3_600_000;
 
 export const floorTo = (value: number, step: number): number => Math.floor(value / step) * step;
-export const modulo = (value: number, step: number): number => value - floorTo(value, step);
+export const modulo = (value: number, step: number): number => addMs(value, -floorTo(value, step));
 export const dayOf = (ms: number): number => Math.floor(ms / dayMs);
 export const dateOf = (ms: number): CalendarDate => dateOfEpochDay(dayOf(ms));
-export const padded = (value: number, length = 2): string => String(value).padStart(length, "0");
 
 export function checkedTimestamp(ms: number): number {
-  if (!Number.isSafeInteger(ms)) throw new Error("The timestamp is out of range.");
-  return ms + 0;
+  if (!Number.isSafeInteger(Math.floor(ms))) throw new Error("The timestamp is out of range.");
+  return roundToMicros(ms) + 0;
 }
 
 /** The number of months since January of the year 0. */
@@ -35,25 +35,20 @@ export function makeDate(year: number, month: number, day: number): number {
   return checkedTimestamp(days * dayMs) / dayMs;
 }
 
-export function makeTime(hour: number, minute: number, second: number): number {
+export function makeTime(hour: number, minute: number, second: number, digits: SecondDigits): number {
   if (!(Math.min(hour, minute, second) >= 0 && hour < 24 && minute < 60 && second < 60))
     throw new Error(`The time ${hour}:${minute}:${second} does not exist.`);
-  return Math.min(dayMs - 1, Math.round(((hour * 60 + minute) * 60 + second) * 1000));
+  const ms = ((hour * 60 + minute) * 60 + second) * 1000;
+  return digits === 3 ? Math.min(dayMs - 1, Math.round(ms)) : roundToMicros(Math.min(dayMs - 0.001, ms));
 }
 
 /** A day that the new month lacks becomes its last one. */
 export function addMonths(ms: number, count: number): number {
   const month = monthOf(ms);
   return Math.min(
-    startOfMonth(month + count) + ms - startOfMonth(month),
-    startOfMonth(month + count + 1) - dayMs + modulo(ms, dayMs),
+    addMs(startOfMonth(month + count) - startOfMonth(month), ms),
+    addMs(startOfMonth(month + count + 1) - dayMs, modulo(ms, dayMs)),
   );
-}
-
-/** For example `36:05:06.7`. */
-export function clockText(ms: number): string {
-  const fraction = `.${padded(ms % 1000, 3)}`.replace(/\.?0+$/, "");
-  return `${padded(Math.floor(ms / hourMs))}:${padded(Math.floor(ms / 60_000) % 60)}:${padded(Math.floor(ms / 1000) % 60)}${fraction}`;
 }
 
 export function timestampText(ms: number): string {
@@ -64,26 +59,27 @@ const timestampPattern =
   /^(\d{4})(?:[-/](\d\d?)[-/](\d\d?)|(\d\d)(\d\d))(?:(?:T| +)(\d\d?:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?([ap]m)\b)?)? *(?:([+-][\d:]+)|([a-z][\w/+-]*))?$/i;
 
 /** A type without a zone ignores that of the text, as in PostgreSQL. */
-export function timestampOfText(text: string, zone: "applied" | "ignored"): number {
+export function timestampOfText(text: string, zone: "applied" | "ignored", digits: SecondDigits): number {
   if (text === "epoch") return 0;
   const match = timestampPattern.exec(text.trim());
   if (match === null)
     throw new Error(`'${text}' is not a date or timestamp. Expected for example '2026-03-17 08:06:05'.`);
   const [, year, month = match[4], day = match[5], , , time = "0:00", half = "", offset, name] = match;
-  const local = makeDate(Number(year), Number(month), Number(day)) * dayMs + timeOfText(time + half);
+  const local = addMs(makeDate(Number(year), Number(month), Number(day)) * dayMs, timeOfText(time + half, digits));
   const shift = offset === undefined ? 0 : parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`);
-  const instant = name === undefined ? local + shift : instantOf(local, findZone(name));
+  const instant = name === undefined ? addMs(local, shift) : instantOf(local, findZone(name));
   return zone === "applied" ? instant : local;
 }
 
-export function timeOfText(text: string): number {
-  const [, hour, minute, second = "0", half] =
-    /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d{1,3})?)\d{0,6})? ?(?:([ap])m)?$/.exec(text.trim().toLowerCase()) ?? [];
+export function timeOfText(text: string, digits: SecondDigits): number {
+  const [, hour, minute, second = "0", finer = "", half] =
+    /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d{1,3})?)(\d{0,6}))? ?(?:([ap])m)?$/.exec(text.trim().toLowerCase()) ?? [];
   if (hour === undefined) throw new Error(`'${text}' is not a time. Expected for example '08:06:05'.`);
   return makeTime(
     half === undefined ? Number(hour) : hourOfHalfDay(Number(hour), half === "p"),
     Number(minute),
-    Number(second),
+    Number(digits === 3 ? second : second + finer),
+    digits,
   );
 }
 
@@ -140,7 +136,8 @@ export const findZone: (name: string) => Zone = memoizeLast((name) => {
 function regionZone(id: ZoneId): Zone {
   const reachMs = 3 * dayMs;
   let [middle, offset] = [Number.NaN, 0];
-  return (ms) => {
+  return (time) => {
+    const ms = Math.floor(time);
     if (Math.abs(ms - middle) <= reachMs) return offset;
     const seconds = utcOffsetSecondsAt(id, ms - reachMs);
     if (seconds !== utcOffsetSecondsAt(id, ms + reachMs)) return utcOffsetSecondsAt(id, ms) * 1000;
@@ -152,5 +149,5 @@ function regionZone(id: ZoneId): Zone {
 /** A local time that occurs twice is the later one, and one that is skipped has the offset before the change. */
 export function instantOf(localMs: number, zone: Zone): number {
   const after = zone(localMs + dayMs);
-  return localMs - (zone(localMs - after) === after ? after : zone(localMs - dayMs));
+  return addMs(localMs, -(zone(localMs - after) === after ? after : zone(localMs - dayMs)));
 }

@@ -1,6 +1,7 @@
 /** PostgreSQL's types as SqlTypes. Stores and formats need not know those that ksqlDB lacks. */
 import { decimalPrecisionMax } from "../../values/limits.ts";
-import { intervalType, isInterval } from "../../values/postgresql-types.ts";
+import type { SecondDigits } from "../../values/microseconds.ts";
+import { intervalType, isInterval, openScale } from "../../values/postgresql-types.ts";
 import {
   bigintType,
   booleanType,
@@ -20,9 +21,6 @@ const variant = (type: SqlType, name: Variant): SqlType => ({ ...type, variant: 
 export function variantOf(type: SqlType | null): Variant | undefined {
   return type?.variant;
 }
-
-/** The decimal places of a number whose scale depends on its value in PostgreSQL, such as a quotient. */
-export const openScale = 20;
 
 export function decimalType(wholeDigits: number, scale: number): DecimalSqlType {
   const precision = Math.max(1, wholeDigits + scale);
@@ -66,5 +64,9 @@ const namesByKind: Partial<Record<SqlType["kind"], string>> = {
 export function typeName(type: SqlType | null): string {
   if (type === null) return "unknown";
   if (isInterval(type)) return "interval";
+  if (type.variant === "enum") return `enum ${type.name}`.trim();
+  if (type.variant === "opaque") return `"${type.name}"`;
   return variantOf(type)?.startsWith("json") ? "json" : (namesByKind[type.kind] ?? type.kind.toLowerCase());
 }
+
+export const secondDigitsOf = ({ isExact }: SqlType): SecondDigits => (isExact ? 6 : 3);

@@ -4,6 +4,7 @@ import { compileCall } from "../../expressions/calls/compile-call.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
 import type { FunctionCall } from "../../parser/expression-tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { cast } from "./conversions.ts";
 import { types } from "./types.ts";
@@ -31,6 +32,7 @@ const startTimes = new WeakMap<CompilerContext, CompiledExpression>();
 export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
   const callOf = (name: string): CompiledExpression => compileCall({ ...call, name: { ...call.name, name } }, compiler);
   const type = clockTypes.get(call.name.name);
+  if (call.name.name === "GEN_RANDOM_UUID" && isPostgresql(compiler.context)) return cast(callOf("UUID"), types.uuid);
   if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
   const now =
     startTimes.get(compiler.context) ?? compiledLiteral(types.timestamp, callOf("UNIX_TIMESTAMP").evaluate([]));

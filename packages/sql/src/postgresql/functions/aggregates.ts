@@ -2,11 +2,15 @@
 import { normalizeInteger, powerOfTen } from "@samsa/values";
 import { powerOfQuotient } from "../../functions/aggregates/moments.ts";
 import { decimalOfDouble, divideRounded, toDecimalType } from "../../values/decimals.ts";
-import { bigintType, type DecimalSqlType, doubleType, type SqlType } from "../../values/sql-type.ts";
+import { plainType } from "../../values/plain-types.ts";
+import { bigintType, type DecimalSqlType, doubleType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { realOf } from "../../values/variant-values.ts";
+import { comparisonKeyOf } from "../expressions/comparison-keys.ts";
 import { addIntervals, divideInterval } from "../expressions/intervals.ts";
-import { isInterval } from "../expressions/types.ts";
-import { ascending, descending, orderedKey } from "../state/sort-keys.ts";
+import { numericDivision } from "../expressions/quotients.ts";
+import { decimalType, isInterval, secondDigitsOf } from "../expressions/types.ts";
+import { ascending, descending, orderedKey, type SortOrder } from "../state/sort-keys.ts";
 import type { Accumulator, Fold } from "./accumulator.ts";
 import { countFold, doubleOfQuotient, extremeFold, integerSumFold, statisticFold } from "./folds.ts";
 
@@ -15,8 +19,8 @@ export interface TypedAccumulator {
   readonly accumulator: Accumulator;
 }
 
-/** Returns undefined if the function does not take that type. */
-type Definition = (argument: SqlType, isAppendOnly: boolean) => TypedAccumulator | undefined;
+/** Returns undefined if the function does not take that type. `isExact`: by the rules of the dialect `postgresql`. */
+type Definition = (argument: SqlType, isAppendOnly: boolean, isExact: boolean) => TypedAccumulator | undefined;
 type Interval = Parameters<typeof addIntervals>[0];
 
 /** The most digits that Iceberg, Parquet and many databases support. */
@@ -30,7 +34,7 @@ export const unaryAggregates: ReadonlyMap<string, Definition> = new Map<string, 
   ["AVG", average],
   ["MIN", extreme(1)],
   ["MAX", extreme(-1)],
-  ["ANY_VALUE", extreme(1)],
+  ["ANY_VALUE", (type, isAppendOnly) => ({ type, accumulator: extremeOf(1, plainType(type), isAppendOnly) })],
   ["BOOL_AND", ofBooleans((trues, count) => trues === count)],
   ["EVERY", ofBooleans((trues, count) => trues === count)],
   ["BOOL_OR", ofBooleans((trues) => trues > 0n)],
@@ -55,6 +59,8 @@ function resultDecimal({ precision }: DecimalSqlType, scale: number): DecimalSql
 function sum(argument: SqlType): TypedAccumulator | undefined {
   if (isInterval(argument)) return { type: argument, accumulator: intervalFold((total) => total) };
   if (argument.kind === "INT") return { type: bigintType, accumulator: integerSumFold(normalizeInteger) };
+  if (argument.variant === "float4")
+    return { type: argument, accumulator: statisticFold((sums) => realOf(doubleOfQuotient(sums.sum, sums.unit))) };
   if (argument.kind === "DOUBLE")
     return { type: doubleType, accumulator: statisticFold((sums) => doubleOfQuotient(sums.sum, sums.unit)) };
   const decimal = asDecimal(argument);
@@ -63,8 +69,12 @@ function sum(argument: SqlType): TypedAccumulator | undefined {
   return { type, accumulator: integerSumFold((digits) => toDecimalType({ digits, scale: type.scale }, type)) };
 }
 
-function average(argument: SqlType): TypedAccumulator | undefined {
-  if (isInterval(argument)) return { type: argument, accumulator: intervalFold(divideInterval) };
+function average(argument: SqlType, _: boolean, isExact: boolean): TypedAccumulator | undefined {
+  if (isInterval(argument))
+    return {
+      type: argument,
+      accumulator: intervalFold((total, count) => divideInterval(total, count, secondDigitsOf(argument))),
+    };
   if (argument.kind === "DOUBLE")
     return {
       type: doubleType,
@@ -72,6 +82,10 @@ function average(argument: SqlType): TypedAccumulator | undefined {
     };
   const decimal = asDecimal(argument);
   if (decimal === undefined) return undefined;
+  if (isExact) {
+    const division = numericDivision(decimal, decimalType(19, 0));
+    return { type: division.type, accumulator: integerSumFold(division.divide) };
+  }
   const scale = Math.max(decimal.scale, averageScale);
   const [type, factor] = [resultDecimal(decimal, scale), powerOfTen(scale - decimal.scale)];
   const result = (total: bigint, count: bigint): bigint =>
@@ -90,8 +104,21 @@ function intervalFold(result: (total: Interval, count: number) => SqlValue): Fol
 }
 
 function extreme(sign: 1 | -1): Definition {
-  const keyOf = (value: SqlValue): string => orderedKey(value, sign > 0 ? ascending : descending);
-  return (type, isAppendOnly) => ({ type, accumulator: isAppendOnly ? extremeFold(sign) : { kind: "first", keyOf } });
+  return (type, isAppendOnly) => ({
+    type: type.variant === "varchar" ? varcharType : type,
+    accumulator: extremeOf(sign, type, isAppendOnly),
+  });
+}
+
+function extremeOf(sign: 1 | -1, type: SqlType, isAppendOnly: boolean): Accumulator {
+  if (isAppendOnly) return extremeFold(sign, comparisonKeyOf(type, "order"));
+  return { kind: "first", keyOf: orderedKeyOfType(type, sign > 0 ? ascending : descending) };
+}
+
+/** Values that are equal without being identical get different keys. */
+export function orderedKeyOfType(type: SqlType, order: SortOrder): (value: SqlValue) => string {
+  const keyOf = comparisonKeyOf(type, "order");
+  return (value) => orderedKey(keyOf === undefined ? value : [keyOf(value), value], order);
 }
 
 function ofBooleans(result: (trues: bigint, count: bigint) => boolean): Definition {

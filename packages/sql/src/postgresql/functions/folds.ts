@@ -2,6 +2,7 @@
 import { normalizeInteger } from "@samsa/values";
 import { binaryPlaces, powerOfQuotient, toFixedPoint } from "../../functions/aggregates/moments.ts";
 import type { BigintValue } from "../../values/bigints.ts";
+import { identityConversion, type ValueConversion } from "../../values/casts.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import type { Fold } from "./accumulator.ts";
@@ -74,8 +75,8 @@ export function doubleOfQuotient(dividend: bigint, divisor: bigint): number {
 }
 
 /** MIN for the sign 1, and MAX for -1. It takes no retractions. */
-export function extremeFold(sign: 1 | -1): Fold {
+export function extremeFold(sign: 1 | -1, keyOf: ValueConversion = identityConversion): Fold {
   const merge = (one: SqlValue, other: SqlValue): SqlValue =>
-    one === null || (other !== null && sign * compareStandard(other, one) < 0) ? other : one;
+    one === null || (other !== null && sign * compareStandard(keyOf(other), keyOf(one)) < 0) ? other : one;
   return { kind: "fold", initial: null, add: merge, merge, result: (state) => state };
 }

@@ -1,5 +1,6 @@
 /** The results of aggregate functions that need all values of a group in order. */
 
+import type { SecondDigits } from "../../values/microseconds.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { addIntervals, multiplyInterval } from "../expressions/intervals.ts";
@@ -22,13 +23,13 @@ export function listedTuples(values: CountedValues, isDistinct: boolean): Row[] 
   return tuples;
 }
 
-export function continuousPercentile(values: CountedValues, fraction: number): SqlValue {
+export function continuousPercentile(values: CountedValues, fraction: number, digits: SecondDigits): SqlValue {
   const all = [...values];
   if (all.length === 0) return null;
   const position = fraction * (totalOf(all) - 1);
   const [low, high] = [valueAt(all, Math.floor(position)), valueAt(all, Math.ceil(position))];
   if (typeof low !== "number" || typeof high !== "number")
-    return addIntervals(low, multiplyInterval(addIntervals(high, low, -1), position % 1));
+    return addIntervals(low, multiplyInterval(addIntervals(high, low, -1), position % 1, digits));
   return low === high ? low : low + (position % 1) * (high - low);
 }
 

@@ -2,6 +2,7 @@
 import { type DataType, type PrimitiveTypeName, readDataType } from "../../parser/data-types.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { readTextLiteral } from "../../parser/names.ts";
+import { isPostgresqlTypeWord, readPostgresqlType } from "../../parser/postgresql-types.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
 import { operatorCall } from "./nodes.ts";
 import { refuseUnsupported, takePhrase } from "./words.ts";
@@ -42,6 +43,7 @@ export function readCastTo(reader: TokenReader, value: Expression, start: number
 
 /** `modifier` is the length of a text, or the decimal places of a time. */
 function readType(reader: TokenReader): { readonly to: DataType; readonly modifier?: string | undefined } {
+  if (reader.isPostgresql) return { to: readPostgresqlType(reader) };
   const { start } = reader.next;
   let name = typeNames.find(({ phrase }) => takePhrase(reader, phrase))?.type;
   if (name === undefined) {
@@ -69,8 +71,8 @@ export function tryReadTypedLiteral(reader: TokenReader): Expression | undefined
     reader.advance();
     reader.refuse("the length of an interval needs quotes, as in INTERVAL '5' SECOND", start);
   }
-  if (reader.peek(hasZone ? 4 : 1).kind !== "text" || !typeNames.some(({ phrase }) => phrase === word))
-    return undefined;
+  const isType = reader.isPostgresql ? isPostgresqlTypeWord(word) : typeNames.some(({ phrase }) => phrase === word);
+  if (reader.peek(hasZone ? 4 : 1).kind !== "text" || !isType) return undefined;
   const { to } = readType(reader);
   const text = readTextLiteral(reader);
   const value = word === "INTERVAL" ? { ...text, value: withIntervalUnit(reader, text.value) } : text;

@@ -198,8 +198,13 @@ function readTimeZone(reader: TokenReader, { left, start }: Operation): Expressi
   return { type: "call", name: { name: "TIMEZONE", written: "timezone", at }, arguments: [zone, left], at };
 }
 
-function readCollation(reader: TokenReader, { left }: Operation): Expression {
-  const { name, at } = reader.readName();
+function readCollation(reader: TokenReader, { left, start }: Operation): Expression {
+  if (reader.isPostgresql && takePhrase(reader, "PG_CATALOG")) reader.expectSymbol(".");
+  const { name, at, written = name } = reader.readName();
+  if (reader.isPostgresql)
+    return /^(?:C(?:\.utf-?8)?|POSIX|default|ucs_basic)$/i.test(name)
+      ? left
+      : operatorCall("COLLATE", [left, { type: "text", value: written, at }], reader.since(start));
   return name === "C" || name === "POSIX" ? left : reader.refuse('COLLATE is not supported, except for "C"', at.start);
 }
 

@@ -1,9 +1,12 @@
 /** Columns, and expressions over them. A column is known by its identity, so steps can move without renumbering. */
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
+import { identityConversion } from "../../values/casts.ts";
 import { newRow } from "../../values/new-row.ts";
+import { hasExactType } from "../../values/postgresql-types.ts";
 import { booleanType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { findStandardCast } from "../expressions/casts.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import { commonType, convertTo } from "../expressions/conversions.ts";
 
@@ -136,8 +139,10 @@ export function withoutRow(scalar: Scalar): CompiledExpression {
 
 export function convertScalar(node: SyntaxNode, scalar: Scalar, type: SqlType): Scalar {
   // Both kinds of integers have the same values in JavaScript.
-  if (isSameType(scalar.type, type) || (scalar.type.kind === "INT" && type.kind === "BIGINT"))
-    return { ...scalar, type };
+  const hasSameValues = [scalar.type, type].some(hasExactType)
+    ? findStandardCast(scalar.type, type) === identityConversion
+    : isSameType(scalar.type, type) || (scalar.type.kind === "INT" && type.kind === "BIGINT");
+  if (hasSameValues) return { ...scalar, type };
   const { text, inputs, strictIn } = scalar;
   const converted: Scalar = {
     text,

@@ -3,10 +3,12 @@
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compileNot } from "../../../expressions/logic.ts";
 import { isSameValue } from "../../../values/comparing.ts";
+import { numericType } from "../../../values/postgresql-types.ts";
 import type { SqlType } from "../../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../../values/sql-value.ts";
+import { comparisonKeyOf } from "../comparison-keys.ts";
 import { compare, holding, isComparison, quantify } from "../comparisons.ts";
-import { cast, isUntyped, sharedType, unify } from "../conversions.ts";
+import { cast, isUntyped, sharedType, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
 import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
 import { textOf } from "../texts.ts";
@@ -15,9 +17,11 @@ import { like } from "./patterns.ts";
 import { join, split } from "./text.ts";
 
 const itemsOf = ({ type }: CompiledExpression): SqlType => (type?.kind === "ARRAY" ? type.items : types.text);
-const hasConstantTexts = (array: Argument): boolean => array.isLiteral === true && itemsOf(array).kind === "VARCHAR";
+const hasConstantTexts = (array: Argument): boolean =>
+  array.isLiteral === true && itemsOf(array).kind === "VARCHAR" && !itemsOf(array).isExact;
 /** Texts must not be rounded to the scale of the other operand. */
-const adaptedType = (type: SqlType): SqlType => (type.kind === "DECIMAL" ? types.numeric : type);
+const adaptedType = (type: SqlType): SqlType =>
+  type.kind === "DECIMAL" ? (type.isExact ? numericType : types.numeric) : withoutModifiers(type);
 
 /** Converts both, so that the value could be an item of the array. Constant texts in the array adapt to the value. */
 function withItem(array: Argument, value: Argument): [Argument, Argument] {
@@ -32,7 +36,8 @@ function quantified(quantifier: "ANY" | "ALL"): Overload {
   return prepared(quantifier, "any array text", (left, right, name) => {
     const [array, value] = withItem(right, left);
     const operator = String(constantOf(name));
-    if (!isComparison(operator) && value.type.kind !== "VARCHAR") throw new Error(`${operator} requires texts.`);
+    if (!isComparison(operator) && (value.type.kind !== "VARCHAR" || value.type.name !== undefined))
+      throw new Error(`${operator} requires texts.`);
     let current: SqlValue = null;
     const item = { type: value.type, evaluate: () => current };
     return holding([value], ([held = value]) => {
@@ -55,18 +60,48 @@ function quantified(quantifier: "ANY" | "ALL"): Overload {
   });
 }
 
+type IsSame = (one: SqlValue, other: SqlValue) => boolean;
+
+/** NULL equals NULL here. */
+function equalityOf(type: SqlType): IsSame {
+  const keyOf = comparisonKeyOf(type, "equality");
+  return keyOf === undefined ? isSameValue : (one, other) => isSameValue(keyOf(one), keyOf(other));
+}
+
 /** The array and the value may be NULL. Without `result`, the type is that of the array. */
 function onItem(names: string, call: (items: Row | null, value: SqlValue) => SqlValue, result?: SqlType): Overload {
   return prepared(names, "array any", (array, item) => {
     const values = withItem(array, item);
-    return lenient(result ?? values[0].type, values, ([items, value = null]) => call(items as Row | null, value));
+    return lenient(result ?? withoutModifiers(values[0].type), values, ([items, value = null]) =>
+      call(items as Row | null, value),
+    );
   });
 }
 
-const has = (items: Row, value: SqlValue): boolean => value !== null && items.some((item) => isSameValue(item, value));
+function searching(
+  name: string,
+  call: (items: Row, isWanted: (item: SqlValue) => boolean) => SqlValue,
+  result?: SqlType,
+): Overload {
+  return prepared(name, "array any", (array, item) => {
+    const isSame = equalityOf(withItem(array, item)[1].type);
+    return onItem(name, (items, value) => items && call(items, (each) => isSame(each, value)), result).compile(
+      array,
+      item,
+    );
+  });
+}
 
-function onSets(name: string, test: (one: Row, other: Row) => boolean): Overload {
-  return prepared(name, "array array", (...values) => strict(types.boolean, bothArrays(values).values, test));
+function onSets(
+  name: string,
+  test: (one: Row, other: Row, has: (items: Row, value: SqlValue) => boolean) => boolean,
+): Overload {
+  return prepared(name, "array array", (...given) => {
+    const { values } = bothArrays(given);
+    const isSame = equalityOf(itemsOf(values[0] as CompiledExpression));
+    const has = (items: Row, value: SqlValue): boolean => value !== null && items.some((item) => isSame(item, value));
+    return strict(types.boolean, values, (one: Row, other: Row) => test(one, other, has));
+  });
 }
 
 /** Constant texts adapt to the items of the other array. */
@@ -114,15 +149,11 @@ export const arrayFunctions: readonly Overload[] = [
       isArrayText(item) ? concatenation.compile(item, array) : prepend.compile(array, item),
     ),
   ]),
-  onItem("array_remove", (items, value) => items?.filter((item) => !isSameValue(item, value)) ?? null),
-  onItem(
-    "array_position",
-    (items, value) => (items ?? []).findIndex((item) => isSameValue(item, value)) + 1 || null,
-    types.integer,
-  ),
-  onSets("@>", (one, other) => other.every((item) => has(one, item))),
-  onSets("<@", (one, other) => one.every((item) => has(other, item))),
-  onSets("&&", (one, other) => one.some((item) => has(other, item))),
+  searching("array_remove", (items, isWanted) => items.filter((item) => !isWanted(item))),
+  searching("array_position", (items, isWanted) => items.findIndex(isWanted) + 1 || null, types.integer),
+  onSets("@>", (one, other, has) => other.every((item) => has(one, item))),
+  onSets("<@", (one, other, has) => one.every((item) => has(other, item))),
+  onSets("&&", (one, other, has) => one.some((item) => has(other, item))),
   prepared("array_to_string", "array text text?", (array, ...others) =>
     lenient(types.text, [array, ...others], ([items, separator, forNull]) => {
       if (!Array.isArray(items) || typeof separator !== "string") return null;

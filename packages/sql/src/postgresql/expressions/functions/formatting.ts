@@ -2,12 +2,13 @@
 import { formatDecimal } from "@samsa/values";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { rescaleDecimal } from "../../../values/decimals.ts";
+import { addMs, padded, type SecondDigits } from "../../../values/microseconds.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../values/time-patterns/names.ts";
 import { cast, numericTypeOf } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
-import { type Overload, prepared } from "../overloads.ts";
-import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime, padded } from "../times.ts";
+import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
+import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime } from "../times.ts";
 import { types } from "../types.ts";
 import { preparing } from "./patterns.ts";
 import { fieldReader } from "./time-fields.ts";
@@ -54,7 +55,7 @@ const fields: Readonly<Record<string, TemplateField>> = {
   PM: halfDay,
   MI: { unit: "minute", width: 2 },
   SS: { unit: "second", width: 2, shown: Math.trunc },
-  MS: { unit: "millisecond", width: 3, shown: (ms) => ms % 1000 },
+  MS: { unit: "millisecond", width: 3, shown: (ms) => Math.trunc(ms % 1000) },
   US: { unit: "microsecond", width: 6, shown: (micros) => micros % 1e6 },
 };
 
@@ -112,7 +113,7 @@ function timeWriter(template: string, type: "timestamp" | "time" | "interval"): 
 
 const readableKeys = /^(?:YY|M|DD$|DAY|DY|HH|[AP]M|SS|US)/;
 
-function timeParser(template: string): (text: string) => number {
+function timeParser(template: string, secondDigits: SecondDigits): (text: string) => number {
   const parts = readTemplate(template);
   const steps = parts.map((part, index) => {
     if (typeof part === "string")
@@ -132,11 +133,11 @@ function timeParser(template: string): (text: string) => number {
       found[key] = match[1]?.toUpperCase();
       at = pattern.lastIndex;
     }
-    return timeOfFields(found);
+    return timeOfFields(found, secondDigits);
   };
 }
 
-function timeOfFields(found: Readonly<Record<string, string | undefined>>): number {
+function timeOfFields(found: Readonly<Record<string, string | undefined>>, digits: SecondDigits): number {
   const shortYear = Number(found.YY);
   const year = shortYear < 100 ? shortYear + (shortYear < 70 ? 2000 : 1900) : Number(found.YYYY ?? found.YY ?? 0);
   const monthName = found.MON ?? found.MONTH ?? "JAN";
@@ -146,8 +147,21 @@ function timeOfFields(found: Readonly<Record<string, string | undefined>>): numb
   const hour = Number(
     found.HH24 ?? hourOfHalfDay(Number(found.HH12 ?? found.HH ?? 0), (found.AM ?? found.PM) === "PM"),
   );
-  const second = Number(`${found.SS ?? 0}.${(found.MS ?? found.US ?? "").slice(0, 3)}`);
-  return makeDate(year, month, Number(found.DD ?? 1)) * dayMs + makeTime(hour, Number(found.MI ?? 0), second);
+  const second = Number(`${found.SS ?? 0}.${(found.MS ?? found.US ?? "").slice(0, digits)}`);
+  return addMs(
+    makeDate(year, month, Number(found.DD ?? 1)) * dayMs,
+    makeTime(hour, Number(found.MI ?? 0), second, digits),
+  );
+}
+
+function parsing(name: "to_timestamp" | "to_date", digits: SecondDigits): Overload {
+  return prepared(name, "text text", (value, template) => {
+    const parserOf = preparing(template, (text) => timeParser(text, digits));
+    const time = strict(types.timestamptz, [value, template], (text: string, pattern: string) =>
+      parserOf(pattern)(text),
+    );
+    return name === "to_date" ? strict(types.date, [time], dayOf) : time;
+  });
 }
 
 /** Templates such as `FM$999,990.00`. A 0 is a digit that is always written. */
@@ -194,13 +208,7 @@ export const formattingFunctions: readonly Overload[] = [
       );
     }),
   ),
-  ...["to_timestamp", "to_date"].map((name) =>
-    prepared(name, "text text", (value, template) => {
-      const parserOf = preparing(template, timeParser);
-      const time = strict(types.timestamptz, [value, template], (text: string, pattern: string) =>
-        parserOf(pattern)(text),
-      );
-      return name === "to_date" ? strict(types.date, [time], dayOf) : time;
-    }),
-  ),
+  ...onlyPostgresql([parsing("to_timestamp", 6)]),
+  parsing("to_timestamp", 3),
+  parsing("to_date", 3),
 ];

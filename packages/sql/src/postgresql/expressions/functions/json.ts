@@ -1,13 +1,14 @@
 /** The operators of JSON. They also take a text, and the STRUCT, MAP or ARRAY that a source has made of JSON. */
 
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
-import { splitJsonArray, splitJsonObject } from "../../../functions/json/json-parts.ts";
+import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
+import { jsonbOf, jsonDepthMax, objectText } from "../../../values/jsonb.ts";
 import { findEqualMapKey } from "../../../values/maps.ts";
 import type { Row, SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
 import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
-import { jsonbOf, jsonDepthMax, jsonOf, objectText, textOf } from "../texts.ts";
+import { jsonOf, textOf } from "../texts.ts";
 import { typeName, types } from "../types.ts";
 
 /** The names of fields are mostly in upper case, so any case matches unless a field has exactly that name. */

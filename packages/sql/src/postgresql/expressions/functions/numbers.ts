@@ -4,12 +4,16 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import type { BigintValue } from "../../../values/bigints.ts";
 import { divideRounded, type RoundingMode, rescaleDecimal } from "../../../values/decimals.ts";
 import { decimalPrecisionMax } from "../../../values/limits.ts";
+import { roundHalfEven } from "../../../values/microseconds.ts";
+import { openScale, postgresqlTypes } from "../../../values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
-import { checkedBigint, checkedInt, roundHalfEven } from "../casts.ts";
+import { realOf } from "../../../values/variant-values.ts";
+import { checkedBigint, checkedInt } from "../casts.ts";
 import { cast, numericTypeOf, unify } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { type Overload, prepared, simple } from "../overloads.ts";
-import { decimalType, openScale, types } from "../types.ts";
+import { type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { numericDivision } from "../quotients.ts";
+import { decimalType, types } from "../types.ts";
 
 export function divisor<Value extends BigintValue>(value: Value): Value {
   if (value === 0 || value === 0n) throw new Error("Division by zero.");
@@ -105,7 +109,37 @@ function widthBucket(value: number, low: number, high: number, count: number): n
   return checkedInt(Math.max(0, Math.min(count, Math.floor((count * (value - low)) / (high - low))) + 1));
 }
 
+/** An operation on smallints or reals alone has their type. */
+function narrowed(name: string, count: 1 | 2, operation: Operation<number>): Overload[] {
+  const { smallint, real } = postgresqlTypes;
+  const parametersOf = (variant: string): string => Array(count).fill(variant).join(" ");
+  return [
+    prepared(name, parametersOf("int2"), (...values) =>
+      cast(
+        strict(types.integer, values, (one: number, other: number) => operation(one, other) | 0),
+        smallint,
+      ),
+    ),
+    prepared(name, parametersOf("float4"), (...values) =>
+      strict(real, values, (one: number, other: number) => realOf(operation(Math.fround(one), Math.fround(other)))),
+    ),
+  ];
+}
+
 export const numberFunctions: readonly Overload[] = [
+  ...onlyPostgresql([
+    ...narrowed("+", 2, (one, other) => one + other),
+    ...narrowed("-", 2, (one, other) => one - other),
+    ...narrowed("*", 2, (one, other) => one * other),
+    ...narrowed("/", 2, (one, other) => one / divisor(other)),
+    ...narrowed("%,mod", 2, (one, other) => one % divisor(other)),
+    ...narrowed("-", 1, (one) => -one),
+    ...narrowed("abs", 1, Math.abs),
+    prepared("/", "numeric numeric", (left, right) => {
+      const division = numericDivision(left.type as DecimalSqlType, right.type as DecimalSqlType);
+      return strict(division.type, [left, right], (one: bigint, other: bigint) => division.divide(one, divisor(other)));
+    }),
+  ]),
   ...onAligned(
     "+",
     (one, other) => one + other,

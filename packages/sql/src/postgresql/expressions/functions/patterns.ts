@@ -7,7 +7,7 @@ import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { type Overload, prepared } from "../overloads.ts";
+import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 import { lower } from "./text.ts";
 
@@ -134,6 +134,10 @@ function splitAtMatches({ matcher, text }: Search): string[] {
 }
 
 export const patternFunctions: readonly Overload[] = [
+  // The padding of a char(n) counts here.
+  ...onlyPostgresql(
+    ["LIKE", "ILIKE"].map((name) => prepared(name, "char text", (value, pattern) => like(name, value, pattern))),
+  ),
   ...["LIKE", "ILIKE"].map((name) =>
     prepared(name, "text text text?", (value, pattern, sign) =>
       like(name, value, pattern, constantOf(sign)?.toString()),

@@ -1,10 +1,11 @@
 /** The functions that return rows. `SETOF name` returns them as an array, which the query then expands. */
 
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
-import { splitJsonArray } from "../../../functions/json/json-parts.ts";
+import type { Interval } from "../../../values/intervals.ts";
+import { splitJsonArray } from "../../../values/json-parts.ts";
 import { cast } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
-import { type Interval, shiftTimestamp } from "../intervals.ts";
+import { shiftTimestamp } from "../intervals.ts";
 import { type Argument, type Overload, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 import { unquotedJson } from "./json.ts";
@@ -12,7 +13,8 @@ import { unquotedJson } from "./json.ts";
 const seriesLengthMax = 100_000;
 
 function series(first: number, last: number, next: (value: number) => number): number[] {
-  if (!Number.isSafeInteger(first) || !Number.isSafeInteger(last)) throw new Error("The series is out of range.");
+  if (![first, last].every((end) => Math.abs(Number(end)) <= Number.MAX_SAFE_INTEGER))
+    throw new Error("The series is out of range.");
   const sign = Math.sign(next(first) - first);
   if (sign === 0) throw new Error("The step of a series cannot be zero.");
   const values: number[] = [];

@@ -1,6 +1,7 @@
 /** The fields of times and intervals, for `extract`, `date_trunc` and `to_char`. */
-import { findTimeUnit } from "../../parser/interval-text.ts";
-import { type Interval, intervalOf, partsOf } from "../intervals.ts";
+import { findTimeUnit } from "../../../values/interval-text.ts";
+import { type Interval, intervalOf, partsOf } from "../../../values/intervals.ts";
+import { microsOf } from "../../../values/microseconds.ts";
 import { dateOf, dayMs, dayOf, floorTo, hourMs, makeDate, modulo, monthOf, startOfMonth } from "../times.ts";
 
 type Field = (ms: number) => number;
@@ -14,17 +15,20 @@ const thursdayOf: Field = (ms) => startOfWeek(ms) + 3 * dayMs;
 const yearOf: Field = (ms) => dateOf(ms).year;
 const dayOfYear: Field = (ms) => dayOf(ms) - makeDate(yearOf(ms), 1, 1) + 1;
 
+const wholeMicros: Field = (ms) => Math.floor(ms) * 1000 + microsOf(ms);
+const secondsOf: Field = (ms) => (Number.isInteger(ms) ? ms / 1000 : wholeMicros(ms) / 1e6);
+
 const clockFields = new Map<string, Field>([
   ["hour", (ms) => Math.trunc(ms / hourMs)],
   ["minute", (ms) => Math.trunc(ms / 60_000) % 60],
-  ["second", (ms) => (ms % 60_000) / 1000],
-  ["millisecond", (ms) => ms % 60_000],
-  ["microsecond", (ms) => (ms % 60_000) * 1000],
-  ["epoch", (ms) => ms / 1000],
+  ["second", (ms) => secondsOf(ms % 60_000)],
+  ["millisecond", (ms) => wholeMicros(ms % 60_000) / 1000],
+  ["microsecond", (ms) => wholeMicros(ms % 60_000)],
+  ["epoch", secondsOf],
 ]);
 
 const calendarFields = new Map<string, Field>([
-  ["epoch", (ms) => ms / 1000],
+  ["epoch", secondsOf],
   ["day", (ms) => dateOf(ms).day],
   ["dow", (ms) => modulo(dayOf(ms) + 4, 7)],
   ["isodow", (ms) => modulo(dayOf(ms) + 3, 7) + 1],
@@ -41,7 +45,7 @@ const calendarFields = new Map<string, Field>([
 
 const intervalFields = new Map<string, (interval: Interval) => number>([
   // A year has 365.25 days here, which is 5.25 more than its months.
-  ["epoch", ([totalMs, months]) => (totalMs + Math.trunc(months / 12) * 5.25 * dayMs) / 1000],
+  ["epoch", ([totalMs, months]) => secondsOf(totalMs + Math.trunc(months / 12) * 5.25 * dayMs)],
   ["year", ([, months]) => Math.trunc(months / 12)],
   ["month", ([, months]) => months % 12],
   ["day", ([, , days]) => days],
@@ -67,12 +71,13 @@ export function fieldReader(unit: string, type: (typeof typesWithFields)[number]
 
 export function truncation(unit: string): Field {
   if (unit === "week") return startOfWeek;
+  if (unit === "microsecond") return (ms) => ms;
   const { part, size } =
     unit === "quarter" ? { part: "months", size: 3 } : (findTimeUnit(unit) ?? unsupported(unit, "timestamp"));
   // Centuries start with the year 1.
   const first = size >= 1200 ? 12 : 0;
   if (part === "months") return (ms) => startOfMonth(floorTo(monthOf(ms) - first, size) + first);
-  const step = part === "days" ? dayMs : Math.max(1, size);
+  const step = part === "days" ? dayMs : size;
   return (ms) => floorTo(ms, step);
 }
 
@@ -80,5 +85,5 @@ export function truncateInterval(unit: string, interval: Interval): Interval {
   const { part, size } = (unitName(unit) !== "week" && findTimeUnit(unitName(unit))) || unsupported(unit, "interval");
   const { months, days, ms } = partsOf(interval);
   if (part === "months") return intervalOf({ months: months - (months % size) });
-  return intervalOf({ months, days, ms: part === "days" ? 0 : ms - (ms % Math.max(1, size)) });
+  return intervalOf({ months, days, ms: part === "days" ? 0 : ms - (size < 1 ? 0 : ms % size) });
 }

@@ -1,18 +1,13 @@
 /** The operators and functions of dates, times and intervals. The zone of the session is UTC. */
 
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
-import { findTimeUnit } from "../../parser/interval-text.ts";
+import { findTimeUnit } from "../../../values/interval-text.ts";
+import { type Interval, intervalOf } from "../../../values/intervals.ts";
+import { addMs, type SecondDigits, withMicros } from "../../../values/microseconds.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import {
-  addIntervals,
-  divideInterval,
-  type Interval,
-  intervalOf,
-  multiplyInterval,
-  shiftTimestamp,
-} from "../intervals.ts";
-import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
+import { type Argument, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import {
   checkedTimestamp,
   dayMs,
@@ -52,7 +47,7 @@ function shifts(name: string, sign: 1 | -1): Overload[] {
       "date",
       (days: number, by: number) => checkedTimestamp((days + sign * by) * dayMs) / dayMs,
     ),
-    simple(name, "date time", "local", (days: number, ms: number) => days * dayMs + sign * ms),
+    simple(name, "date time", "local", (days: number, ms: number) => addMs(days * dayMs, sign * ms)),
     simple(name, "time interval", "time", (ms: number, by: Interval) => modulo(ms + sign * by[0], dayMs)),
     simple(name, "interval interval", "interval", (one: Interval, other: Interval) => addIntervals(one, other, sign)),
   ];
@@ -63,9 +58,9 @@ const inDays = (ms: number, months = 0): Interval =>
 
 /** A month that is not complete counts with the days of the earlier time's month. */
 function age(later: number, earlier: number): Interval {
-  if (later < earlier) return multiplyInterval(age(earlier, later), -1);
+  if (later < earlier) return negateInterval(age(earlier, later));
   const [last, first] = [monthOf(later), monthOf(earlier)];
-  const rest = later - startOfMonth(last) - (earlier - startOfMonth(first));
+  const rest = addMs(later - startOfMonth(last), startOfMonth(first) - earlier);
   return rest >= 0
     ? inDays(rest, last - first)
     : inDays(rest + startOfMonth(first + 1) - startOfMonth(first), last - first - 1);
@@ -78,7 +73,7 @@ function atTimeZone(zone: Argument, time: Argument): CompiledExpression {
   if (variant === "local")
     return strict(types.timestamptz, [time, zone], (ms: number, id: string) => instantOf(ms, zoneOf(id)));
   if (variant === undefined && typeof name === "string" && zoneOf(name) === utc) return time;
-  return strict(types.local, [time, zone], (ms: number, id: string) => ms + zoneOf(id)(ms));
+  return strict(types.local, [time, zone], (ms: number, id: string) => addMs(ms, zoneOf(id)(ms)));
 }
 
 function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExpression {
@@ -92,14 +87,14 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
   return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) => {
     const { truncate, keepsOffset } = unitOf(text);
     const offset = zoneOf(id)(ms);
-    return keepsOffset ? truncate(ms + offset) - offset : instantOf(truncate(ms + offset), zoneOf(id));
+    return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), zoneOf(id));
   });
 }
 
 function dateBin([stepMs, months]: Interval, ms: number, origin: number): number {
   if (months !== 0 || stepMs <= 0)
     throw new Error("The interval of date_bin must be positive, and without months or years.");
-  return origin + floorTo(ms - origin, stepMs);
+  return addMs(origin, floorTo(addMs(ms, -origin), stepMs));
 }
 
 const fieldScales: Readonly<Record<string, number>> = { epoch: 6, second: 6, millisecond: 3 };
@@ -110,8 +105,12 @@ function extracting(type: (typeof typesWithFields)[number]): Overload[] {
     const read = fieldReader(name, type);
     const scale = type === "date" ? 0 : (fieldScales[name] ?? 0);
     if (scale === 0) return strict(decimalType(13, 0), [time], (value: never) => BigInt(read(value)));
-    const factor = 10n ** BigInt(scale - 3);
-    return strict(decimalType(13, scale), [time], (value: never) => BigInt(Math.round(read(value) * 1000)) * factor);
+    return strict(decimalType(13, scale), [time], (value: never) => {
+      const number = read(value);
+      // The double of a larger number has only milliseconds.
+      const places = Math.abs(number) < 2 ** 33 ? scale : 3;
+      return BigInt(number.toFixed(places).replace(".", "")) * 10n ** BigInt(scale - places);
+    });
   });
   const datePart = prepared("date_part", `text ${type}`, (unit, time) => {
     const readerOf = preparing(unit, (text) => fieldReader(unitName(text), type));
@@ -125,15 +124,36 @@ function roundSeconds(ms: number, places: number): number {
   return floorTo(ms + step / 2, step);
 }
 
+/** The functions whose results can be finer than their arguments. */
+function rounding(digits: SecondDigits): Overload[] {
+  type Clock = [hour: number, minute: number, second: number];
+  return [
+    ...commutative(
+      simple("*", "interval double", "interval", (one: Interval, by: number) => multiplyInterval(one, by, digits)),
+    ),
+    simple("/", "interval double", "interval", (one: Interval, by: number) => divideInterval(one, divisor(by), digits)),
+    simple("to_timestamp", "double", "timestamptz", (seconds: number) => {
+      const micros = Math.round(seconds * 1e6);
+      return checkedTimestamp(digits === 3 ? Math.floor(micros / 1000) : withMicros(0, micros));
+    }),
+    simple("make_time", "integer integer double", "time", (...clock: Clock) => makeTime(...clock, digits)),
+    simple(
+      "make_timestamp",
+      "integer integer integer integer integer double",
+      "local",
+      (year: number, month: number, day: number, ...clock: Clock) =>
+        addMs(makeDate(year, month, day) * dayMs, makeTime(...clock, digits)),
+    ),
+  ];
+}
+
 export const timeFunctions: readonly Overload[] = [
   ...shifts("+", 1).flatMap(commutative),
   ...shifts("-", -1),
-  simple("-", "timestamp timestamp", "interval", (one: number, other: number) => inDays(one - other)),
+  simple("-", "timestamp timestamp", "interval", (one: number, other: number) => inDays(addMs(one, -other))),
   simple("-", "date date", "integer", (one: number, other: number) => one - other),
   simple("-", "time time", "interval", (one: number, other: number) => intervalOf({ ms: one - other })),
-  simple("-", "interval", "interval", (interval: Interval) => multiplyInterval(interval, -1)),
-  ...commutative(simple("*", "interval double", "interval", multiplyInterval)),
-  simple("/", "interval double", "interval", (interval: Interval, by: number) => divideInterval(interval, divisor(by))),
+  simple("-", "interval", "interval", negateInterval),
   simple("::", "timestamp integer", 0, roundSeconds),
   simple("::", "time integer", 0, (ms: number, places: number) => roundSeconds(ms, places) % dayMs),
   simple("age", "timestamp timestamp", "interval", age),
@@ -146,16 +166,7 @@ export const timeFunctions: readonly Overload[] = [
   simple("date_bin", "interval timestamp timestamp", 1, dateBin),
   ...typesWithFields.flatMap(extracting),
   prepared("date", "any", (value) => cast(value, types.date)),
-  simple("to_timestamp", "double", "timestamptz", (seconds: number) =>
-    checkedTimestamp(Math.floor(Math.round(seconds * 1e6) / 1000)),
-  ),
   simple("make_date", "integer integer integer", "date", makeDate),
-  simple("make_time", "integer integer double", "time", makeTime),
-  simple(
-    "make_timestamp",
-    "integer integer integer integer integer double",
-    "local",
-    (...parts: [number, number, number, number, number, number]) =>
-      makeDate(parts[0], parts[1], parts[2]) * dayMs + makeTime(parts[3], parts[4], parts[5]),
-  ),
+  ...onlyPostgresql(rounding(6)),
+  ...rounding(3),
 ];

@@ -1,0 +1,41 @@
+/** Prepares values for the operators, which compare them without their types. */
+import type { SyntaxNode } from "../../parser/tree.ts";
+import type { ValueConversion } from "../../values/casts.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import { type ComparisonUse, comparisonKeyOf } from "../expressions/comparison-keys.ts";
+import { comparedType } from "../expressions/conversions.ts";
+import { refusingAt } from "../expressions/evaluation.ts";
+import { computedScalar, convertScalar, type Scalar, tupleType, withoutRow } from "../relations/scalar.ts";
+
+/** Throws StatementError if the type cannot be compared. */
+export function keyFunctionOf(node: SyntaxNode, type: SqlType, use: ComparisonUse): ValueConversion | undefined {
+  return refusingAt(node, () => comparisonKeyOf(type, use));
+}
+
+/** For the columns of GROUP BY, DISTINCT, PARTITION BY and set operations. */
+export function requireComparable(node: SyntaxNode, values: readonly { readonly type: SqlType }[]): void {
+  for (const { type } of values) keyFunctionOf(node, type, "equality");
+}
+
+/** Returns the value itself if it is its own key. */
+export function keyScalar(node: SyntaxNode, value: Scalar, use: ComparisonUse): Scalar {
+  const keyOf = keyFunctionOf(node, value.type, use);
+  if (keyOf === undefined) return value;
+  return { ...computedScalar(value.text, tupleType, [value], ([own = null]) => keyOf(own)), strictIn: value.strictIn };
+}
+
+/** The keys of both sides of a comparison. */
+export function comparedScalars(
+  node: SyntaxNode,
+  sides: readonly [Scalar, Scalar],
+  use: ComparisonUse,
+): [Scalar, Scalar] {
+  const type = refusingAt(node, () => comparedType(sides.map(withoutRow)));
+  return sides.map((side) => keyScalar(node, convertScalar(node, side, type), use)) as [Scalar, Scalar];
+}
+
+/** A value without a sort key fails here, where that costs only its row, and not in an accumulator. */
+export function sortableScalar(node: SyntaxNode, value: Scalar): Scalar {
+  const key = keyScalar(node, value, "order");
+  return key === value ? value : computedScalar(value.text, value.type, [value, key], ([own = null]) => own);
+}

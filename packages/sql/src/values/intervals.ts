@@ -1,0 +1,34 @@
+/** The value of an interval, and its text. */
+import type { IntervalParts } from "./interval-text.ts";
+import { addMs, clockText } from "./microseconds.ts";
+import type { SqlValue } from "./sql-value.ts";
+
+const dayMs = 86_400_000;
+
+/** The whole length comes first, with 30 days to a month, so that intervals are sorted like any STRUCT. */
+export type Interval = readonly [totalMs: number, months: number, days: number];
+
+export function intervalOf({ months = 0, days = 0, ms = 0 }: Partial<IntervalParts>): Interval {
+  const totalMs = addMs((months * 30 + days) * dayMs, ms);
+  if (!Number.isSafeInteger(Math.floor(totalMs))) throw new Error("The interval is out of range.");
+  return [totalMs + 0, months + 0, days + 0];
+}
+
+export function partsOf(interval: SqlValue): IntervalParts {
+  const [totalMs, months, days] = interval as Interval;
+  return { months, days, ms: addMs(totalMs, -(months * 30 + days) * dayMs) };
+}
+
+/** For example `1 year 2 mons -3 days +04:05:06.7`. */
+export function intervalText(interval: SqlValue): string {
+  const { months, days, ms } = partsOf(interval);
+  const fields = Object.entries({ year: Math.trunc(months / 12), mon: months % 12, day: days, clock: ms }).filter(
+    ([, count]) => count !== 0,
+  );
+  const texts = fields.map(([unit, count], index) => {
+    const signOfPositive = (fields[index - 1]?.[1] ?? 0) < 0 ? "+" : "";
+    const text = unit === "clock" ? clockText(Math.abs(count)) : `${Math.abs(count)} ${unit}${count === 1 ? "" : "s"}`;
+    return `${count < 0 ? "-" : signOfPositive}${text}`;
+  });
+  return texts.join(" ") || clockText(0);
+}

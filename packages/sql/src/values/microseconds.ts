@@ -1,0 +1,52 @@
+/**
+ * Microseconds are the fraction of a time's milliseconds, so that windows and watermarks have one unit in all dialects.
+ * Each result passes `roundToMicros`, which gives equal times equal doubles.
+ */
+import { formatIsoDate } from "@samsa/values";
+
+/** The decimal places of a second: 3 in the older dialects, and 6 in `postgresql`. */
+export type SecondDigits = 3 | 6;
+
+const dayMs = 86_400_000;
+/** Below this a double has every microsecond: from 1691 to 2248, and in intervals of 278 years. Others are cut. */
+const microsecondsLimitMs = 2 ** 43;
+
+/** Adds the whole milliseconds and the microseconds apart, so that no rounding errors add up. */
+export function addMs(one: number, other: number): number {
+  return withMicros(Math.floor(one) + Math.floor(other), microsOf(one) + microsOf(other));
+}
+
+export const roundToMicros = (ms: number): number => withMicros(Math.floor(ms), microsOf(ms));
+
+export function withMicros(wholeMs: number, micros: number): number {
+  const carry = Math.floor(micros / 1000);
+  const ms = wholeMs + carry;
+  return Math.abs(ms) < microsecondsLimitMs ? ms + (micros - carry * 1000) / 1000 : ms;
+}
+
+/** Those after the last whole millisecond. */
+export const microsOf = (ms: number): number => Math.round((ms - Math.floor(ms)) * 1000);
+
+export function roundHalfEven(value: number): number {
+  return Math.abs(value % 1) === 0.5 ? 2 * Math.round(value / 2) : Math.round(value);
+}
+
+export const padded = (value: number, length = 2): string => String(value).padStart(length, "0");
+
+/** For example `36:05:06.7`. */
+export function clockText(ms: number): string {
+  return fullClockText(ms).replace(/\.?0+$/, "");
+}
+
+function fullClockText(time: number): string {
+  const [ms, micros] = [Math.floor(time), microsOf(time)];
+  const seconds = Math.floor(ms / 1000);
+  const clock = `${padded(Math.floor(seconds / 3600))}:${padded(Math.floor(seconds / 60) % 60)}:${padded(seconds % 60)}`;
+  return `${clock}.${padded(ms % 1000, 3)}${micros === 0 ? "" : padded(micros, 3)}`;
+}
+
+/** For example `2026-01-31T12:00:00.000`, with three more digits if it has microseconds. */
+export function isoTimestampText(ms: number): string {
+  const day = Math.floor(ms / dayMs);
+  return `${formatIsoDate(day)}T${fullClockText(ms - day * dayMs)}`;
+}

@@ -1,0 +1,99 @@
+/** The values of the types that only the dialect `postgresql` has, as the texts of records and results. */
+import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
+import { parseDecimal, toDecimalType } from "./decimals.ts";
+import { parseIntervalText } from "./interval-text.ts";
+import { intervalOf, intervalText } from "./intervals.ts";
+import { checkedJson, jsonbOf } from "./jsonb.ts";
+import { clockText, isoTimestampText, withMicros } from "./microseconds.ts";
+import type { DecimalSqlType, SqlType, Variant } from "./sql-type.ts";
+import type { SqlValue } from "./sql-value.ts";
+import { isTimeOfDay } from "./time-text.ts";
+
+export function invalidText(text: string, what: string): never {
+  throw new Error(`'${text.slice(0, 100)}' is not ${what}.`);
+}
+
+export function uuidOfText(text: string): string {
+  if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(text)) return text;
+  const digits = text.replaceAll(/^\{|-|\}$/g, "").toLowerCase();
+  return /^[\da-f]{32}$/.test(digits)
+    ? digits.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
+    : invalidText(text, "a UUID");
+}
+
+/** A real is the double with its shortest text, such as 0.1. `Math.fround` gives its exact value. */
+export function realOf(value: number): number {
+  if (!Number.isFinite(value) || value === 0) return value;
+  const real = Math.fround(value);
+  if (!Number.isFinite(real) || real === 0) throw new Error(`${value} is out of range for a real.`);
+  return shortestFloat32(real);
+}
+
+export const withPadding = (text: string, length = 0): string =>
+  text + " ".repeat(Math.max(0, length - [...text].length));
+
+export function withoutPadding(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === " ") end--;
+  return text.slice(0, end);
+}
+
+function msOfMicros(micros: number | bigint | undefined): number {
+  const [ms, rest] = micros === undefined ? [Number.NaN, 0] : floorDivide(micros, 1000);
+  return withMicros(Number(ms), rest);
+}
+
+/** ISO 8601, or a number of milliseconds. */
+function momentOf(text: string, { kind }: SqlType): number {
+  const parse = kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
+  const ms = /^-?\d+$/.test(text) ? Number(text) + 0 : msOfMicros(parse(text, 6));
+  const isValid = kind === "TIME" ? isTimeOfDay(ms) : Number.isSafeInteger(Math.floor(ms));
+  return isValid ? ms : invalidText(text, `a ${kind.toLowerCase()} in ISO 8601`);
+}
+
+const parsers: Partial<Record<Variant, (text: string, type: SqlType) => SqlValue>> = {
+  float4: (text) =>
+    /^\s*$/.test(text) || (Number.isNaN(Number(text)) && text !== "NaN")
+      ? invalidText(text, "a number")
+      : realOf(Number(text)),
+  numeric: (text, type) =>
+    toDecimalType(parseDecimal(text.trim()) ?? invalidText(text, "a number"), type as DecimalSqlType),
+  char: (text, { modifier }) => (modifier === undefined ? text : withPadding(withoutPadding(text), modifier)),
+  json: checkedJson,
+  jsonb: (text) => jsonbOf(checkedJson(text)),
+  uuid: uuidOfText,
+  time: momentOf,
+  local: momentOf,
+  timestamptz: momentOf,
+  // Debezium writes a number of microseconds by default.
+  interval: (text) =>
+    intervalOf(
+      /^-?\d{1,19}$/.test(text)
+        ? { ms: msOfMicros(BigInt(text)) }
+        : (parseIntervalText(text, 6) ?? invalidText(text, "an interval")),
+    ),
+};
+
+/** Undefined if the type is read like any other of its kind. The returned function throws for an invalid text. */
+export function variantParser(type: SqlType): ((text: string) => SqlValue) | undefined {
+  const parse = type.isExact && type.variant && parsers[type.variant];
+  return parse && ((text) => parse(text, type));
+}
+
+/** Undefined if the value has the text of its kind. */
+export function variantText(value: SqlValue, type: SqlType): string | undefined {
+  switch (type.isExact && type.variant) {
+    case "numeric":
+      return formatDecimal(value as bigint, (type as DecimalSqlType).scale).replace(/\.?0+$/, "");
+    case "time":
+      return clockText(value as number);
+    case "local":
+      return isoTimestampText(value as number);
+    case "timestamptz":
+      return `${isoTimestampText(value as number)}Z`;
+    case "interval":
+      return intervalText(value);
+    default:
+      return undefined;
+  }
+}
