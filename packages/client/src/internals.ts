@@ -100,6 +100,21 @@ export {
   type TopicProgress,
 } from "./progress/source-progress.ts";
 export { SourceProgressReader } from "./progress/source-progress-reader.ts";
+export { StepCursor } from "./progress/step-cursor.ts";
+export {
+  areSameEnds,
+  coversEnds,
+  fetchAvailableEnds,
+  fetchHighWatermarks,
+} from "./progress/topic-ends.ts";
+export {
+  decodeViewProgress,
+  encodeViewProgress,
+  progressKeys,
+  progressTopicSuffix,
+  topicEndsOf,
+  type ViewProgress,
+} from "./progress/view-progress.ts";
 export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export {

@@ -22,7 +22,7 @@ import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { logPositionAfterBatches } from "./batches/batch-bounds.ts";
+import { findEndOfLastOffsetGap, logPositionAfterBatches } from "./batches/batch-bounds.ts";
 import { type FetchRequestPartitions, sendFetchRequest } from "./fetch-request.ts";
 import { FetchSession, type FetchSessionPartition } from "./fetch-session.ts";
 import type { ConsumedPartitionState } from "./partition-state.ts";
@@ -35,6 +35,8 @@ const responsesInBuffer = 4;
 const replicaMsMax = 300_000;
 /** The timeout of a request, in addition to the time that the broker may wait for records. */
 const responseMsMax = 30_000;
+/** Less than it takes to process the prefetched records of a partition. */
+const drainWaitMs = 20;
 const closeMsMax = 1000;
 /** Other partitions can wait for this long, so a fetch is not cut for them. */
 const shortWaitMs = 500;
@@ -185,6 +187,8 @@ export class Fetcher {
   #waitMsFor(broker: number, requested: readonly ConsumedPartitionState[]): number {
     const { cluster, partitions, settings } = this.#options;
     const { bufferBytes, fetchPartitionBytesMax, fetchWaitMsMax } = settings;
+    for (const { isDraining, bufferedBytes } of partitions())
+      if (isDraining && bufferedBytes >= fetchPartitionBytesMax) return Math.min(fetchWaitMsMax, drainWaitMs);
     if (fetchWaitMsMax <= shortWaitMs) return fetchWaitMsMax;
     const included = new Set(requested);
     const brokers = new Set<number>();
@@ -381,6 +385,8 @@ export class Fetcher {
       firstOffset: Number(firstOffset),
     }));
     const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
+    if (partition.compactedBefore !== undefined && findEndOfLastOffsetGap(records, offset) !== undefined)
+      partition.compactedBefore = partition.lastStableOffset;
     partition.advance(next);
     partition.servedAt = ++this.#served;
     this.replacedLogs?.fetched(partition, next.offset, records);

@@ -25,6 +25,10 @@ export class ConsumedPartitionState implements TopicPartition {
   highWatermark = -1;
   lastStableOffset = -1;
   logStartOffset = -1;
+  /** Once set, it gets the last stable offset of each response that lacks records because of compaction. */
+  compactedBefore: number | undefined;
+  /** True while its prefetched records are being used up, so that no fetch of other partitions may wait long. */
+  isDraining = false;
   /** The replica in the consumer's own rack that the leader has named; undefined to read from the leader. */
   replica: { readonly id: number; readonly untilMs: number } | undefined;
   /**
@@ -126,6 +130,7 @@ export class ConsumedPartitionState implements TopicPartition {
   seek(offset: number, leaderEpoch = -1): void {
     this.#goTo(offset);
     this.fetchEpoch = leaderEpoch;
+    this.compactedBefore &&= 0;
     this.progress.abandon();
     this.progress = new PartitionProgress(offset, leaderEpoch);
   }

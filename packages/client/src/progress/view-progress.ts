@@ -1,0 +1,57 @@
+/**
+ * The progress topic of a consistent view has one compacted partition. The last transaction of each step writes a
+ * record with the key `step`, in JSON. A step with several transactions begins with the key `pending`.
+ */
+import { murmur2 } from "@samsa/protocol";
+import type { TopicEnds } from "./followed-source.ts";
+
+export interface ViewProgress {
+  /** It counts from 1. */
+  readonly step: number;
+  readonly epoch: number;
+  /** The rows have everything that the original sources had committed at this time. */
+  readonly completeMs: number;
+  /** That of the view's topic. The offsets are invalid in a copy of it. */
+  readonly topicId: string;
+  /** The records before these offsets of the view's topic are its rows. Only a transaction marker may follow. */
+  readonly ends: readonly number[];
+  /** What the rows are computed from, also through other views. */
+  readonly sources: TopicEnds;
+  /** The `ends` of those other views. */
+  readonly views: TopicEnds;
+}
+
+export const progressKeys = { step: "step", pending: "pending" } as const;
+
+const version = 1;
+
+/** It follows the id of the view's group. A reader knows only the view's topic, whose name could be too long here. */
+export function progressTopicSuffix(viewTopic: string): string {
+  return `-progress-${(murmur2(Buffer.from(viewTopic)) >>> 0).toString(16).padStart(8, "0")}`;
+}
+
+export function encodeViewProgress({ sources, views, ...others }: ViewProgress): string {
+  return JSON.stringify({ version, ...others, sources: Object.fromEntries(sources), views: Object.fromEntries(views) });
+}
+
+/** Returns undefined for any other record. */
+export function decodeViewProgress(value: Buffer | string | null): ViewProgress | undefined {
+  try {
+    const { version: given, step, epoch, completeMs, topicId, ends, sources, views } = JSON.parse(String(value));
+    if (given !== version || typeof topicId !== "string" || ![ends, [step, epoch, completeMs]].every(areOffsets))
+      return undefined;
+    return { step, epoch, completeMs, topicId, ends, sources: topicEndsOf(sources), views: topicEndsOf(views) };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Throws if the parsed JSON has another form. */
+export function topicEndsOf(json: object): TopicEnds {
+  if (!Object.values(json).every(areOffsets)) throw new TypeError("the offsets are invalid");
+  return new Map(Object.entries(json));
+}
+
+function areOffsets(json: unknown): boolean {
+  return Array.isArray(json) && json.every((offset) => Number.isSafeInteger(offset) && offset >= 0);
+}
