@@ -25,14 +25,14 @@ export interface CoordinatorState<Record> {
   replay(record: Record, context: ReplayContext): void;
   /**
    * Called before the replay of a new record: whether its loss in a power failure would do more than repeat work. Those
-   * of a transaction always need a sync.
+   * of a transaction are synced by the broker, like its other records.
    */
   needsSync?(record: Record): boolean;
   /** Called for each transaction marker in the log. */
   endTransaction(producer: ProducerIdAndEpoch, isCommitted: boolean): void;
   /** Called when everything is replayed, before requests are accepted; timers are set here. */
   loaded(): void;
-  /** Called after `loaded` if a power failure may have left stored offsets beyond the ends of their logs. */
+  /** Called after `loaded` if a power failure may have removed the tails of this node's logs. */
   afterPowerFailure?(endOffsetOf: RecoveredEndOffsets): void;
   /** Called when topics, brokers or settings have changed, but only after `loaded`. */
   metadataChanged(): void;

@@ -6,6 +6,7 @@
  */
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
+import { abortAfterPowerFailure } from "./abort-after-power-failure.ts";
 import { TransactionMarkerWriter } from "./marker-writer.ts";
 import { isWritingMarkers, type TransactionMetadata, transactionStatuses } from "./transaction.ts";
 import { abortTimedOutTransactions, removeExpiredTransactionalIds } from "./transaction-expiry.ts";
@@ -77,9 +78,18 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
     };
   }
 
-  /** If the completion of a transaction is lost, its markers are only written again. */
-  needsSync({ value }: TransactionRecord): boolean {
-    return value !== null && !transactionStatuses[value.transactionStatus]?.startsWith("Complete");
+  /**
+   * If the completion of a transaction is lost, its markers are only written again. If the addition of this node's
+   * partitions to an open one is lost, `afterPowerFailure` finds them.
+   */
+  needsSync({ key, value }: TransactionRecord): boolean {
+    if (value === null) return false;
+    const status = transactionStatuses[value.transactionStatus];
+    const isAddition = status === "Ongoing" && this.get(key.transactionalId)?.status === "Ongoing";
+    if (!isAddition) return !status?.startsWith("Complete");
+    return !value.transactionPartitions?.every(({ topic, partitionIds }) =>
+      partitionIds.every((partition) => this.outside.isSyncedAtCommit({ topic, partition })),
+    );
   }
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {
@@ -111,6 +121,10 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
     const { timeoutCheckIntervalMs, expirationCheckIntervalMs } = this.outside.settings();
     this.#every("timeouts", timeoutCheckIntervalMs, () => abortTimedOutTransactions(this));
     this.#every("expiration", expirationCheckIntervalMs, () => removeExpiredTransactionalIds(this));
+  }
+
+  afterPowerFailure(): void {
+    this.services.perform(() => abortAfterPowerFailure(this));
   }
 
   metadataChanged(): void {}

@@ -112,6 +112,8 @@ function bed(): CoordinatorTestBed<TransactionCoordinatorState, TransactionRecor
       ...{ expirationMs: 3_600_000, expirationCheckIntervalMs: 600_000 },
     }),
     nextProducerId: () => (idsLeft-- > 0 ? nextProducerId++ : undefined),
+    isSyncedAtCommit: () => false,
+    openPartitions: () => new Map(),
     writeMarker(marker, partitions, done) {
       const errors = new Map(partitions.map((at) => [at, markerError]));
       for (const at of partitions)

@@ -5,25 +5,30 @@
 import {
   type CoordinatorOperation,
   CoordinatorRuntime,
+  endTransaction,
   initTransactionalProducerId,
   type RequestContext,
   TransactionCoordinatorState,
   type TransactionRecord,
   type TransactionServices,
   type TransactionSettings,
+  toPartitionSet,
   transactionRecordSerde,
 } from "@samsa/coordinator";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
+import type { EndTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { compression } from "@samsa/protocol/records";
 import { ClientStateLimit, totalClientStateSize } from "../../client-state/client-state-limit.ts";
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
+import type { HostedPartition } from "../../partitions/partition.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
 import type { GroupCoordinator, GroupCoordinatorOptions } from "../group-coordinator.ts";
 import { AddPartitionsToTxnClient } from "./add-partitions-requests.ts";
+import { isOnlyHere, syncBeforeCommit } from "./commit-syncs.ts";
 import { TransactionMarkerAppender } from "./marker-appender.ts";
 import { TransactionMarkerSender } from "./marker-sender.ts";
 import type { ProducerIdAllocator } from "./producer-ids.ts";
@@ -158,6 +163,25 @@ export class TransactionCoordinator {
     return this.run(transactionalId, initTransactionalProducerId, request, context);
   }
 
+  /** Whether the transaction's records in this partition may be acknowledged without a sync. */
+  isSyncedAtCommit(transactionalId: string, partition: HostedPartition): boolean {
+    return isOnlyHere(partition) && this.#isOnlyHere(this.topic.partitionOf(transactionalId));
+  }
+
+  /** Commits or aborts a transaction. */
+  async end(request: EndTxnRequest, context: RequestContext) {
+    const { transactionalId, committed } = request;
+    const transaction = this.#runtime.stateOf(this.topic.partitionOf(transactionalId))?.get(transactionalId);
+    const needsSync = committed && transaction?.status === "Ongoing";
+    if (needsSync && !(await syncBeforeCommit(this.#options.partitions, transaction.partitions)))
+      return endTransaction.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, context);
+    return this.run(transactionalId, endTransaction, request, context);
+  }
+
+  #isOnlyHere(partition: number | undefined): boolean {
+    return partition !== undefined && isOnlyHere(this.#options.partitions.get(transactionsTopic, partition));
+  }
+
   /** Resolves when no request to another broker is pending. */
   async close(): Promise<void> {
     this.#runtime.close();
@@ -165,12 +189,19 @@ export class TransactionCoordinator {
   }
 
   #servicesOf(partition: number): TransactionServices {
-    const { configuration, producerIds } = this.#options;
+    const { configuration, producerIds, partitions } = this.#options;
     // This coordinator's epoch. Partitions refuse its markers once they have seen those of a newer one.
     const coordinatorEpoch = this.topic.epochOf(partition) ?? 0;
     return {
       settings: () => transactionSettings(configuration.current),
       nextProducerId: () => producerIds.take(),
+      isSyncedAtCommit: (at) => this.#isOnlyHere(partition) && isOnlyHere(partitions.get(at.topic, at.partition)),
+      openPartitions: ({ producerId, producerEpoch }) =>
+        toPartitionSet(
+          [...partitions.all()]
+            .filter(({ log }) => log.hasOpenTransaction(producerId, producerEpoch))
+            .map(({ topic, index }) => ({ name: topic, partitions: [index] })),
+        ),
       writeMarker: (marker, at, done) => this.#sender.send({ ...marker, coordinatorEpoch }, at, done),
     };
   }

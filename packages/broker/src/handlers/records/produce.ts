@@ -6,7 +6,7 @@
  * transactions, part two (KIP-890); 13: topic ids (KIP-516).
  *
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
- * (`produce-verification.ts`). Those of a transaction or a durable producer are synced if no other replica has them.
+ * (`produce-verification.ts`). Those of a durable producer are synced if no other replica has them.
  */
 import { type AppendResult, refusedAppendResult } from "@samsa/log";
 import { errorByCode, errorCode, zeroUuid } from "@samsa/protocol";
@@ -179,10 +179,15 @@ class ProduceOperation {
     });
   }
 
-  /** A transaction's producer may outlive a power failure of this node, and would then commit the rest. */
-  #committed(partition: HostedPartition, outcome: TopicOutcome, at: number, result: AppendResult): void {
+  /** A coordinator that outlives a power failure of this node would commit the rest of a transaction. */
+  #isReliedOn(partition: HostedPartition): boolean {
     const { isDurable, transactionalId } = this.#exchange.request;
-    const isReliedOn = (isDurable || transactionalId !== null) && result.error === errorCode.NONE;
+    if (isDurable) return true;
+    return transactionalId !== null && !this.#services.transactions.isSyncedAtCommit(transactionalId, partition);
+  }
+
+  #committed(partition: HostedPartition, outcome: TopicOutcome, at: number, result: AppendResult): void {
+    const isReliedOn = this.#isReliedOn(partition) && result.error === errorCode.NONE;
     if (!isReliedOn || !needsSync(partition, result.lastOffset + 1)) {
       this.#done();
       return;

@@ -4,7 +4,6 @@
  * 2: PRODUCER_FENCED; 3: flexible; 4: TRANSACTION_ABORTABLE; 5: transactions, part two (KIP-890): the response has the
  * producer id and epoch for the next transaction.
  */
-import { endTransaction } from "@samsa/coordinator";
 import { endTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import { endTxnResponse } from "@samsa/protocol/messages/end-txn-response";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
@@ -21,8 +20,7 @@ export const endTxnHandler = defineHandler({
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { transactions, backupHolds }) {
     const { request } = exchange;
-    const end = () =>
-      transactions.run(request.transactionalId, endTransaction, request, coordinatorRequestContext(exchange));
+    const end = () => transactions.end(request, coordinatorRequestContext(exchange));
     exchange.respond(await (request.committed ? backupHolds.commitUnlessPaused(end) : end()));
   },
 });

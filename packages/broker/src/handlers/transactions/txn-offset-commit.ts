@@ -66,10 +66,22 @@ async function commitKnown(
     services.groups.run(request.groupId, commit, { ...request, topics }, coordinatorRequestContext(exchange)),
     ...syncConsumed(services, topics),
   ]);
+  if (!(await syncOffsets(services, request))) return topicErrorResponses(topics, errorCode.NOT_COORDINATOR);
   return result.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((each) => ({ ...each, errorCode: errorForClient(each.errorCode, version) })),
   }));
+}
+
+/** Like the transaction's other records. Resolves with false if the log has failed. */
+async function syncOffsets(
+  { groups: { topic }, transactions, partitions }: NodeServices,
+  { groupId, transactionalId }: TxnOffsetCommitRequest,
+): Promise<boolean> {
+  const partition = partitions.get(topic.name, topic.partitionOf(groupId) ?? -1);
+  if (partition === undefined) return false;
+  if (transactions.isSyncedAtCommit(transactionalId, partition)) return true;
+  return (await new Promise((done) => syncOnlyCopy(partition, partition.log.logEndOffset, done))) === errorCode.NONE;
 }
 
 /** The transaction's results would otherwise count records that a power failure takes from their topic. */

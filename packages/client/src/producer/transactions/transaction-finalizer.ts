@@ -8,7 +8,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { ProducerSettings } from "../producer-options.ts";
-import type { TransactionRequests } from "./transaction-requests.ts";
+import { isOfOldEpoch, type TransactionRequests } from "./transaction-requests.ts";
 
 /**
  * How long a caller waits for the abort of a failed transaction. After that, the next transaction continues with it.
@@ -92,8 +92,22 @@ export class TransactionFinalizer {
       if (!isTimedOut) throw outcome === "unknown" && error.code === "TIMED_OUT" ? unknownEnd(error) : error;
     }
     if (!isTimedOut) return;
-    const message = `the coordinator aborted the transaction, because it exceeded transactionTimeoutMs: ${this.#settings.transactionTimeoutMs} ms`;
-    throw new KafkaError("INVALID_TXN_STATE", message);
+    throw new KafkaError("INVALID_TXN_STATE", this.#abortReason);
+  }
+
+  /** Returns the error of a failed transaction. After its timeout, brokers only report an old epoch. */
+  explain(error: unknown): unknown {
+    if (!KafkaError.is(error) || !isOfOldEpoch(error) || !this.#isOverdue) return error;
+    return new KafkaError(error.code, `${error.message}; ${this.#abortReason}`, { cause: error });
+  }
+
+  get #isOverdue(): boolean {
+    return this.#cluster.world.clock.monotonicMs() - this.#lastBegunMs > this.#settings.transactionTimeoutMs;
+  }
+
+  get #abortReason(): string {
+    const reason = `the coordinator aborted the transaction, because it exceeded transactionTimeoutMs: ${this.#settings.transactionTimeoutMs} ms`;
+    return this.#isOverdue ? reason : `${reason}, or because of a power failure`;
   }
 
   /** Aborts the transaction. If that takes too long, the next transaction continues with it. */

@@ -300,6 +300,6 @@ export class TransactionRequests {
 }
 
 /** Coordinators before Kafka 2.7 use only the second code. */
-function isOfOldEpoch(error: unknown): boolean {
+export function isOfOldEpoch(error: unknown): boolean {
   return KafkaError.is(error) && (error.code === "PRODUCER_FENCED" || error.code === "INVALID_PRODUCER_EPOCH");
 }

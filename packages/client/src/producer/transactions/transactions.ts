@@ -181,8 +181,9 @@ export class TransactionRunner {
       open.isCommitted = true;
       return result;
     } catch (error) {
+      const explained = this.#ends.explain(error);
       await this.#abort(open, error);
-      throw this.#requests.fenced ?? error;
+      throw this.#requests.fenced ?? explained;
     } finally {
       this.#open = undefined;
       for (const listener of open.listeners) listener(open.isCommitted);
