@@ -96,3 +96,23 @@ for (const [blockedMs, freeMs] of [
       await handle(pacer, () => {});
       assert.equal(clock.monotonicMs() - endMs, freeMs);
     }));
+
+test("500 waiting handlers start in order and are woken about once each, also if some give up", () =>
+  withLoop(async ({ clock, block }) => {
+    const pacer = new HandlerPacer(clock);
+    const numbers = Array.from({ length: 500 }, (_, number) => number);
+    const started: number[] = [];
+    let wakeups = 0;
+    const run = async (number: number): Promise<void> => {
+      for (let pause = pacer.pause(); pause !== undefined; pause = pacer.pause()) {
+        await pause;
+        wakeups++;
+        if (number % 50 === 7) break;
+      }
+      started.push(number);
+      block(0.1);
+    };
+    await Promise.all(numbers.map(run));
+    assert.deepEqual(started, numbers);
+    assert(wakeups < 2 * numbers.length, `${wakeups} wakeups`);
+  }));

@@ -28,6 +28,11 @@ const slicesByClock = new WeakMap<Clock, SharedSlices>();
 /** Each consumer has its own, so that its handlers start in order. */
 export class HandlerPacer {
   readonly #slices: SharedSlices;
+  /** The callers that wait, in order. They are resumed one at a time, because most would only wait again. */
+  readonly #waiters: PromiseWithResolvers<void>[] = [];
+  /** `first's turn`: the next call comes from the waiter that was resumed. */
+  #state: "open" | "queueing" | "first's turn" = "open";
+  /** What the first waiter waits for. */
   #pause: Promise<void> | undefined;
 
   constructor(clock: Clock) {
@@ -37,13 +42,35 @@ export class HandlerPacer {
 
   /** Returns undefined if a handler may start now. Otherwise the caller awaits the result, and asks again. */
   pause(): Promise<void> | undefined {
-    if (this.#pause !== undefined) return this.#pause;
+    if (this.#state === "queueing") return this.#enqueue("push");
+    const wasOpen = this.#state === "open";
     this.#pause = this.#slices.waitIfOver() ?? this.#slices.startHandler();
-    // The callers that wait continue right after this, so no later one passes them.
-    void this.#pause?.then(() => {
-      this.#pause = undefined;
+    if (wasOpen && this.#pause === undefined) return undefined;
+    this.#state = "queueing";
+    const turn = this.#pause && this.#enqueue("unshift");
+    if (wasOpen) void this.#resumeInTurn();
+    return turn;
+  }
+
+  #enqueue(end: "push" | "unshift"): Promise<void> {
+    const waiter = Promise.withResolvers<void>();
+    this.#waiters[end](waiter);
+    // The caller continues right after this, so no later one passes it.
+    void waiter.promise.then(() => {
+      this.#state = "first's turn";
     });
-    return this.#pause;
+    return waiter.promise;
+  }
+
+  async #resumeInTurn(): Promise<void> {
+    for (let first = this.#waiters.shift(); first !== undefined; first = this.#waiters.shift()) {
+      if (this.#pause !== undefined) await this.#pause;
+      first.resolve();
+      // This continues right after the caller, which may not have asked again.
+      await first.promise;
+      this.#state = "queueing";
+    }
+    this.#state = "open";
   }
 
   /** Like `pause`, for a handler that cannot await anything. */
