@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { serverDefinitions } from "../server-table.ts";
+import { cgroupV1HardLimitBytes } from "./hard-memory-limit.ts";
 import { divideAmongNodes, planMemory } from "./memory-plan.ts";
 
 const mebibyte = 1024 * 1024;
@@ -43,4 +44,18 @@ test("the nodes of --brokers share the limit, and the first also gets memory for
   assert.equal(plan(first / mebibyte, all).warning, undefined);
   assert.equal(plan(other / mebibyte).warning, undefined);
   assert.equal(divideAmongNodes(Number.POSITIVE_INFINITY, { nodes: 3, servers: 0 }).other, Number.POSITIVE_INFINITY);
+});
+
+test("with cgroup v1 the hard limit counts, in a unit and in a container", () => {
+  const limitIn = (groups: string): number | undefined => {
+    const files: Record<string, string> = {
+      "/proc/self/cgroup": groups,
+      "/sys/fs/cgroup/memory/memory.soft_limit_in_bytes": "100\n",
+      "/sys/fs/cgroup/memory/memory.limit_in_bytes": "900\n",
+      "/sys/fs/cgroup/memory/samsa.service/memory.limit_in_bytes": "500\n",
+    };
+    return cgroupV1HardLimitBytes((path) => files[path]);
+  };
+  const groups = ["5:pids:/\n4:memory:/samsa.service\n", "4:memory:/docker/1f\n", "0::/\n"];
+  assert.deepEqual(groups.map(limitIn), [500, 900, undefined]);
 });

@@ -3,6 +3,7 @@
  * what it needs without buffers. The rest decides by which factor all buffers and caches shrink (`scaledBudget`).
  */
 import { readIntegerSetting, type SettingDefinition } from "../settings/setting-values.ts";
+import { cgroupV1HardLimitBytes } from "./hard-memory-limit.ts";
 
 const mebibyte = 1024 * 1024;
 /** `ownBytes`: code, heap and threads under load. `budgetBytes`: the default budgets that one load fills at once. */
@@ -32,7 +33,7 @@ export interface MemoryPlan {
 
 /** Returns Infinity without a limit. Node reports that as 0 or as a huge number, and other runtimes may not know it. */
 export function processMemoryLimitBytes(): number {
-  const bytes = Number(process.env[nodeMemoryVariable]) || process.constrainedMemory?.();
+  const bytes = Number(process.env[nodeMemoryVariable]) || cgroupV1HardLimitBytes() || process.constrainedMemory?.();
   return bytes > 0 && bytes < Number.MAX_SAFE_INTEGER ? bytes : Number.POSITIVE_INFINITY;
 }
 
