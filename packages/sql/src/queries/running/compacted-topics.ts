@@ -27,7 +27,11 @@ export function createCompactionCheck(kafka: Kafka, log: ProcessingLog): (topic:
     nextCheckMs.set(topic, nowMs + checkIntervalMs);
     // Only a later placeholder repeats a failed check, and there may be none.
     await check(topic).catch((error: unknown) => {
-      if (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED") return;
+      if (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED") {
+        // Brokers log each denial.
+        nextCheckMs.set(topic, Number.POSITIVE_INFINITY);
+        return;
+      }
       log({
         doing: `reading the settings of ${topic}`,
         reason: `If the topic is compacted, unchanged large values can be outdated. That could not be checked: ${messageOf(error)}`,

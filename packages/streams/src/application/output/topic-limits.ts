@@ -7,8 +7,8 @@ import { changelogTopicName, resolveTopicName } from "../../graph/internal-topic
 import type { Topology } from "../../graph/topology.ts";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
 
-/** How long the limits are used. Without the permission to read them, only the brokers refuse records. */
-const keptMs = { known: 5000, denied: 600_000 };
+/** How long the limits are used. */
+const keptMs = 5000;
 const timeoutMs = 2000;
 const keys = ["max.message.bytes", "message.timestamp.type", "message.timestamp.after.max.ms"];
 
@@ -21,7 +21,8 @@ export class TopicLimits {
   /** The largest timestamp that was read. It stands in for a clock that is behind those of the brokers. */
   acceptedMs = -1;
   readonly #kafka: Kafka;
-  readonly #topics: readonly string[];
+  /** A topic whose settings are denied is removed, because brokers log each denial. Only they refuse its records. */
+  readonly #topics: Set<string>;
   readonly #limits = new Map<string, Limits>();
   #expiresMs = Number.NEGATIVE_INFINITY;
 
@@ -31,22 +32,23 @@ export class TopicLimits {
       step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : [],
     );
     const logged = [...topology.stores].filter(([, { changelog }]) => changelog !== false);
-    this.#topics = [
-      ...new Set(sinks.map((topic) => resolveTopicName(topology, applicationId, topic))),
+    this.#topics = new Set([
+      ...sinks.map((topic) => resolveTopicName(topology, applicationId, topic)),
       ...logged.map(([store]) => changelogTopicName(applicationId, store)),
-    ];
+    ]);
   }
 
   /** Must be awaited before records are processed. */
   async refresh(): Promise<void> {
     const { clock } = this.#kafka.cluster.world;
-    if (this.#topics.length === 0 || clock.monotonicMs() < this.#expiresMs) return;
-    const resources = this.#topics.map((name) => ({ type: "topic", name }) as const);
+    if (this.#topics.size === 0 || clock.monotonicMs() < this.#expiresMs) return;
+    const resources = Array.from(this.#topics, (name) => ({ type: "topic", name }) as const);
     const described = await this.#kafka
       .admin()
       .configs.describe(resources, { timeoutMs, keys })
       .catch(() => []);
-    for (const { name, configs } of described) {
+    for (const { name, configs, error } of described) {
+      if (error?.code === "TOPIC_AUTHORIZATION_FAILED") this.#topics.delete(name);
       this.#limits.delete(name);
       if (configs === undefined) continue;
       const value = (key: string): string => configs.find((each) => each.name === key)?.value ?? "Infinity";
@@ -54,9 +56,7 @@ export class TopicLimits {
       const aheadMsMax = isStamped ? Number.POSITIVE_INFINITY : Number(value("message.timestamp.after.max.ms"));
       this.#limits.set(name, { bytesMax: Number(value("max.message.bytes")), aheadMsMax });
     }
-    const isDenied =
-      this.#limits.size === 0 && described.some(({ error }) => error?.code === "TOPIC_AUTHORIZATION_FAILED");
-    this.#expiresMs = clock.monotonicMs() + (isDenied ? keptMs.denied : keptMs.known);
+    this.#expiresMs = clock.monotonicMs() + keptMs;
   }
 
   refusalOf({ topic, timestamp }: Pick<OutgoingRecord, "topic" | "timestamp">, bytes: number): KafkaError | undefined {
