@@ -75,6 +75,10 @@ test("copies of views get their rows, types and primary keys", async () => {
 });
 
 test("copies of views insert, update and delete rows with NULL in their keys", async () => {
+  // The first is like a table of 0.9, and the second has only its mark.
+  await inCopy(
+    "COMMENT ON CONSTRAINT cities_pkey ON cities IS NULL; UPDATE samsa_connect_tables SET topic = topic WHERE topic = 'moments'",
+  );
   await upsertAndCompare("2, NULL, 5, NULL", "4, 'Oslo', 2, NULL");
   await upsertAndCompare("1, NULL, 7, NULL", "5, NULL, 3, '2026-01-01'");
   await upsertAndCompare("1, 'Lund', 7, NULL", "2, 'Lund', 7, NULL", "5, 'Oslo', 3, '2026-01-01'");
@@ -84,4 +88,18 @@ test("copies of views insert, update and delete rows with NULL in their keys", a
     "moments,UNIQUE (city, ts)",
   ]);
   await untilHealthy("views");
+});
+
+test("a user's primary key stays: the row with NULL is reported, and the others are written", async () => {
+  await inCopy("CREATE TABLE own (city text DEFAULT '' PRIMARY KEY)");
+  const config = { "connector.class": "postgresql-sink", url: postgres.url("copy"), topics: "cities" };
+  await eventually(() => connector("PUT", "own/config", { ...config, "table.name.format": "own" }));
+  await run("INSERT INTO orders VALUES (6, NULL, 1, NULL); INSERT INTO orders VALUES (7, 'Rome', 1, NULL);");
+  await untilCopyHas(`SELECT city FROM own ORDER BY city COLLATE "C"`, ["Lund", "Oslo", "Rome", "null"]);
+  await eventually(async () =>
+    assert.match(JSON.stringify(await connector("GET", "own/status")), /primary key of public.own refuses/),
+  );
+  assert.deepEqual(await inCopy("SELECT conrelid::regclass::text FROM pg_constraint WHERE conname = 'own_pkey'"), [
+    "own",
+  ]);
 });

@@ -12,7 +12,7 @@ import {
 import { withTypeParts } from "../postgresql/catalog/type-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";
-import { nullableKeyPrefix } from "./nullable-key.ts";
+import { markOwnKey, nullableKeyPrefix } from "./nullable-key.ts";
 import { type ColumnType, toPostgresValue } from "./sql-value.ts";
 import { fitsColumnType, isStoredExactly, widerColumnType } from "./widening.ts";
 
@@ -166,6 +166,7 @@ export async function createOrAlterTable(
     if (mayHaveKey && key.length > 0 && key.every((name) => added.has(name)))
       definitions.push(`PRIMARY KEY (${key.map(quoteIdentifier).join(", ")})`);
     await createTable(sql, table, definitions);
+    await markOwnKey(sql, table);
     return true;
   }
   const actions = [

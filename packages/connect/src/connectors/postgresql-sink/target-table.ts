@@ -24,7 +24,7 @@ import {
   missingPrimaryKeyErrorText,
   primaryKeyError,
 } from "./key-problem.ts";
-import { makeKeyNullable, storesNullKey } from "./nullable-key.ts";
+import { makeKeyNullable, nullKeyProblem, readKeyKind, storesNullKey } from "./nullable-key.ts";
 import { isDecimalGuessed } from "./rounding.ts";
 import { missingRowProblem, RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
@@ -68,9 +68,9 @@ export class TargetTable {
     await this.#catalog.revalidate((query) => sql.expectNoRows(query));
     const catalog = this.#catalog.over(sql);
     await this.#read(catalog);
-    const { changes, mayHaveKey } = await this.#withKeys(given);
-    await this.#evolve(sql, changes, mayHaveKey);
-    await this.#allowNullKeys(sql, changes);
+    const { changes: keyed, mayHaveKey } = await this.#withKeys(given);
+    await this.#evolve(sql, keyed, mayHaveKey);
+    const changes = await this.#admitNullKeys(sql, keyed);
     if (this.#columns.size === 0) {
       if (changes.some(({ row }) => row !== undefined))
         this.#options.report(
@@ -124,12 +124,21 @@ export class TargetTable {
     if (table.columns.size === 0 && this.#columns.size > 0) await this.#evolve(sql, changes, mayHaveKey);
   }
 
-  async #allowNullKeys(sql: Queries, changes: readonly RowChange[]): Promise<void> {
-    const required = this.#primaryKey.filter((name) => this.#columns.get(name)?.isRequired);
-    if (!this.#options.isEvolving || !changes.some((each) => storesNullKey(each, required))) return;
+  /** Returns the changes that the table's key allows. */
+  async #admitNullKeys(sql: Queries, changes: readonly RowChange[]): Promise<readonly RowChange[]> {
+    const hasNullKey = (change: RowChange): boolean => storesNullKey(change, this.#primaryKey);
+    if (!this.#options.isEvolving || !changes.some(hasNullKey)) return changes;
+    const kind = await readKeyKind(this.#catalog.over(sql), this.name);
+    if (kind === "fixed") {
+      this.#options.report(nullKeyProblem(this.name));
+      return changes.filter((change) => !hasNullKey(change));
+    }
+    // Another task may have replaced the key since the columns were read.
+    if (kind === "nullable" && !this.#primaryKey.every((name) => this.#columns.get(name)?.isRequired)) return changes;
     await makeKeyNullable(sql, this.name, this.#primaryKey);
     this.forgetCatalog();
     await this.#read(this.#catalog.over(sql));
+    return changes;
   }
 
   /**
