@@ -85,7 +85,9 @@ export async function* readTopicRecords(
   signal.addEventListener("abort", stop);
   const { clock } = kafka.cluster.world;
   const open = ({ startOffset, endOffset, ...position }: PartitionRange): Partition => {
-    return { state: reader.add({ ...position, offset: startOffset }), endOffset, head: undefined, isOver: false };
+    const state = reader.add({ ...position, offset: startOffset });
+    state.isMerged = true;
+    return { state, endOffset, head: undefined, isOver: false };
   };
   let bufferedBytes = 0;
   let partitionCheck: Timer | undefined;

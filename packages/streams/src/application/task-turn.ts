@@ -9,7 +9,7 @@ import type { ActiveTask } from "./tasks/active-task.ts";
 
 /** How many records of one task are processed before the next turn. */
 const recordsInTurn = 50;
-/** The longest wait for a task whose records have not arrived, and the share of all time that such waits may take. */
+/** The longest wait for a task whose records have not arrived, and the share of all time that waits in vain may take. */
 const wait = { msMax: 2000, share: 0.1 };
 
 interface Member {
@@ -61,6 +61,8 @@ export class TaskTurn {
       else isIncomplete ||= task.awaitsFetch;
     }
     this.#countWait();
+    // A small buffer or a slow link needs many short waits.
+    if (!isIncomplete) this.#waitLeftMs = wait.msMax;
     this.#isWaiting = isIncomplete && members.first !== undefined && this.#waitLeftMs >= 1;
     if (this.#isWaiting || members.first === undefined) return false;
     for (let next = members.takeFirst(); next !== undefined; next = members.takeFirst()) {

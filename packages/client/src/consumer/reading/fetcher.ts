@@ -7,7 +7,10 @@
  * A broker responds to a fetch as soon as there are records, but reads nothing else on that connection before. So a fetch
  * waits long only if it has all partitions of its broker, and is cut when another one is to be read.
  *
- * Invariants: the buffered responses and those in flight fit into `bufferBytes`, except for single records that are
+ * In a merge, the buffer can be full of records that wait for an empty partition. So each merged partition has a reserve
+ * of one small response outside the buffer.
+ *
+ * Invariants: the other buffered responses and those in flight fit into `bufferBytes`, except for single records that are
  * larger. A response is dropped if its partition was revoked or moved to another position in the meantime.
  */
 import type { Logger } from "@samsa/env";
@@ -40,9 +43,11 @@ const drainWaitMs = 20;
 const closeMsMax = 1000;
 /** Other partitions can wait for this long, so a fetch is not cut for them. */
 const shortWaitMs = 500;
+/** The reserves together are as large as the buffer, unless that makes each smaller than this. */
+const reserveBytesMin = 65_536;
 
 interface FetchInFlight {
-  /** The maximum size of the response. */
+  /** The most that the response takes of the buffer. */
   readonly bytesMax: number;
   /** Undefined if the fetch completes soon. */
   readonly longWait: LongWait | undefined;
@@ -133,7 +138,9 @@ export class Fetcher {
     const nowMs = cluster.world.clock.monotonicMs();
     const byBroker = new Map<number, ConsumedPartitionState[]>();
     let needsMetadata = false;
+    let mergedCount = 0;
     for (const partition of this.#options.partitions()) {
+      if (partition.isMerged) mergedCount++;
       if (!this.#shouldFetch(partition)) continue;
       const leader = this.#leaderOf(partition);
       if (leader === undefined || this.#isOfDeletedTopic(partition)) continue;
@@ -155,10 +162,22 @@ export class Fetcher {
     const responseBytesMax = Math.min(fetchBytesMax, Math.max(fetchPartitionBytesMax, bufferBytes / parts));
     for (const [broker, partitions] of byBroker) {
       const bytesLeft = this.#bytesLeft;
-      if (bytesLeft < bytesNeeded) return;
       const bytes = Math.floor(Math.min(bytesLeft, responseBytesMax, fetchPartitionBytesMax * partitions.length));
-      void this.#fetch(broker, partitions, bytes);
+      if (bytesLeft >= bytesNeeded) void this.#fetch(broker, partitions, bytes, "buffer");
+      else if (mergedCount > 0) this.#fetchIntoReserve(broker, partitions, mergedCount);
     }
+  }
+
+  #fetchIntoReserve(broker: number, partitions: readonly ConsumedPartitionState[], mergedCount: number): void {
+    const { bufferBytes, fetchPartitionBytesMax } = this.#options.settings;
+    const empty = partitions.filter((each) => each.isMerged && each.bufferedBytes === 0);
+    // A fetch of idle partitions would keep the connection from those that run empty next.
+    if (
+      empty.every(({ fetchOffset = 0, lastStableOffset }) => lastStableOffset >= 0 && fetchOffset >= lastStableOffset)
+    )
+      return;
+    const bytes = Math.min(fetchPartitionBytesMax, Math.max(reserveBytesMin, Math.floor(bufferBytes / mergedCount)));
+    void this.#fetch(broker, empty, bytes, "reserve");
   }
 
   /** Whether each broker has a fetch in flight that ends soon, so that nothing can be sent. */
@@ -240,12 +259,17 @@ export class Fetcher {
   }
 
   /** Never rejects. */
-  async #fetch(broker: number, partitions: readonly ConsumedPartitionState[], bytesMax: number): Promise<void> {
+  async #fetch(
+    broker: number,
+    partitions: readonly ConsumedPartitionState[],
+    bytesMax: number,
+    into: "buffer" | "reserve",
+  ): Promise<void> {
     const { cluster, logger } = this.#options;
     const waitMs = this.#waitMsFor(broker, partitions);
     const longWait = waitMs > shortWaitMs ? longWaitFor(partitions) : undefined;
     const signal = longWait?.ending.signal;
-    this.#inFlight.set(broker, { bytesMax, longWait });
+    this.#inFlight.set(broker, { bytesMax: into === "buffer" ? bytesMax : 0, longWait });
     const session = this.#sessionWith(broker);
     try {
       const requestTimeoutMs = waitMs + responseMsMax;
@@ -258,8 +282,14 @@ export class Fetcher {
       fetched?.();
       const codecs = loadCodecs(response);
       if (codecs !== undefined) await importClientModule(() => codecs);
+      const hold = into === "buffer" ? this.#holder(response) : () => () => this.wake();
       if (session.handleResponse(response))
-        this.#takeAll(response, session, this.replacedLogs && (await this.replacedLogs.findErrors(response, session)));
+        this.#takeAll(
+          response,
+          session,
+          hold,
+          this.replacedLogs && (await this.replacedLogs.findErrors(response, session)),
+        );
     } catch (error) {
       session.lost();
       if (signal?.aborted === true) logger.debug("A fetch was cut for another partition");
@@ -310,8 +340,12 @@ export class Fetcher {
   }
 
   /** Partitions without news are missing in the response. `errors` replace the broker's error codes. */
-  #takeAll(response: FetchResponse, session: FetchSession, errors?: ReadonlyMap<object, number>): void {
-    const hold = this.#holder(response);
+  #takeAll(
+    response: FetchResponse,
+    session: FetchSession,
+    hold: () => () => void,
+    errors?: ReadonlyMap<object, number>,
+  ): void {
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const requested = session.find(topic, topicId, data.partitionIndex);

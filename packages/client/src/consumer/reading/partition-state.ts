@@ -40,6 +40,8 @@ export class ConsumedPartitionState implements TopicPartition {
   /** The number of the last response with records of this partition, as counted by the fetcher. */
   servedAt = 0;
   isPaused = false;
+  /** True if the records of other partitions wait for those of this one, as in a merge by time. */
+  isMerged = false;
   /** Called when the partition is revoked or lost. */
   onRevoked: (() => void) | undefined;
   /** True while `run` holds as many records of the partition as it may. */

@@ -41,6 +41,8 @@ export interface ActiveTaskDependencies {
   readonly barrier: RepartitionedTableBarrierOptions | undefined;
   /** Undefined if the task never waits for slower ones. */
   readonly lead: LeadLimit | undefined;
+  /** Whether it is processed in the order of time with other tasks; see `TaskTurn`. */
+  readonly sharesTurn: boolean;
 }
 
 export class ActiveTask {
@@ -82,6 +84,7 @@ export class ActiveTask {
       if (committed.knownPartitions !== undefined)
         this.#knownPartitions.set(committed.topic, committed.knownPartitions);
       const input = parts.reader.add(committed);
+      input.isMerged = parts.sharesTurn || from.length > 1;
       input.topicId = committed.topicId;
       input.fetchEpoch = committed.leaderEpoch ?? -1;
       this.#origins.set(input, { topicId: input.topicId, progress: input.progress });

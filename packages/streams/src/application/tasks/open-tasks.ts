@@ -104,7 +104,11 @@ export class TaskOpener {
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       const barrier = this.#barrierOf(task.topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
-      return new ActiveTask({ lead, name, partition, task, state, output, reader, logger, wake, barrier }, from);
+      const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
+      return new ActiveTask(
+        { lead, sharesTurn, name, partition, task, state, output, reader, logger, wake, barrier },
+        from,
+      );
     } catch (error) {
       await state.close();
       throw error;
