@@ -1,7 +1,7 @@
 /**
  * Installs what the suites need beyond npm: Apache Kafka's jars (Maven), kcat, Chromium and Prometheus (Debian),
  * confluent-kafka (PyPI), franz-go (Go module), PostgreSQL and clients of schema registries (npm), Redis (Debian), OpenSearch
- * (Maven), MySQL (conda-forge). Existing installations are reused.
+ * (Maven), MySQL (conda-forge). Existing installations are reused. All but Debian's packages have exact versions.
  * A failed installation is an error: a missing client is a failure, never a skip.
  */
 import { spawnSync } from "node:child_process";
@@ -20,6 +20,11 @@ const cacheDirectory = process.env.SAMSA_INTEROP_CACHE ?? join(homedir(), ".cach
 /** The directory of an Apache Kafka release; its jars are in `libs`. */
 export const kafkaDirectory = (version: string): string => join(cacheDirectory, `kafka-${version}`);
 export const mysqlVersions = ["8.0", "8.4", "9.6"] as const;
+const mysqlReleases: Readonly<Record<string, string>> = {
+  "mysql-8.0": "8.0.33",
+  "mysql-8.4": "8.4.2",
+  "mysql-9.6": "9.6.0",
+};
 /** The server is in `bin`. */
 export const mysqlDirectory = (version: string): string => join(cacheDirectory, `mysql-${version}`);
 /** PostgreSQL refuses to run as root, and other users may not read root's home. */
@@ -266,7 +271,9 @@ function installFranz(): void {
   debian("go", ["golang-go"]);
   const source = join(sourceDirectory, "go");
   const directory = join(cacheDirectory, "franz");
-  once(directory, digestOf(source), () => sh("go", ["build", "-mod=mod", "-o", paths.franz, "."], { cwd: source }));
+  once(directory, digestOf(source), () =>
+    sh("go", ["build", "-mod=readonly", "-o", paths.franz, "."], { cwd: source }),
+  );
 }
 
 /** An S3 server whose buckets are folders. */
@@ -354,7 +361,7 @@ function installRegistryClients(): void {
 }
 
 function installBullmq(): void {
-  const packages = ["bullmq@6.9", "ioredis@5"];
+  const packages = ["bullmq@6.9.0", "ioredis@5.11.1"];
   const options = ["install", "--silent", "--ignore-scripts", "--prefix", paths.bullmq];
   once(paths.bullmq, packages.join(), () => sh("npm", [...options, ...packages]));
 }
@@ -373,7 +380,12 @@ function installPostgresServer(): void {
 
 function installKubernetes(): void {
   debian("ip", ["iproute2"]);
-  installConda(paths.kubernetes, ["kubernetes-server", "kubernetes-client", "kubernetes-helm", "etcd"]);
+  installConda(paths.kubernetes, [
+    "kubernetes-server==1.34.3",
+    "kubernetes-client==1.34.3",
+    "kubernetes-helm==4.2.0",
+    "etcd==3.4.16",
+  ]);
 }
 
 /** Runtimes as npm packages, and the program in each. */
@@ -466,7 +478,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "kafka-connect") installKafkaConnect();
     if (need === "debezium") installDebezium();
     if (need === "mariadb") debian("mariadbd", ["mariadb-server"]);
-    if (need.startsWith("mysql-")) installConda(join(cacheDirectory, need), [need.replace("-", "-server=")]);
+    if (need.startsWith("mysql-")) installConda(join(cacheDirectory, need), [`mysql-server==${mysqlReleases[need]}`]);
     if (need === "ip") debian("ip", ["iproute2"]);
     if (need === "go") debian("go", ["golang-go"]);
     if (need === "psql") debian("psql", ["postgresql-client"]);
@@ -497,7 +509,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "redis") debian("redis-server", ["redis-server"]);
     if (need === "chromium") debian("chromium", ["chromium"]);
     if (need === "systemd") debian("systemd-analyze", ["systemd"]);
-    if (need === "mongodb") installConda(paths.mongodb, ["mongodb"]);
+    if (need === "mongodb") installConda(paths.mongodb, ["mongodb==8.3.7"]);
     if (need === "kubernetes") installKubernetes();
     if (need === "prometheus") debian("prometheus", ["prometheus"]);
     log(`installed ${need} (${((Date.now() - startedMs) / 1000).toFixed(1)} s)`);

@@ -87,11 +87,11 @@ let kafka: Kafka;
 
 before(async () => {
   const nest = {
-    "@nestjs/common": "12",
-    "@nestjs/core": "12",
+    "@nestjs/common": "12.7.2",
+    "@nestjs/core": "12.7.0",
     "@nestjs/microservices": "12.6.3",
-    "reflect-metadata": "0.2",
-    rxjs: "7",
+    "reflect-metadata": "0.2.2",
+    rxjs: "7.8.2",
   };
   for (const [library, kafkajs] of [
     ["old", "2.2.4"],

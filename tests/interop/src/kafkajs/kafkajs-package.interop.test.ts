@@ -56,7 +56,7 @@ before(async () => {
     kafkajs: adapter,
     original: "npm:kafkajs@2.2.4",
     jest: "30.5.2",
-    "@types/node": "22",
+    "@types/node": "22.20.8",
     node22: `npm:node-${process.platform}-${process.arch}@22.15.0`,
   };
   await installProject(project, "npm", { dependencies });

@@ -9,7 +9,7 @@ const packer = fileURLToPath(new URL("../tools/pack.ts", import.meta.resolve("@s
 
 const installers = {
   npm: ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"],
-  pnpm: ["npx", "--yes", "--package=pnpm@12", "pnpm", "install", "--ignore-scripts", "--prefer-offline"],
+  pnpm: ["npx", "--yes", "--package=pnpm@12.31.0", "pnpm", "install", "--ignore-scripts", "--prefer-offline"],
 } as const;
 
 export type PackageManager = keyof typeof installers;

@@ -19,16 +19,16 @@ const withoutTelemetry = { NEXT_TELEMETRY_DISABLED: "1" };
 
 const dependencies = {
   samsa: `file:${await packSamsa(newExternalDirectory())}`,
-  "@nestjs/common": "12",
-  "@nestjs/core": "12",
-  "@nestjs/platform-express": "12",
-  "@types/node": "26",
-  "reflect-metadata": "0.2",
-  rxjs: "7",
-  fastify: "5",
-  next: "16",
-  react: "19",
-  "react-dom": "19",
+  "@nestjs/common": "12.7.2",
+  "@nestjs/core": "12.7.0",
+  "@nestjs/platform-express": "12.6.3",
+  "@types/node": "26.6.12",
+  "reflect-metadata": "0.2.2",
+  rxjs: "7.8.2",
+  fastify: "5.12.10",
+  next: "16.5.3",
+  react: "19.3.1",
+  "react-dom": "19.3.1",
 };
 await installProject(project, "npm", { type: "module", dependencies });
 for (const page of ["frameworks", "checklist"])

@@ -93,13 +93,13 @@ before(async () => {
   }
   const packages = [
     await packSamsa(folder),
-    "esbuild@0.28",
-    "webpack@5",
-    "webpack-cli",
-    "vite@8",
-    "next@16",
-    "react@19",
-    "react-dom@19",
+    "esbuild@0.28.2",
+    "webpack@5.114.5",
+    "webpack-cli@7.3.4",
+    "vite@8.4.6",
+    "next@16.5.3",
+    "react@19.3.1",
+    "react-dom@19.3.1",
   ];
   await run("npm", ["install", "--no-audit", "--no-fund", ...packages], { cwd: project, timeoutMs: installMsMax });
   node = startDaemon(...samsaCommand(["start", "--override", listeners]), { cwd: folder });

@@ -249,7 +249,7 @@ test("the package works when it is installed from the tarball of npm run pack", 
     context.diagnostic(`${bytes} bytes`);
     assert(bytes <= installedBytesMax, `${bytes} bytes`);
   });
-  const project = await install("of-file", [file, "jest", "vitest"], env);
+  const project = await install("of-file", [file, "jest@30.5.2", "vitest@5.1.2"], env);
   await context.test("the packed file takes less than 10 MB, and has each file that its README links to", () => {
     assert(statSync(file).size < 10_000_000, `${statSync(file).size} bytes`);
     const installed = join(project, "node_modules/samsa");

@@ -27,17 +27,23 @@ interface PackageManager {
 }
 
 const managers: readonly PackageManager[] = [
-  { name: "npm", program: "npm@11", add: (path) => ["install", path], again: ["ci"], node: ["exec", "--", "node"] },
+  {
+    name: "npm",
+    program: "npm@11.21.3",
+    add: (path) => ["install", path],
+    again: ["ci"],
+    node: ["exec", "--", "node"],
+  },
   {
     name: "pnpm",
-    program: "pnpm@12",
+    program: "pnpm@12.31.0",
     add: (path) => ["add", path],
     again: ["install", "--frozen-lockfile"],
     node: ["exec", "node"],
   },
   {
     name: "yarn, classic",
-    program: "yarn@1",
+    program: "yarn@1.22.22",
     add: (path) => ["add", `file:${path}`],
     // `--frozen-lockfile` refuses packages that are files.
     again: ["install"],
@@ -45,7 +51,7 @@ const managers: readonly PackageManager[] = [
   },
   {
     name: "yarn, with Plug'n'Play",
-    program: "@yarnpkg/cli-dist@4",
+    program: "@yarnpkg/cli-dist@4.19.0",
     add: (path) => ["add", `samsa@file:${path}`],
     again: ["install", "--immutable"],
     node: ["node"],
