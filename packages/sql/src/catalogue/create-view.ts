@@ -7,7 +7,9 @@ import { spelling } from "../postgresql/binding/scope.ts";
 import { buildViewDataflow, storesResult } from "../postgresql/dataflow/build-dataflow.ts";
 import { storeNames } from "../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../postgresql/plan-query.ts";
+import { crossProductWarnings } from "../postgresql/relations/cross-products.ts";
 import { outputTopicPrefixOf, viewTasksOf } from "../settings/settings.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
 import { type DataSource, eventTimeColumnOf, generatedKeyName, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
@@ -77,6 +79,7 @@ export function createView(
     },
     message: `Created query with ID ${id}`,
     queryId: id,
+    warnings: isPostgresql(context) ? crossProductWarnings(plan.relation) : [],
     topic: {
       name: topic,
       properties: { ...properties, cleanupPolicy: properties.retentionMs === undefined ? "compact" : "compact,delete" },

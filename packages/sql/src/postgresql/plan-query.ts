@@ -17,6 +17,9 @@ import { withColumns } from "./relations/build.ts";
 import { closingColumn } from "./relations/facts.ts";
 import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
 import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
+import { requireFewSteps } from "./relations/traverse.ts";
+import { orderJoins } from "./rules/order-joins.ts";
+import { splitDisjunctions } from "./rules/split-disjunction.ts";
 
 export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
   readonly type: SqlType;
@@ -75,7 +78,11 @@ export function planStandardQuery(
   const results = bound.fields.map(({ column }) =>
     isPostgresql(plan) ? { ...columnScalar(column), type: exactType(column.type) } : resultScalar(column),
   );
-  const { input: relation, columns } = withColumns(bound.relation, results);
+  // A stored view is planned again from its text, so an older version never gets a new rule.
+  const joined = isPostgresql(plan)
+    ? splitDisjunctions(orderJoins(requireFewSteps(bound.relation, query)), query)
+    : bound.relation;
+  const { input: relation, columns } = withColumns(joined, results);
   // In a record's key, JSON would look like several columns, and its null like NULL.
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
   const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));

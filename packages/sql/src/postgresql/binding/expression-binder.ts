@@ -1,9 +1,10 @@
 /** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
+
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
-import { replaceSubexpressions } from "../../parser/visit.ts";
+import { replaceSubexpressions, visitExpression } from "../../parser/visit.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { exactType } from "../../values/postgresql-types.ts";
@@ -11,13 +12,14 @@ import { booleanType, varcharType } from "../../values/sql-type.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { isVolatile } from "../expressions/volatile.ts";
-import { rowItems } from "../parser/nodes.ts";
+import { conjunctsOf, disjunctsOf, rowItems } from "../parser/nodes.ts";
 import type { SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import {
   type Column,
   columnScalar,
+  comparisonScalar,
   convertScalar,
   type IndexOf,
   isComparisonOperator,
@@ -26,6 +28,8 @@ import {
   unifyScalars,
   withoutRow,
 } from "../relations/scalar.ts";
+import { factorDisjunction } from "../rules/factor-disjunction.ts";
+import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
 import {
@@ -105,7 +109,7 @@ export class ExpressionBinder {
 
   /** Yields the operands of AND, which may refer to the outer query. */
   *conditions(condition: Expression | undefined): Generator<Scalar, void, undefined> {
-    for (const node of condition === undefined ? [] : conjunctsOf(this.#withStructFields(condition))) {
+    for (const node of condition === undefined ? [] : this.#conjunctsOf(this.#withStructFields(condition))) {
       const scalar = node.type === "subquery" ? columnScalar(bindSubquery(node, this, "false")) : this.#bind(node);
       if (scalar.type.kind !== "BOOLEAN" && scalar.inputs.length > 0)
         throw new StatementError(node, `${scalar.text} is not a condition.`);
@@ -116,6 +120,7 @@ export class ExpressionBinder {
         strictIn,
         comparison: this.#comparisonOf(node),
         restriction: this.#restrictionOf(node),
+        branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
       };
     }
   }
@@ -221,6 +226,28 @@ export class ExpressionBinder {
       );
   }
 
+  /** Conditions with subqueries come last, so that their joins get only the rows that the others leave. */
+  #conjunctsOf(condition: Expression): Expression[] {
+    const written = conjunctsOf(condition);
+    if (!isPostgresql(this.context.plan)) return written;
+    const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
+    return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
+  }
+
+  #branchesOf(node: Expression): Scalar["branches"] {
+    const branches = disjunctsOf(node);
+    if (branches[0] === node || branches.length > branchesMax) return undefined;
+    // A literal links no tables, and in a list its type depends on the other items.
+    const isLink = (part: Expression): boolean =>
+      part.type === "infix" && part.operator === "=" && part.left.type !== "text" && part.right.type !== "text";
+    return branches.map((branch) =>
+      conjunctsOf(branch)
+        .filter(isLink)
+        .flatMap((part) => this.#comparisonOf(part) ?? [])
+        .map(comparisonScalar),
+    );
+  }
+
   #comparisonOf(node: Expression): Scalar["comparison"] {
     const isNullSafe = node.type === "prefix" && node.operand.type === "is distinct";
     const parts = isNullSafe
@@ -276,23 +303,17 @@ export function intervalMsOf(expression: Expression): number | undefined {
   return interval?.months === 0 ? interval.days * dayMs + interval.ms : undefined;
 }
 
-function isRow(node: Expression): boolean {
-  return rowItems(node)[0] !== node;
+function hasSubquery(node: Expression): boolean {
+  let isFound = false;
+  visitExpression(node, ({ type }) => {
+    isFound ||= type === "subquery";
+    return !isFound;
+  });
+  return isFound;
 }
 
-function conjunctsOf(node: Expression): Expression[] {
-  if (node.type === "infix" && node.operator === "AND") return [...conjunctsOf(node.left), ...conjunctsOf(node.right)];
-  if (node.type === "infix" && node.operator === "=") {
-    const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
-    if (lefts.length === rights.length)
-      return lefts.map((left, index) => ({ ...node, left, right: rights[index] as Expression }));
-  }
-  if (node.type !== "between") return [node];
-  const { value: left, at } = node;
-  return [
-    { type: "infix", operator: ">=", left, right: node.low, at },
-    { type: "infix", operator: "<=", left, right: node.high, at },
-  ];
+function isRow(node: Expression): boolean {
+  return rowItems(node)[0] !== node;
 }
 
 function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Scalar["shift"] {

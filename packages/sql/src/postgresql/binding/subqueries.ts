@@ -145,7 +145,7 @@ function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
       "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.",
     );
   const row = emptyGroupRow(relation.input, node);
-  const { evaluate } = relation.column.definition.compile((column) => relation.columns.indexOf(column));
+  const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
   try {
     return [...row, evaluate(row)];
   } catch {

@@ -1,12 +1,12 @@
 /** Turns a plan into steps, from the result down, so that each step has only the columns that are needed above it. */
 
-import { StatementError } from "../../statement-error.ts";
 import { finalRowsOperator } from "../operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "../operators/result-rows.ts";
 import type { StandardPlan } from "../plan-query.ts";
 import { areFixedByKey } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, distinctColumns } from "../relations/scalar.ts";
+import { stepsMax, tooManyStepsError } from "../relations/traverse.ts";
 import { aggregateFlow } from "./aggregate-flow.ts";
 import { timeSignature } from "./fingerprint.ts";
 import {
@@ -23,7 +23,7 @@ import {
 } from "./flow.ts";
 import { joinFlow } from "./join-flow.ts";
 import { orderedFlow } from "./ordered-flow.ts";
-import { expandFlow, extendFlow, filterFlow, scanFlow, unionFlow } from "./row-flows.ts";
+import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } from "./row-flows.ts";
 import type { RepartitionStep } from "./steps.ts";
 
 export interface ViewDataflow {
@@ -33,9 +33,6 @@ export interface ViewDataflow {
   /** Undefined if the rows are only in the topic. */
   readonly storedBy: ResultKey | undefined;
 }
-
-/** A step can be the input of two others, so a short query can have very many. */
-const relationsMax = 2000;
 
 /** The steps of a query that runs in one process. Its rows have these columns. */
 export function buildQueryDataflow(plan: StandardPlan, columns: readonly Column[]): RepartitionStep {
@@ -92,8 +89,7 @@ function resultStep({ branches }: Flow): RepartitionStep {
 function createContext(plan: StandardPlan, partitions: number): FlowContext {
   let count = 0;
   const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
-    if (++count > relationsMax)
-      throw new StatementError(plan, `The query has more than ${relationsMax} steps. Make a part of it a view.`);
+    if (++count > stepsMax) throw tooManyStepsError(plan);
     return {
       columns: distinctColumns(columns).filter((column) => relation.columns.includes(column)),
       times: distinctColumns(times).filter((column) => relation.times.has(column)),
@@ -133,6 +129,8 @@ function flowOf(relation: Relation, demand: Demand, context: FlowContext): Flow 
       return scanFlow(relation, demand, context);
     case "extend":
       return extendFlow(relation, demand, context);
+    case "rename":
+      return renameFlow(relation, demand, context);
     case "filter":
       return filterFlow(relation, demand, context);
     case "expand":

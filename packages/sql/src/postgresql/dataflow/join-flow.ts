@@ -3,15 +3,7 @@
 import { type JoinBound, type JoinInput, JoinOperator, type ReleaseUnit } from "../operators/join.ts";
 import { completeSides, type JoinRelease, type JoinSide, releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join } from "../relations/relation.ts";
-import {
-  type Column,
-  type Comparison,
-  columnScalar,
-  comparisonScalar,
-  isEquality,
-  isSubset,
-  type Scalar,
-} from "../relations/scalar.ts";
+import { type Column, columnComparison, isEquality, isSubset } from "../relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
@@ -45,11 +37,11 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     return isPartitionedBy(flow, by) ? flow : repartition(flow, by, context);
   });
   const joined = { layout: flows.flatMap(({ layout }) => layout) };
-  const conditions = [...comparisons.filter((each) => !isEquality(each)).map(scalarOf), ...join.conditions];
+  const conditions = [...comparisons.filter((each) => !isEquality(each)).map(columnComparison), ...join.conditions];
   const inputs = both(sides, (side, index) =>
     joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
   );
-  const texts = [...comparisons.map(scalarOf), ...join.conditions].map(({ text }) => text);
+  const texts = [...comparisons.map(columnComparison), ...join.conditions].map(({ text }) => text);
   const step: OperatorStep = {
     type: "operator",
     text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,
@@ -136,10 +128,6 @@ function distance(from: Column, to: Column): number | undefined {
 function keptRows([left, right]: Pair<JoinRelease | undefined>): string {
   if (left !== undefined && right !== undefined) return "rows until the watermark has passed them";
   return left === right ? "all rows" : `all rows of its ${left === undefined ? "first" : "second"} input`;
-}
-
-function scalarOf({ operator, left, right }: Comparison<Column>): Scalar {
-  return comparisonScalar({ operator, left: columnScalar(left), right: columnScalar(right) });
 }
 
 function isPartitionedBy({ partitionedBy }: Flow, columns: readonly Column[]): boolean {

@@ -20,7 +20,7 @@ export interface Panes {
 /** Undefined without hopping windows, or if an expression needs their bounds. Those above `relation` read `read`. */
 export function findPanes(relation: Relation, read: readonly Column[]): Panes | undefined {
   if (relation.type === "extend" || relation.type === "filter") {
-    const scalars = relation.type === "extend" ? [relation.column.definition] : relation.conditions;
+    const scalars = relation.type === "extend" ? [relation.definition] : relation.conditions;
     const panes = findPanes(relation.input, [...read, ...scalars.flatMap(({ inputs }) => inputs)]);
     return panes && { ...panes, relation: withFacts({ ...relation, input: panes.relation }) };
   }

@@ -3,7 +3,7 @@
 import type { Row } from "../../values/sql-value.ts";
 import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
 import { concatRows } from "../operators/operator.ts";
-import type { Expand, Extend, Filter, RelationFacts, Scan, Union } from "../relations/relation.ts";
+import type { Expand, Extend, Filter, RelationFacts, Rename, Scan, Union } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { layoutSignature, scalarSignature } from "./fingerprint.ts";
@@ -55,8 +55,7 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
   });
 }
 
-export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }: FlowContext): Flow {
-  const { definition } = column;
+export function extendFlow({ input, column, definition }: Extend, demand: Demand, { flowOf }: FlowContext): Flow {
   const times = withBaseTime(demand.times, [column], definition);
   if (!demand.columns.includes(column)) return flowOf(input, { ...demand, times });
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
@@ -69,6 +68,13 @@ export function extendFlow({ input, column }: Extend, demand: Demand, { flowOf }
       context.emit(extended, weight);
     };
   });
+}
+
+export function renameFlow({ input, renamed }: Rename, { columns, times }: Demand, { flowOf }: FlowContext): Flow {
+  const own = (column: Column): Column => renamed.get(column) ?? column;
+  const before = (some: readonly Column[]): Column[] => input.columns.filter((column) => some.includes(own(column)));
+  const flow = flowOf(input, { columns: before(columns), times: before(times) });
+  return { ...flow, layout: flow.layout.map(own), partitionedBy: flow.partitionedBy.map((by) => by.map(own)) };
 }
 
 export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {

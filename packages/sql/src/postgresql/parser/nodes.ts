@@ -16,3 +16,26 @@ export function rowItems(value: Expression): readonly Expression[] {
   const isRow = value.type === "call" && value.name.name === "ROW";
   return isRow && value.arguments !== "*" && value.arguments.length > 0 ? value.arguments : [value];
 }
+
+/** The operands of AND, also those that BETWEEN and the equality of rows stand for. */
+export function conjunctsOf(node: Expression): Expression[] {
+  if (node.type === "infix" && node.operator === "AND") return [...conjunctsOf(node.left), ...conjunctsOf(node.right)];
+  if (node.type === "infix" && node.operator === "=") {
+    const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
+    if (lefts.length === rights.length)
+      return lefts.map((left, index) => ({ ...node, left, right: rights[index] as Expression }));
+  }
+  if (node.type !== "between") return [node];
+  const { value: left, at } = node;
+  return [
+    { type: "infix", operator: ">=", left, right: node.low, at },
+    { type: "infix", operator: "<=", left, right: node.high, at },
+  ];
+}
+
+/** The operands of OR, also those that IN stands for. */
+export function disjunctsOf(node: Expression): Expression[] {
+  if (node.type === "infix" && node.operator === "OR") return [...disjunctsOf(node.left), ...disjunctsOf(node.right)];
+  if (node.type !== "in") return [node];
+  return node.list.map((right) => ({ type: "infix", operator: "=", left: node.value, right, at: node.at }));
+}

@@ -22,7 +22,11 @@ export interface Selection {
 /** Adds a new column, also for an expression that is just a column. */
 export function extend(input: Relation, definition: Scalar): readonly [Relation, Column] {
   const column = { name: definition.text, type: definition.type, definition };
-  return [withFacts({ type: "extend", input, column }), column];
+  return [withFacts({ type: "extend", input, column, definition }), column];
+}
+
+export function rename(input: Relation, renamed: ReadonlyMap<Column, Column>): Relation {
+  return withFacts({ type: "rename", input, renamed });
 }
 
 /** Returns a column with the expression's value, and adds it if necessary. */

@@ -7,6 +7,7 @@ import type {
   Relation,
   RelationFacts,
   RelationNode,
+  Rename,
   TimeFact,
   Union,
   UniqueKey,
@@ -34,7 +35,7 @@ export function closingColumn({ times }: Pick<RelationFacts, "times">, columns: 
 
 /** Whether the columns come from a row that the key identifies, and that never changes. */
 export function areFixedByKey(columns: readonly Column[], key: UniqueKey, relation: Relation): boolean {
-  if (!isSubset(columns, relation.columns)) return false;
+  if (relation.type === "rename" || !isSubset(columns, relation.columns)) return false;
   if (relation.isAppendOnly && relation.keys.some((own) => isSubset(own, key))) return true;
   const inputs =
     relation.type === "join" ? [relation.left, relation.right] : "input" in relation ? [relation.input] : [];
@@ -49,13 +50,15 @@ function factsOf(node: RelationNode): DerivedFacts {
       return node.input;
     case "extend": {
       const { input, column } = node;
-      const time = timeOf(column.definition, input);
+      const time = timeOf(node.definition, input);
       return {
         ...input,
         columns: [...input.columns, column],
         times: time ? new Map(input.times).set(column, time) : input.times,
       };
     }
+    case "rename":
+      return renameFacts(node);
     case "expand":
       return expandFacts(node);
     case "union":
@@ -76,6 +79,16 @@ function timeOf({ shift }: Scalar, { times }: Relation): TimeFact | undefined {
 
 function timesAmong({ times }: Relation, columns: readonly Column[]): Map<Column, TimeFact> {
   return new Map([...times].filter(([column]) => columns.includes(column)));
+}
+
+function renameFacts({ input, renamed }: Rename): DerivedFacts {
+  const own = (column: Column): Column => renamed.get(column) ?? column;
+  return {
+    columns: input.columns.map(own),
+    keys: input.keys.map((key) => key.map(own)),
+    isAppendOnly: input.isAppendOnly,
+    times: new Map([...input.times].map(([column, time]) => [own(column), time])),
+  };
 }
 
 function expandFacts({ input, added, addedKey, window }: Expand): DerivedFacts {

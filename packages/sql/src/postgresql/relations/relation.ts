@@ -8,7 +8,7 @@ import type { Column, Comparison, IndexOf, Scalar } from "./scalar.ts";
 
 export type Relation = RelationNode & RelationFacts;
 
-export type RelationNode = Scan | Extend | Filter | Expand | Union | Aggregate | Join | Ordered;
+export type RelationNode = Scan | Extend | Rename | Filter | Expand | Union | Aggregate | Join | Ordered;
 
 export interface RelationFacts {
   readonly columns: readonly Column[];
@@ -37,7 +37,16 @@ export interface Scan extends RelationFacts {
 export interface Extend {
   readonly type: "extend";
   readonly input: Relation;
-  readonly column: Column & { readonly definition: Scalar };
+  readonly column: Column;
+  readonly definition: Scalar;
+}
+
+/** Gives some columns another identity. It has no step at run time. */
+export interface Rename {
+  readonly type: "rename";
+  readonly input: Relation;
+  /** By the columns of the input. */
+  readonly renamed: ReadonlyMap<Column, Column>;
 }
 
 export interface Filter {

@@ -37,6 +37,8 @@ export interface Scalar {
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
+  /** Set for a short OR or IN: the equalities in each of its branches. */
+  readonly branches?: readonly (readonly Scalar[])[] | undefined;
 }
 
 /** Both operands have the same type. */
@@ -130,6 +132,10 @@ export function comparisonScalar(comparison: Comparison<Scalar>): Scalar {
     comparison,
     strictIn: isNullSafe ? [] : [...(left.strictIn ?? []), ...(right.strictIn ?? [])],
   };
+}
+
+export function columnComparison({ operator, left, right }: Comparison<Column>): Scalar {
+  return comparisonScalar({ operator, left: columnScalar(left), right: columnScalar(right) });
 }
 
 /** The expression without a row: for its type, or for the value of a constant. */

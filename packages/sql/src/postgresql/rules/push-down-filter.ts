@@ -35,6 +35,7 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
       return input && withFacts({ ...node, input });
     }
     case "extend":
+    case "rename":
     case "expand":
       return below(node, node.input.columns);
     case "aggregate":

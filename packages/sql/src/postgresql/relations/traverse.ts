@@ -1,0 +1,71 @@
+/** The inputs of a step, and the columns that it reads. */
+import type { SyntaxNode } from "../../parser/tree.ts";
+import { StatementError } from "../../statement-error.ts";
+import { withFacts } from "./facts.ts";
+import type { Relation } from "./relation.ts";
+import { type Column, distinctColumns, type Scalar } from "./scalar.ts";
+
+/** A step can be the input of two others, so a short query can have very many. */
+export const stepsMax = 2000;
+
+export function tooManyStepsError(node: SyntaxNode): StatementError {
+  return new StatementError(node, `The query has more than ${stepsMax} steps. Make a part of it a view.`);
+}
+
+/** Bounds the work of a rule that visits a shared step once for each use. */
+export function requireFewSteps(relation: Relation, node: SyntaxNode): Relation {
+  const steps = [relation];
+  for (const step of steps) if (steps.push(...inputsOf(step)) > stepsMax) throw tooManyStepsError(node);
+  return relation;
+}
+
+export function inputsOf(node: Relation): readonly Relation[] {
+  if (node.type === "scan") return [];
+  if (node.type === "join") return [node.left, node.right];
+  return node.type === "union" ? node.branches.map(({ input }) => input) : [node.input];
+}
+
+export function mapInputs(node: Relation, map: (input: Relation) => Relation): Relation {
+  if (node.type === "scan") return node;
+  if (node.type === "join") return withFacts({ ...node, left: map(node.left), right: map(node.right) });
+  if (node.type !== "union") return withFacts({ ...node, input: map(node.input) });
+  return withFacts({ ...node, branches: node.branches.map((branch) => ({ ...branch, input: map(branch.input) })) });
+}
+
+/** The columns in the expressions of this step alone. */
+export function columnsReadBy(node: Relation): Column[] {
+  return scalarsOf(node).flatMap(({ inputs }) => inputs);
+}
+
+function scalarsOf(node: Relation): readonly Scalar[] {
+  switch (node.type) {
+    case "extend":
+      return [node.definition];
+    case "expand":
+      return [node.tuples];
+    case "filter":
+    case "join":
+      return node.conditions;
+    case "aggregate":
+      return node.calls.map(({ value }) => value);
+    default:
+      return [];
+  }
+}
+
+const knownOuterColumns = new WeakMap<Relation, readonly Column[]>();
+
+/** The columns of enclosing queries that a correlated plan reads. A plan that runs has none. */
+export function outerColumnsOf(node: Relation): readonly Column[] {
+  const known = knownOuterColumns.get(node);
+  if (known !== undefined) return known;
+  const inputs = inputsOf(node);
+  const own = columnsReadBy(node).filter((column) => !inputs.some(({ columns }) => columns.includes(column)));
+  const all = distinctColumns(own, ...inputs.map(outerColumnsOf));
+  knownOuterColumns.set(node, all);
+  return all;
+}
+
+export function dependsOn(node: Relation, outer: Relation): boolean {
+  return outerColumnsOf(node).some((column) => outer.columns.includes(column));
+}
