@@ -66,7 +66,11 @@ export function isAggregateCall({ name: { name } }: FunctionCall, { functions }:
 export function bindAggregateCalls(calls: readonly FunctionCall[], binder: ExpressionBinder): AggregateCall[] {
   // A subquery in any argument can bring retractions, which all accumulators must take.
   const bound = calls.map((call) => bindAggregateCall(call, binder, false));
-  return binder.relation.isAppendOnly ? calls.map((call) => bindAggregateCall(call, binder, true)) : bound;
+  if (!binder.relation.isAppendOnly) return bound;
+  return calls.map((call, index) => ({
+    ...bindAggregateCall(call, binder, true),
+    withRetractions: bound[index]?.accumulator,
+  }));
 }
 
 export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): AggregateCall {

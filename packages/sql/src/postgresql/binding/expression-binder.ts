@@ -72,7 +72,7 @@ export class ExpressionBinder {
   }
 
   bind(expression: Expression): Scalar {
-    return this.requireOwn(this.#bind(this.#withStructFields(expression)), expression);
+    return this.requireOwn(this.#bind(this.resolveNames(expression)), expression);
   }
 
   /** Returns a column with the value. */
@@ -104,12 +104,12 @@ export class ExpressionBinder {
   }
 
   remember(expression: Expression, column: Column): void {
-    this.#known.set(this.idOf(this.#withStructFields(expression)), column);
+    this.#known.set(this.idOf(this.resolveNames(expression)), column);
   }
 
   /** Yields the operands of AND, which may refer to the outer query. */
   *conditions(condition: Expression | undefined): Generator<Scalar, void, undefined> {
-    for (const node of condition === undefined ? [] : this.#conjunctsOf(this.#withStructFields(condition))) {
+    for (const node of condition === undefined ? [] : this.#conjunctsOf(this.resolveNames(condition))) {
       const scalar = node.type === "subquery" ? columnScalar(bindSubquery(node, this, "false")) : this.#bind(node);
       if (scalar.type.kind !== "BOOLEAN" && scalar.inputs.length > 0)
         throw new StatementError(node, `${scalar.text} is not a condition.`);
@@ -127,7 +127,9 @@ export class ExpressionBinder {
 
   /** Throws StatementError if the expression needs a column that the relation does not have. */
   requireOwn(scalar: Scalar, node: Pick<Expression, "at">, others: readonly Column[] = []): Scalar {
-    const missing = scalar.inputs.find((column) => !this.relation.columns.includes(column) && !others.includes(column));
+    const missing = scalar.inputs.find(
+      (column) => !this.relation.columns.includes(column) && !others.includes(column) && !this.isOuter(column),
+    );
     if (missing === undefined) return scalar;
     const field = this.fields.find(({ column }) => column === missing);
     if (field !== undefined)
@@ -136,6 +138,12 @@ export class ExpressionBinder {
       node,
       `A reference to the outer query, such as ${missing.name}, is only supported in the WHERE of a direct subquery.`,
     );
+  }
+
+  /** Only the dialect `postgresql` lets any step read the columns of enclosing queries. */
+  isOuter(column: Column): boolean {
+    const { plan, outer } = this.context;
+    return isPostgresql(plan) && outer.some((fields) => fields.some((field) => field.column === column));
   }
 
   fieldOf(node: ColumnReference): Field | undefined {
@@ -286,7 +294,7 @@ export class ExpressionBinder {
   }
 
   /** `address.city` is a field of a column if no table has that name. */
-  #withStructFields(expression: Expression): Expression {
+  resolveNames(expression: Expression): Expression {
     const all = [this.fields, ...this.context.outer].flat();
     return replaceSubexpressions(expression, (part) => {
       if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
@@ -303,7 +311,7 @@ export function intervalMsOf(expression: Expression): number | undefined {
   return interval?.months === 0 ? interval.days * dayMs + interval.ms : undefined;
 }
 
-function hasSubquery(node: Expression): boolean {
+export function hasSubquery(node: Expression): boolean {
   let isFound = false;
   visitExpression(node, ({ type }) => {
     isFound ||= type === "subquery";

@@ -1,6 +1,8 @@
 /** The tables in FROM, and their joins. */
+
 import type { ColumnReference } from "../../parser/expression-tree.ts";
 import type { Identifier } from "../../parser/tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { FromItem, JoinedTable, NamedTable } from "../parser/query-tree.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
@@ -13,10 +15,12 @@ import {
   type Scalar,
   unifyScalars,
 } from "../relations/scalar.ts";
+import { dependsOn, requireFewSteps } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { filter } from "../rules/push-down-filter.ts";
 import { comparedScalars } from "./comparable.ts";
-import { ExpressionBinder } from "./expression-binder.ts";
+import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
+import { ExpressionBinder, hasSubquery } from "./expression-binder.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -32,7 +36,12 @@ import { bindFunctionTable } from "./set-functions.ts";
 import { bindSource } from "./sources.ts";
 import { bindWindowTable } from "./window-tables.ts";
 
-export function bindFrom(node: FromItem | undefined, context: BindContext): BoundTable {
+/** `preceding` are the fields to the left, which functions and LATERAL subqueries can use. */
+export function bindFrom(
+  node: FromItem | undefined,
+  context: BindContext,
+  preceding: readonly Field[] = [],
+): BoundTable {
   switch (node?.type) {
     case undefined:
       return { relation: singleRow(), fields: [] };
@@ -40,16 +49,24 @@ export function bindFrom(node: FromItem | undefined, context: BindContext): Boun
       return withAlias(bindNamed(node, context), node.alias);
     case "derived":
       return withAlias(
-        requireUncorrelated(context.bindQuery(node.query, context), node, "a subquery in FROM"),
+        requireUncorrelated(
+          context.bindQuery(node.query, node.isLateral ? lateralTo(preceding, context) : context),
+          node,
+          "a subquery in FROM",
+        ),
         node.alias,
       );
     case "window":
       return withAlias(bindWindowTable(node, bindFrom(node.source, context), context), node.alias);
     case "function":
-      return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), context));
+      return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), lateralTo(preceding, context)));
     case "join":
-      return bindJoin(node, context);
+      return bindJoin(node, context, preceding);
   }
+}
+
+function lateralTo(preceding: readonly Field[], context: BindContext): BindContext {
+  return isPostgresql(context.plan) ? { ...context, outer: [preceding, ...context.outer] } : context;
 }
 
 function bindNamed({ name, hasSchema }: NamedTable, context: BindContext): BoundTable {
@@ -65,42 +82,62 @@ function startsWithFunction(node: FromItem): boolean {
   return node.kind !== "RIGHT" && node.kind !== "FULL" && startsWithFunction(node.left);
 }
 
-function bindJoin(node: JoinedTable, context: BindContext): BoundTable {
+function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly Field[]): BoundTable {
   const { kind, on, using } = node;
   const isInner = kind === "INNER" || kind === "CROSS";
   // In `a, unnest(a.items) JOIN b` the JOIN binds first, but the function needs `a`.
   if (kind === "CROSS" && node.right.type === "join" && startsWithFunction(node.right))
-    return bindJoin({ ...node.right, left: { ...node, right: node.right.left } }, context);
-  const left = bindFrom(node.left, context);
-  if (node.right.type === "function" && (isInner || kind === "LEFT")) {
-    if (using !== undefined || !(isInner || (on?.type === "boolean" && on.value)))
+    return bindJoin({ ...node.right, left: { ...node, right: node.right.left } }, context, preceding);
+  const left = bindFrom(node.left, context, preceding);
+  const isOnTrue = on?.type === "boolean" && on.value;
+  const canExpand = using === undefined && (isInner || isOnTrue);
+  if (node.right.type === "function" && (isInner || kind === "LEFT") && (canExpand || !isPostgresql(context.plan))) {
+    if (!canExpand)
       throw new StatementError(
         node.right,
         "A function is not supported with USING, and in a LEFT JOIN only with ON TRUE.",
       );
-    const expanded = bindFunctionTable(node.right, new ExpressionBinder(left, context), !isInner);
+    const expanded = bindFunctionTable(node.right, new ExpressionBinder(left, lateralTo(preceding, context)), !isInner);
     return filteredBy(node, new ExpressionBinder(expanded, context));
   }
-  const right = bindFrom(node.right, context);
+  const right = bindFrom(node.right, context, [...preceding, ...left.fields]);
   const twice = right.fields.find(
     ({ table }) => table !== undefined && left.fields.some((field) => field.table === table),
   );
   if (twice !== undefined)
     throw new StatementError(node.right, `FROM has ${twice.table} twice. Give one of them an alias.`);
   if (using !== undefined) return joinUsing(node, left, right);
-  const cross = {
-    relation: join("inner", left.relation, right.relation, []),
-    fields: [...left.fields, ...right.fields],
-  };
-  const binder = new ExpressionBinder(cross, context);
-  if (isInner) return filteredBy(node, binder);
+  const fields = [...left.fields, ...right.fields];
+  // PostgreSQL runs a LATERAL subquery for each left row in turn, and query builders rely on that order.
+  const order = dependsOn(right.relation, left.relation) ? (left.order ?? []) : [];
+  if (isOnTrue && isPostgresql(context.plan))
+    return { relation: joinAs(node, left.relation, right.relation, []), fields, order };
+  if (!isInner) return { relation: outerJoin(node, left, right, context), fields, order };
+  return filteredBy(
+    node,
+    new ExpressionBinder({ relation: joinAs(node, left.relation, right.relation, []), fields, order }, context),
+  );
+}
+
+function outerJoin(node: JoinedTable, left: BoundTable, right: BoundTable, context: BindContext): Relation {
+  const { kind, on } = node;
+  const fields = [...left.fields, ...right.fields];
+  if (isPostgresql(context.plan) && kind !== "FULL" && on !== undefined && hasSubquery(on)) {
+    // The condition filters the padded side, as in a LATERAL subquery.
+    requireLateralKind(node, left.relation, right.relation);
+    const [kept, padded] = kind === "LEFT" ? [left, right] : [right, left];
+    const binder = new ExpressionBinder({ relation: padded.relation, fields }, lateralTo(kept.fields, context));
+    return joinAs({ ...node, kind: "LEFT" }, kept.relation, filteredBy(node, binder).relation, []);
+  }
+  const cross = join("inner", left.relation, right.relation, []);
+  const binder = new ExpressionBinder({ relation: cross, fields }, context);
   const conditions = [...binder.conditions(on)].map((condition) => binder.requireOwn(condition, on ?? node));
-  if (binder.relation !== cross.relation)
+  if (binder.relation !== cross)
     throw new StatementError(
       on ?? node,
-      "A subquery in the ON of an outer join is not supported. Move it into a subquery in FROM.",
+      `A subquery in the ON of ${isPostgresql(context.plan) ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`,
     );
-  return { ...cross, relation: joinAs(kind, left.relation, right.relation, conditions) };
+  return joinAs(node, left.relation, right.relation, conditions);
 }
 
 function filteredBy(node: JoinedTable, binder: ExpressionBinder): BoundTable {
@@ -109,9 +146,17 @@ function filteredBy(node: JoinedTable, binder: ExpressionBinder): BoundTable {
   return binder;
 }
 
-function joinAs(kind: JoinedTable["kind"], left: Relation, right: Relation, conditions: readonly Scalar[]): Relation {
-  if (kind === "RIGHT") return join("left", right, left, conditions);
-  return join(({ INNER: "inner", CROSS: "inner", LEFT: "left", FULL: "full" } as const)[kind], left, right, conditions);
+function joinAs(node: JoinedTable, left: Relation, right: Relation, conditions: readonly Scalar[]): Relation {
+  requireLateralKind(node, left, right);
+  if (node.kind === "RIGHT") return join("left", right, left, conditions);
+  if (node.kind === "FULL") return join("full", left, right, conditions);
+  if (dependsOn(right, left)) for (const side of [left, right]) requireFewSteps(side, node);
+  return unnestLateralJoin(node.kind === "LEFT" ? "left" : "inner", left, right, conditions);
+}
+
+function requireLateralKind(node: JoinedTable, left: Relation, right: Relation): void {
+  if ((node.kind === "RIGHT" || node.kind === "FULL") && dependsOn(right, left))
+    throw new StatementError(node.right, `The right side of a ${node.kind} JOIN cannot refer to its left side.`);
 }
 
 function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): BoundTable {
@@ -132,7 +177,7 @@ function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): Boun
     if (kind !== "FULL") return kind === "RIGHT" ? other : one;
     return computedScalar(one.text, one.type, [one, other], (values) => values[0] ?? values[1] ?? null);
   });
-  const { input, columns } = withColumns(joinAs(kind, left.relation, right.relation, conditions), merged);
+  const { input, columns } = withColumns(joinAs(node, left.relation, right.relation, conditions), merged);
   const others = [...left.fields, ...right.fields].map(
     (field): Field => (pairs.flat().includes(field) ? { ...field, visibility: "qualified" } : field),
   );

@@ -1,6 +1,8 @@
 /** GROUP BY, and the aggregate functions of a SELECT. */
+
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { visitExpression } from "../../parser/visit.ts";
+import { StatementError } from "../../statement-error.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, distinctColumns, isSubset } from "../relations/scalar.ts";
@@ -31,6 +33,7 @@ export function findCalls(
 /** Afterwards the binder's relation has a row for each group. */
 export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall[], binder: ExpressionBinder): void {
   const calls = bindAggregateCalls(nodes, binder);
+  for (const node of nodes) requireOwnAggregate(node, binder);
   const { relation: input } = binder;
   for (const [index, node] of nodes.entries()) binder.remember(node, (calls[index] as AggregateCall).column);
   const ends = keys.flatMap(({ windowEnd }) =>
@@ -51,4 +54,20 @@ export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall
   const appendOnlyCalls = (): AggregateCall[] =>
     calls.map(({ column }, index) => ({ ...bindAggregateCall(nodes[index] as FunctionCall, binder, true), column }));
   binder.relation = overWholeSessions(node, appendOnlyCalls) ?? withFacts(node);
+}
+
+/** In PostgreSQL, a call that has only columns of an outer query aggregates the rows of that query. */
+function requireOwnAggregate(call: FunctionCall, binder: ExpressionBinder): void {
+  const areOwn: boolean[] = [];
+  visitExpression(binder.resolveNames(call), (part) => {
+    const field = part.type === "column" ? binder.fieldOf(part) : undefined;
+    if (field !== undefined || part.type === "subquery")
+      areOwn.push(field === undefined || !binder.isOuter(field.column));
+    return true;
+  });
+  if (areOwn.length > 0 && !areOwn.includes(true))
+    throw new StatementError(
+      call,
+      "An aggregate of the outer query is not supported in a subquery. Compute it in a subquery in FROM.",
+    );
 }

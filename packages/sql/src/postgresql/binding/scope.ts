@@ -37,7 +37,7 @@ export interface BoundQuery extends BoundTable {
   readonly correlation: Correlation;
 }
 
-/** How a subquery depends on the query around it. */
+/** How a subquery depends on the query around it. In the dialect `postgresql`, rules find that in the bound plan. */
 export interface Correlation {
   /** The conditions of the join between the two. */
   readonly conditions: readonly Scalar[];

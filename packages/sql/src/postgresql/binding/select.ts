@@ -2,6 +2,7 @@
 
 import type { Expression } from "../../parser/expression-tree.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
@@ -114,14 +115,15 @@ export function bindSelect(
   return { relation: binder.relation, fields, order: distinctOrder, correlation };
 }
 
-/** Applies the conditions over the query's own columns, and returns the others. */
+/** Applies the conditions. Before the dialect `postgresql`, it returns those that refer to the outer query instead. */
 function bindWhere({ where }: QuerySelect, binder: ExpressionBinder): Correlation {
   const conditions: Scalar[] = [];
   const keys: Column[] = [];
   for (const condition of binder.conditions(where)) {
     const { relation } = binder;
     const across = comparisonAcross(condition, relation.columns);
-    if (isSubset(condition.inputs, relation.columns)) binder.relation = filter(relation, condition);
+    if (isPostgresql(binder.context.plan) || isSubset(condition.inputs, relation.columns))
+      binder.relation = filter(relation, condition);
     else if (across === undefined || !isEquality(across)) conditions.push(condition);
     else {
       const key = binder.add(across.left);

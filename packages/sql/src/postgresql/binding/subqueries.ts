@@ -1,5 +1,6 @@
 /** A subquery in an expression becomes a join, and its value a column of that join. */
 
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
@@ -12,14 +13,19 @@ import type { Relation } from "../relations/relation.ts";
 import {
   type Column,
   columnScalar,
+  comparisonAcross,
   comparisonScalar,
   computedScalar,
   constantScalar,
+  isEquality,
   isSubset,
   type Scalar,
   tupleScalar,
+  tupleType,
 } from "../relations/scalar.ts";
+import { outerColumnsOf, requireFewSteps } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
+import { decorrelate, unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
@@ -31,7 +37,14 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   const values = node.values.map((value) => binder.bind(value));
   const { limit, ...unlimited } = node.query;
   const query = node.kind === "exists" && limit !== 0 ? unlimited : node.query;
-  const inner = context.bindQuery(query, { ...context, outer: [binder.fields, ...context.outer] });
+  const bound = context.bindQuery(query, { ...context, outer: [binder.fields, ...context.outer] });
+  const isUnnested = isPostgresql(context.plan);
+  if (isUnnested) {
+    requireFewSteps(binder.relation, node);
+    for (const column of outerColumnsOf(requireFewSteps(bound.relation, node)))
+      binder.requireOwn(columnScalar(column), node);
+  }
+  const inner = isUnnested && node.kind !== "scalar" ? withCorrelation(bound, binder.relation) : bound;
   const { relation, fields, correlation } = inner;
   for (const condition of correlation.conditions) binder.requireOwn(condition, node, relation.columns);
   const width = Math.max(values.length, 1);
@@ -40,7 +53,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
       node,
       `This subquery must return ${width === 1 ? "one column" : `${width} columns`}, not ${fields.length}.`,
     );
-  if (node.kind === "scalar") return scalarValue(node, inner, binder);
+  if (node.kind === "scalar") return (isUnnested ? lateralValue : scalarValue)(node, inner, binder);
   if (correlation.hasEmptyGroup)
     throw new StatementError(
       node,
@@ -63,6 +76,15 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   return binder.add(
     computedScalar(context.textOf(node), booleanType, parts, ([is, may]) => (is || (may ? null : false)) ?? null),
   );
+}
+
+function withCorrelation(bound: BoundQuery, outer: Relation): BoundQuery {
+  const { relation, conditions } = decorrelate(bound.relation, outer);
+  const keys = conditions.flatMap((condition) => {
+    const across = comparisonAcross(condition, relation.columns);
+    return across !== undefined && isEquality(across) ? (across.left.column ?? []) : [];
+  });
+  return { ...bound, relation, correlation: { conditions, keys } };
 }
 
 function hasMatch(binder: ExpressionBinder, inner: Relation, conditions: readonly Scalar[]): Column {
@@ -104,6 +126,25 @@ function mayMatch(
   );
 }
 
+/** A second row is an error only for the outer rows that it belongs to. */
+function lateralValue(node: SubqueryExpression, { relation, fields }: BoundQuery, binder: ExpressionBinder): Column {
+  const outer = binder.relation;
+  const given = fields[0]?.column as Column;
+  binder.relation = unnestLateralJoin("left", outer, relation);
+  if (binder.relation.keys.some((key) => isSubset(key, outer.columns))) return given;
+  const column: Column = { name: binder.context.textOf(node), type: tupleType };
+  const firstTwo = (values: CountedValues): Row => Iterator.from(values).take(2).toArray();
+  const accumulator = { kind: "list", keyOf: sortKey, result: firstTwo } as const;
+  const rows = aggregate(relation, [], [{ column, value: tupleScalar([columnScalar(given)]), accumulator }]);
+  binder.relation = unnestLateralJoin("left", outer, rows);
+  return binder.add(
+    computedScalar(column.name, given.type, [columnScalar(column)], ([values]) =>
+      onlyValue((values ?? []) as CountedValues),
+    ),
+  );
+}
+
+/** The plan of statements before the dialect `postgresql`. */
 function scalarValue(node: SubqueryExpression, inner: BoundQuery, binder: ExpressionBinder): Column {
   const { relation, correlation } = inner;
   const given = inner.fields[0]?.column as Column;

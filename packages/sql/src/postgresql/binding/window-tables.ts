@@ -1,4 +1,5 @@
 /** TUMBLE, HOP and SESSION add the columns `window_start` and `window_end` to the rows of a table. */
+
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -17,6 +18,7 @@ import {
   type Scalar,
   tupleType,
 } from "../relations/scalar.ts";
+import { outerColumnsOf } from "../relations/traverse.ts";
 import { ascending } from "../state/sort-keys.ts";
 import { asInstant } from "./event-time.ts";
 import { ExpressionBinder, intervalMsOf } from "./expression-binder.ts";
@@ -106,6 +108,8 @@ function withSessions(node: WindowTable, binder: ExpressionBinder): Relation {
   const gapMs = lengthMsOf(node.arguments[0] as Expression);
   const time = binder.add(timeOf(node, binder));
   const partitionBy = distinctColumns(node.partitionBy.map((each) => binder.column(each)));
+  if (outerColumnsOf(binder.relation).length > 0)
+    throw new StatementError(node, "A reference to the outer query is not supported inside SESSION(…).");
   const hasTime = computedScalar(`${time.name} IS NOT NULL`, booleanType, [columnScalar(time)], (values) =>
     Number.isFinite(requireTime(values[0])),
   );

@@ -56,11 +56,14 @@ function readJoinCondition(reader: TokenReader): Pick<JoinedTable, "on" | "using
 
 function readTable(reader: TokenReader): FromItem {
   const { start } = reader.next;
-  if (takePhrase(reader, "LATERAL") && reader.takeSymbol("("))
+  if (takePhrase(reader, "LATERAL") && reader.isSymbol("(")) {
+    if (reader.isPostgresql) return { ...(readSource(reader) as DerivedTable), isLateral: true };
+    reader.advance();
     reader.refuse(
       "a LATERAL subquery is not supported. Join with one that has GROUP BY, DISTINCT ON or row_number",
       start,
     );
+  }
   if (reader.isSymbol("(") && !isAtSubquery(reader))
     return reader.nested(() => reader.inParentheses(() => readJoins(reader)));
   if (reader.next.kind !== "word" || reader.symbolAhead(1) !== "(") return readSource(reader);

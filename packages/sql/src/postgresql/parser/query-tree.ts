@@ -76,6 +76,8 @@ export interface NamedTable extends SyntaxNode {
 
 export interface DerivedTable extends SyntaxNode {
   readonly type: "derived";
+  /** The query can use the columns to its left. */
+  readonly isLateral?: true;
   readonly query: Query;
   readonly alias?: TableAlias;
 }

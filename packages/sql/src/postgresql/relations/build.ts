@@ -31,7 +31,8 @@ export function rename(input: Relation, renamed: ReadonlyMap<Column, Column>): R
 
 /** Returns a column with the expression's value, and adds it if necessary. */
 export function withColumn(input: Relation, scalar: Scalar): readonly [Relation, Column] {
-  return scalar.column === undefined ? extend(input, scalar) : [input, scalar.column];
+  const { column } = scalar;
+  return column !== undefined && input.columns.includes(column) ? [input, column] : extend(input, scalar);
 }
 
 export function withColumns(
@@ -55,6 +56,10 @@ export function aggregate(input: Relation, groupBy: readonly Column[], calls: re
 /** One row without columns. */
 export function singleRow(): Relation {
   return aggregate(withFacts({ type: "union", branches: [], columns: [] }), []);
+}
+
+export function isSingleRow({ type, columns }: Relation): boolean {
+  return type === "aggregate" && columns.length === 0;
 }
 
 /** The branches have the same types. */

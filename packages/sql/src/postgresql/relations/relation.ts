@@ -97,6 +97,8 @@ export interface AggregateCall {
   /** NULL leaves the row out. */
   readonly value: Scalar;
   readonly accumulator: Accumulator;
+  /** Replaces an accumulator for rows that are only inserted, if a rule joins these with rows that change. */
+  readonly withRetractions?: Accumulator | undefined;
 }
 
 export interface Join {

@@ -175,6 +175,10 @@ export function isSubset(some: readonly Column[], all: readonly Column[]): boole
   return some.every((column) => all.includes(column));
 }
 
+export function overlap(some: readonly Column[], others: readonly Column[]): boolean {
+  return some.some((column) => others.includes(column));
+}
+
 export function distinctColumns(...lists: readonly (readonly Column[])[]): Column[] {
   return [...new Set(lists.flat())];
 }

@@ -40,7 +40,8 @@ export function placeJoinCondition(node: Join, condition: Scalar): Join {
   if (node.kind === "inner" && isLeft) return { ...node, left: filter(node.left, condition) };
   if (node.kind !== "full" && isSubset(inputs, node.right.columns))
     return { ...node, right: filter(node.right, condition) };
-  const across = isLeft ? undefined : comparisonAcross(condition, node.left.columns);
+  const isCorrelated = !isSubset(inputs, [...node.left.columns, ...node.right.columns]);
+  const across = isLeft || isCorrelated ? undefined : comparisonAcross(condition, node.left.columns);
   if (across === undefined) return { ...node, conditions: [...node.conditions, condition] };
   const reordered = isEquality(across) ? postponeCrossJoin(node, condition) : undefined;
   if (reordered !== undefined) return reordered;

@@ -13,7 +13,8 @@ import { rankFilterToTopN } from "./rank-filter-to-top-n.ts";
 import { reduceOuterJoin } from "./reduce-outer-join.ts";
 
 export function filter(input: Relation, condition: Scalar): Relation {
-  const pushed = pushDown(input, condition);
+  // A condition over an outer query waits for the rules that decorrelate.
+  const pushed = isSubset(condition.inputs, input.columns) ? pushDown(input, condition) : undefined;
   if (pushed !== undefined) return pushed;
   if (input.type === "filter") return withFacts({ ...input, conditions: [...input.conditions, condition] });
   return withFacts({ type: "filter", input, conditions: [condition] });
