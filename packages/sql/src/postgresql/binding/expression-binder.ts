@@ -32,6 +32,7 @@ import { factorDisjunction } from "../rules/factor-disjunction.ts";
 import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
+import { isGroupingCall } from "./groups.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -217,7 +218,7 @@ export class ExpressionBinder {
         call,
         "A window function is only allowed in SELECT and ORDER BY. Filter its result in an outer query.",
       );
-    if (isAggregateCall(call, plan))
+    if (isAggregateCall(call, plan) || isGroupingCall(call, this))
       throw new StatementError(
         call,
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",

@@ -2,15 +2,17 @@
 
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { visitExpression } from "../../parser/visit.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
+import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
 import { overWholeSessions } from "./session-groups.ts";
 
-/** Returns the different calls of aggregate functions, or of window functions. */
+/** Returns the different calls of aggregate functions and GROUPING, or of window functions. */
 export function findCalls(
   kind: "aggregate" | "window",
   expressions: readonly Expression[],
@@ -23,25 +25,32 @@ export function findCalls(
       const isMeant =
         kind === "window"
           ? part.over !== undefined
-          : part.over === undefined && isAggregateCall(part, binder.context.plan);
+          : part.over === undefined && (isAggregateCall(part, binder.context.plan) || isGroupingCall(part, binder));
       if (isMeant) calls.set(binder.idOf(part), part);
       return !isMeant;
     });
   return [...calls.values()];
 }
 
+export function isGroupingCall({ name }: FunctionCall, { context }: ExpressionBinder): boolean {
+  return name.name === "GROUPING" && isPostgresql(context.plan);
+}
+
 /** Afterwards the binder's relation has a row for each group. */
-export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall[], binder: ExpressionBinder): void {
+export function bindGroups(sets: GroupingSets, all: readonly FunctionCall[], binder: ExpressionBinder): void {
+  const anyKeys = distinctColumns(...sets);
+  const keys = anyKeys.filter((key) => sets.every((set) => set.includes(key)));
+  const nodes = all.filter((call) => !isGroupingCall(call, binder));
   const calls = bindAggregateCalls(nodes, binder);
   for (const node of nodes) requireOwnAggregate(node, binder);
   const { relation: input } = binder;
   for (const [index, node] of nodes.entries()) binder.remember(node, (calls[index] as AggregateCall).column);
   const ends = keys.flatMap(({ windowEnd }) =>
-    windowEnd !== undefined && input.columns.includes(windowEnd) ? [windowEnd] : [],
+    windowEnd !== undefined && input.columns.includes(windowEnd) && !anyKeys.includes(windowEnd) ? [windowEnd] : [],
   );
   // As in PostgreSQL, a table's primary key stands for all its columns.
   const dependent = binder.fields
-    .filter(({ tableKey, column }) => tableKey !== undefined && isSubset(tableKey, keys) && !keys.includes(column))
+    .filter(({ tableKey, column }) => tableKey !== undefined && isSubset(tableKey, keys) && !anyKeys.includes(column))
     .map(({ column }) => column);
   const node: Aggregate = {
     type: "aggregate",
@@ -53,7 +62,11 @@ export function bindGroups(keys: readonly Column[], nodes: readonly FunctionCall
   binder.order = [];
   const appendOnlyCalls = (): AggregateCall[] =>
     calls.map(({ column }, index) => ({ ...bindAggregateCall(nodes[index] as FunctionCall, binder, true), column }));
-  binder.relation = overWholeSessions(node, appendOnlyCalls) ?? withFacts(node);
+  const [relation, number] =
+    sets.length > 1 ? aggregateSets(node, sets) : [overWholeSessions(node, appendOnlyCalls) ?? withFacts(node)];
+  binder.relation = relation;
+  for (const call of all.filter((each) => isGroupingCall(each, binder)))
+    binder.remember(call, binder.add(bindGroupingCall(call, sets, number, binder)));
 }
 
 /** In PostgreSQL, a call that has only columns of an outer query aggregates the rows of that query. */

@@ -21,6 +21,7 @@ import { filter } from "../rules/push-down-filter.ts";
 import { requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
+import { type GroupingSets } from "./grouping-sets.ts";
 import { bindGroups, findCalls } from "./groups.ts";
 import {
   type BindContext,
@@ -51,7 +52,7 @@ export function bindSelect(
   context: BindContext,
   from: BoundTable = bindFrom(select.from, context),
 ): BoundQuery {
-  const { groupBy, having, distinct } = select;
+  const { groupBy, groupingSets, having, distinct } = select;
   const binder = new ExpressionBinder(from, context);
   let correlation = bindWhere(select, binder);
   const items = select.items.flatMap((item) => itemsOf(item, binder));
@@ -61,20 +62,27 @@ export function bindSelect(
     (value) => value.type !== "field of all",
   );
   const expand = createResultExpander(binder);
+  // A grouping set can make even a constant NULL.
+  const grouped = new Map<Value, Column>();
   const columnOf = (value: Value): Column => {
     if (value.type === "field of all") return binder.add(binder.requireOwn(columnScalar(value.column), value));
     expand(value);
-    return binder.column(value);
+    return grouped.get(value) ?? binder.column(value);
   };
 
   const aggregates = findCalls("aggregate", having === undefined ? results : [...results, having], binder);
-  if (aggregates.length > 0 || groupBy.length > 0 || having !== undefined) {
+  if (aggregates.length > 0 || groupBy.length > 0 || groupingSets !== undefined || having !== undefined) {
     // In GROUP BY, a name is that of an input column before that of a result.
-    const keys = groupBy.map((value) =>
-      columnOf(value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items)),
+    const values = groupBy.map((value) =>
+      value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items),
     );
+    const keys = values.map((value) => {
+      const column = columnOf(value);
+      if (groupingSets !== undefined) grouped.set(value, column);
+      return column;
+    });
     requireComparable(select, keys);
-    bindGroups([...correlationKeys(correlation, select), ...keys], aggregates, binder);
+    bindGroups(setsOf(select, keys) ?? [[...correlationKeys(correlation, select), ...keys]], aggregates, binder);
     if (groupBy.length === 0 && correlation.keys.length > 0) correlation = { ...correlation, hasEmptyGroup: true };
   }
   for (const condition of binder.conditions(having))
@@ -113,6 +121,13 @@ export function bindSelect(
   binder.relation = aggregate(binder.relation, [...outerKeys, ...columns]);
   const distinctOrder = bindOrder();
   return { relation: binder.relation, fields, order: distinctOrder, correlation };
+}
+
+/** `keys` are the columns of `groupBy`. */
+function setsOf({ groupBy, groupingSets }: QuerySelect, keys: readonly Column[]): GroupingSets | undefined {
+  const sets = groupingSets?.sets.map((set) => set.map((value) => keys[groupBy.indexOf(value)] as Column));
+  if (!groupingSets?.isDistinct) return sets;
+  return [...new Map(sets?.map((set) => [keys.map((key) => set.includes(key)).join(), set])).values()];
 }
 
 /** Applies the conditions. Before the dialect `postgresql`, it returns those that refer to the outer query instead. */

@@ -55,6 +55,8 @@ export interface QuerySelect extends SyntaxNode {
   readonly from?: FromItem;
   readonly where?: Expression;
   readonly groupBy: readonly Expression[];
+  /** What ROLLUP, CUBE and GROUPING SETS stand for. The sets have the nodes of `groupBy`. */
+  readonly groupingSets?: { readonly sets: readonly (readonly Expression[])[]; readonly isDistinct: boolean };
   readonly having?: Expression;
   /** The definitions after WINDOW, which the parser has already put into the calls. */
   readonly windows?: ReadonlyMap<string, OverClause>;

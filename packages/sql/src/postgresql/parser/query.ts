@@ -6,7 +6,7 @@ import type { TokenReader } from "../../parser/token-reader.ts";
 import { present } from "../../parser/tree.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { readColumnNames, readFrom } from "./from.ts";
-import { rowItems } from "./nodes.ts";
+import { readGroupBy } from "./group-by.ts";
 import { readOrderBy, takeWindowDefinitions, withNamedWindows } from "./over.ts";
 import type { CommonTable, Query, QueryBody, QueryItem, QuerySelect } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
@@ -92,7 +92,7 @@ function readSelect(reader: TokenReader, start: number): QuerySelect {
   const clauses = {
     ...present("from", reader.takeWord("FROM") ? readFrom(reader) : undefined),
     ...present("where", takeCondition(reader, "WHERE")),
-    groupBy: reader.takeWord("GROUP", "BY") ? reader.list(() => readGroup(reader)).flat() : [],
+    ...readGroupBy(reader),
     ...present("having", takeCondition(reader, "HAVING")),
     ...present("windows", takeWindowDefinitions(reader)),
   };
@@ -121,11 +121,6 @@ function readItem(reader: TokenReader): QueryItem {
   if (reader.takeSymbol("*")) return { type: "all", ...present("source", source), at: reader.since(start) };
   const value = readStandardExpression(reader);
   return { type: "value", value, ...present("alias", reader.takeAlias()), at: reader.since(start) };
-}
-
-function readGroup(reader: TokenReader): readonly Expression[] {
-  refuseUnsupported(reader, reader.symbolAhead(1) === "(" ? ["ROLLUP", "CUBE"] : ["GROUPING SETS"]);
-  return rowItems(readStandardExpression(reader));
 }
 
 function takeOffset(reader: TokenReader): number | undefined {
