@@ -1,13 +1,18 @@
 /** Calls with OVER. Those with the same partitions and order share one step. */
+
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
-import { bigintType } from "../../values/sql-type.ts";
+import { bigintType, doubleType, intType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { Fold } from "../functions/accumulator.ts";
+import { cumulativeDistribution, ntile, percentRank } from "../functions/distributions.ts";
 import { listFold } from "../functions/lists.ts";
 import {
   denseRank,
+  type FrameFold,
   frameAggregate,
+  nthValue,
   type RowRelation,
   rank,
   rowNumber,
@@ -22,6 +27,7 @@ import {
   type Column,
   columnScalar,
   comparisonScalar,
+  convertScalar,
   distinctColumns,
   type Scalar,
   tupleScalar,
@@ -53,6 +59,14 @@ const rankings: ReadonlyMap<string, (arePeers: RowRelation) => WindowFunction> =
 const edgeValues: ReadonlyMap<string, (one: SqlValue, other: SqlValue) => SqlValue> = new Map([
   ["FIRST_VALUE", (one: SqlValue, other: SqlValue) => one ?? other],
   ["LAST_VALUE", (one: SqlValue, other: SqlValue) => other ?? one],
+]);
+
+/** The functions that the older dialects lack. */
+const postgresqlCalls: ReadonlyMap<string, typeof bindWindowCall> = new Map([
+  ["PERCENT_RANK", bindRelativeRank],
+  ["CUME_DIST", bindRelativeRank],
+  ["NTILE", bindNtile],
+  ["NTH_VALUE", bindNthValue],
 ]);
 
 /** In this order: a filter on a rank reaches only the last step. */
@@ -139,14 +153,48 @@ function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: Ex
     };
   }
   if (name === "LAG" || name === "LEAD") return bindShiftedValue(call, binder);
+  const added = isPostgresql(binder.context.plan) ? postgresqlCalls.get(name) : undefined;
+  if (added !== undefined) return added(call, order, binder);
   const { column, value, accumulator } = bindFrameFunction(call, binder);
   const fold = accumulator.kind === "list" ? listFold(accumulator.result) : (accumulator as Fold);
+  return overFrame({ column, value, fold }, call, order, binder);
+}
+
+function overFrame(
+  { column, value, fold }: Pick<AggregateCall, "column" | "value"> & { readonly fold: FrameFold },
+  call: OverCall,
+  order: readonly SortColumn[],
+  binder: ExpressionBinder,
+): WindowCall {
   const [input, frame] = [binder.add(value), bindFrame(call.over, order, binder)];
   return {
     column,
     inputs: [input, ...frame.inputs],
     create: (indexOf) => frameAggregate(fold, indexOf(input), frame.create(indexOf)),
   };
+}
+
+function bindRelativeRank(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  argumentsOf(call, 0);
+  const create = call.name.name === "CUME_DIST" ? cumulativeDistribution : percentRank;
+  const column = { name: binder.context.textOf(call), type: doubleType };
+  return { column, inputs: [], create: (indexOf) => create(peersOf(order, indexOf)) };
+}
+
+function bindNtile(call: OverCall, _order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  const count = binder.add(convertScalar(call, binder.bind(argumentsOf(call, 1)[0] as Expression), intType));
+  const column = { name: binder.context.textOf(call), type: intType };
+  return { column, inputs: [count], create: (indexOf) => ntile(indexOf(count)) };
+}
+
+function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  const [first, second] = argumentsOf(call, 2) as [Expression, Expression];
+  const position = constantNumber(second, binder);
+  if (!Number.isInteger(position) || position < 1)
+    throw new StatementError(second, "The position in nth_value must be a whole number from 1 on.");
+  const value = binder.bind(first);
+  const column = { name: binder.context.textOf(call), type: value.type };
+  return overFrame({ column, value: tupleScalar([value]), fold: nthValue(position) }, call, order, binder);
 }
 
 function bindShiftedValue(call: OverCall, binder: ExpressionBinder): WindowCall {

@@ -3,7 +3,7 @@ import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { Fold } from "./accumulator.ts";
 
 /** Returns the row at a distance from the current one; undefined outside the partition. */
-type RowAt = (distance: number) => Row | undefined;
+export type RowAt = (distance: number) => Row | undefined;
 
 /** `distance` is negative if the other row is earlier. */
 export type RowRelation = (row: Row, other: Row, distance: number) => boolean;
@@ -60,12 +60,24 @@ export function shiftedValue(offset: number, value: number, fallback: number | u
   };
 }
 
+/** A frame is folded in order, so its parts are never merged. */
+export type FrameFold<State extends SqlValue = SqlValue> = Pick<Fold<State>, "initial" | "add" | "result">;
+
+/** Each value is in a tuple, because NULL counts too. */
+export function nthValue(position: number): FrameFold<readonly [count: number, last: SqlValue]> {
+  return {
+    initial: [0, null],
+    add: (state, tuple) => (state[0] === position ? state : [state[0] + 1, (tuple as Row)[0] ?? null]),
+    result: ([count, last]) => (count === position ? last : null),
+  };
+}
+
 /** `end` is the distance of the first row after the frame. */
 type FrameState = readonly [folded: SqlValue, end: number];
 
 /** Folds the column `value` over each row's frame, in order. NULL is left out. */
 export function frameAggregate(
-  fold: Fold,
+  fold: FrameFold,
   value: number,
   { isFromStart, isUpToEnd }: Frame,
 ): WindowFunction<FrameState> {
