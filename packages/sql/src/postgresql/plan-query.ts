@@ -11,6 +11,7 @@ import { exactType, isJsonType } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { Field, QueryKind } from "./binding/scope.ts";
+import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
 import type { Query } from "./parser/query-tree.ts";
 import { withColumns } from "./relations/build.ts";
@@ -63,6 +64,7 @@ export function planStandardQuery(
     bindQuery,
     commonTables: [],
     outer: [],
+    rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
     textOf({ at }) {
       const text = queryText.slice(at.start - query.at.start, at.end - query.at.start);
       return (text.length > shownTextLengthMax ? `${text.slice(0, shownTextLengthMax)}…` : text).replace(/\s+/g, " ");

@@ -12,7 +12,7 @@ import { booleanType, varcharType } from "../../values/sql-type.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { isVolatile } from "../expressions/volatile.ts";
-import { conjunctsOf, disjunctsOf, rowItems } from "../parser/nodes.ts";
+import { conjunctsOf, disjunctsOf, isRow } from "../parser/nodes.ts";
 import type { SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
@@ -42,6 +42,7 @@ import {
   unknownColumnError,
 } from "./scope.ts";
 import { bindSubquery } from "./subqueries.ts";
+import { resolveRow } from "./whole-rows.ts";
 
 const dayMs = 86_400_000;
 /** The types whose equal values have equal keys in every format. */
@@ -294,10 +295,12 @@ export class ExpressionBinder {
     };
   }
 
-  /** `address.city` is a field of a column if no table has that name. */
+  /** `address.city` is a field of a column if no table has that name, and `users` a row if no column has. */
   resolveNames(expression: Expression): Expression {
     const all = [this.fields, ...this.context.outer].flat();
     return replaceSubexpressions(expression, (part) => {
+      const row = isPostgresql(this.context.plan) ? resolveRow(part, this) : undefined;
+      if (row !== undefined) return row;
       if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
         return undefined;
       const of: ColumnReference = { type: "column", name: part.source, at: part.source.at };
@@ -319,10 +322,6 @@ export function hasSubquery(node: Expression): boolean {
     return !isFound;
   });
   return isFound;
-}
-
-function isRow(node: Expression): boolean {
-  return rowItems(node)[0] !== node;
 }
 
 function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Scalar["shift"] {

@@ -4,7 +4,7 @@ import type { ColumnReference } from "../../parser/expression-tree.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
-import type { FromItem, JoinedTable, NamedTable } from "../parser/query-tree.ts";
+import type { DerivedTable, FromItem, JoinedTable, NamedTable, WindowTable } from "../parser/query-tree.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
@@ -34,6 +34,7 @@ import {
 } from "./scope.ts";
 import { bindFunctionTable } from "./set-functions.ts";
 import { bindSource } from "./sources.ts";
+import { withWholeRow } from "./whole-rows.ts";
 import { bindWindowTable } from "./window-tables.ts";
 
 /** `preceding` are the fields to the left, which functions and LATERAL subqueries can use. */
@@ -45,24 +46,24 @@ export function bindFrom(
   switch (node?.type) {
     case undefined:
       return { relation: singleRow(), fields: [] };
-    case "named":
-      return withAlias(bindNamed(node, context), node.alias);
-    case "derived":
-      return withAlias(
-        requireUncorrelated(
-          context.bindQuery(node.query, node.isLateral ? lateralTo(preceding, context) : context),
-          node,
-          "a subquery in FROM",
-        ),
-        node.alias,
-      );
-    case "window":
-      return withAlias(bindWindowTable(node, bindFrom(node.source, context), context), node.alias);
     case "function":
       return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), lateralTo(preceding, context)));
     case "join":
       return bindJoin(node, context, preceding);
+    default:
+      return withWholeRow(withAlias(bindTable(node, context, preceding), node.alias), context);
   }
+}
+
+function bindTable(
+  node: NamedTable | DerivedTable | WindowTable,
+  context: BindContext,
+  preceding: readonly Field[],
+): BoundTable {
+  if (node.type === "named") return bindNamed(node, context);
+  if (node.type === "window") return bindWindowTable(node, bindFrom(node.source, context), context);
+  const bound = context.bindQuery(node.query, node.isLateral ? lateralTo(preceding, context) : context);
+  return requireUncorrelated(bound, node, "a subquery in FROM");
 }
 
 function lateralTo(preceding: readonly Field[], context: BindContext): BindContext {

@@ -60,6 +60,8 @@ export interface BindContext {
   /** Is called for each table in FROM, with its source if it is one. */
   readonly useTable: (node: SyntaxNode, source?: DataSource) => void;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
+  /** See `possibleRowNames`. */
+  readonly rowNames: ReadonlySet<string>;
   /** The innermost is first. */
   readonly commonTables: readonly (CommonTable & { readonly name: string; readonly context: BindContext })[];
   /** The fields of the enclosing queries, the innermost first. */

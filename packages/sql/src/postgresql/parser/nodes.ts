@@ -39,3 +39,10 @@ export function disjunctsOf(node: Expression): Expression[] {
   if (node.type !== "in") return [node];
   return node.list.map((right) => ({ type: "infix", operator: "=", left: node.value, right, at: node.at }));
 }
+
+export function isRow(node: Expression): boolean {
+  return rowItems(node)[0] !== node;
+}
+
+/** `table.*` as a value is a column of this name. */
+export const wholeRowName = "*";

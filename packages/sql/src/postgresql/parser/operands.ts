@@ -1,4 +1,5 @@
 /** The operands that standard SQL adds or changes: subqueries, rows, and calls with their keywords and clauses. */
+
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { readTextLiteral } from "../../parser/names.ts";
 import { isAtLambda, readOperand } from "../../parser/operands.ts";
@@ -6,7 +7,7 @@ import type { TokenReader } from "../../parser/token-reader.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { readCastTo, tryReadTypedLiteral } from "./casts.ts";
 import { precedences, readExpressions, readStandardExpression } from "./expressions.ts";
-import { operatorCall } from "./nodes.ts";
+import { operatorCall, wholeRowName } from "./nodes.ts";
 import { readOrderBy, readOver } from "./over.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
@@ -26,8 +27,10 @@ export function readStandardOperand(reader: TokenReader): Expression {
   if (reader.symbolAhead(1) !== ".") return tryReadTypedLiteral(reader) ?? readOperand(reader);
   const source = reader.readName();
   reader.advance();
-  if (reader.symbolAhead(0) === "*" && reader.advance())
-    reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
+  if (reader.symbolAhead(0) === "*" && reader.advance()) {
+    if (!reader.isPostgresql) reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
+    return { type: "column", source, name: { name: wholeRowName, at: source.at }, at: reader.since(start) };
+  }
   return { type: "column", source, name: reader.readLabel(), at: reader.since(start) };
 }
 
