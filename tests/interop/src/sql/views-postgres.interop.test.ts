@@ -2,23 +2,23 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { digestOfResults, randomViewCase, runViewCase } from "@samsa/sql/testing";
+import { digestOfResults, randomViewCase, runViewCase, type ViewCase } from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 import { applyInputs, expectedRows, openViewOracle } from "./view-oracle.ts";
 
 const firstSeed = chosenSeed();
 const count = Number(process.env.SAMSA_QUERIES ?? 2000);
 const recordedCount = 80;
-const recording = new URL("../../../../packages/sql/src/testing/views/testdata/postgres-digests.txt", import.meta.url);
+const recordings = new URL("../../../../packages/sql/src/testing/views/testdata/", import.meta.url);
 const postgres = await openViewOracle();
 after(() => postgres[Symbol.asyncDispose]());
 
 /** Returns the digests of PostgreSQL's results. */
-async function compare(first: number, length: number): Promise<string[]> {
+async function compare(dialect: ViewCase["dialect"], first: number, length: number): Promise<string[]> {
   const [digests, differences]: [string[], string[]] = [[], []];
   let withRows = 0;
   for (let seed = first; seed < first + length; seed++) {
-    const given = randomViewCase(seed);
+    const given = randomViewCase(seed, 8, dialect);
     await postgres.rows("TRUNCATE s, t, u");
     try {
       const expected: string[][] = [];
@@ -41,11 +41,16 @@ async function compare(first: number, length: number): Promise<string[]> {
   return digests;
 }
 
-test("the views of the quick tier equal PostgreSQL after each step", async () => {
-  const digests = await compare(0, recordedCount);
-  if (process.env.SAMSA_RECORD === "1") writeFileSync(recording, `${digests.join("\n")}\n`);
-});
+for (const [dialect, file] of [
+  ["standard", "postgres-digests.txt"],
+  ["postgresql", "postgres-digests-4.txt"],
+] as const) {
+  test(`the views of the quick tier equal PostgreSQL after each step, in the dialect ${dialect}`, async () => {
+    const digests = await compare(dialect, 0, recordedCount);
+    if (process.env.SAMSA_RECORD === "1") writeFileSync(new URL(file, recordings), `${digests.join("\n")}\n`);
+  });
 
-test(`${count} random views equal PostgreSQL after each step, and so do pull queries (seed ${firstSeed})`, async () => {
-  await compare(firstSeed, count);
-});
+  test(`${count} random views equal PostgreSQL after each step, and so do pull queries, in the dialect ${dialect} (seed ${firstSeed})`, async () => {
+    await compare(dialect, firstSeed, count);
+  });
+}

@@ -6,7 +6,7 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
-import { type Column, distinctColumns, isSubset } from "../relations/scalar.ts";
+import { distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";

@@ -21,7 +21,7 @@ import { filter } from "../rules/push-down-filter.ts";
 import { requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
-import { type GroupingSets } from "./grouping-sets.ts";
+import type { GroupingSets } from "./grouping-sets.ts";
 import { bindGroups, findCalls } from "./groups.ts";
 import {
   type BindContext,

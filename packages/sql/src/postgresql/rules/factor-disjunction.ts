@@ -20,9 +20,10 @@ function impliedComparisons(node: Expression, idOf: IdOf): Map<string, Expressio
   if (node.type !== "infix") return new Map();
   if (node.operator !== "OR")
     return new Map(isComparisonOperator(node.operator) ? [[comparisonId(node, idOf), node]] : []);
-  return disjunctsOf(node)
-    .map((branch) => new Map(conjunctsOf(branch).flatMap((part) => [...impliedComparisons(part, idOf)])))
-    .reduce((common, own) => new Map([...common].filter(([id]) => own.has(id))));
+  const [first = [], ...others] = disjunctsOf(node).map(
+    (branch) => new Map(conjunctsOf(branch).flatMap((part) => [...impliedComparisons(part, idOf)])),
+  );
+  return new Map([...first].filter(([id]) => others.every((other) => other.has(id))));
 }
 
 function comparisonId(node: InfixExpression, idOf: IdOf): string {

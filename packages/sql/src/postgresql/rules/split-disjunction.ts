@@ -7,7 +7,7 @@
  *       b                                       EXPAND keys = (x, NULL), (NULL, y) (b)
  */
 
-import { type SyntaxNode } from "../../parser/tree.ts";
+import type { SyntaxNode } from "../../parser/tree.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import type { Selection } from "../relations/build.ts";
 import { isCrossProduct } from "../relations/cross-products.ts";

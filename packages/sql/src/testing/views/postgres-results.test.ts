@@ -4,13 +4,16 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { digestOfResults, randomViewCase, runViewCase } from "./random-cases.ts";
 
-const digests = readFileSync(new URL("testdata/postgres-digests.txt", import.meta.url), "utf8")
-  .trim()
-  .split(/\s+/);
-
-test("random views have PostgreSQL's recorded rows after each step, with crashes, and so do pull queries", async () => {
-  for (const [seed, digest] of digests.entries()) {
-    const given = randomViewCase(seed);
-    assert.equal(digestOfResults(await runViewCase(given)), digest, `seed ${seed}: ${given.query}`);
-  }
-});
+for (const [dialect, file] of [
+  ["standard", "postgres-digests.txt"],
+  ["postgresql", "postgres-digests-4.txt"],
+] as const)
+  test(`random views of the dialect ${dialect} have PostgreSQL's recorded rows after each step, with crashes, and so do pull queries`, async () => {
+    const digests = readFileSync(new URL(`testdata/${file}`, import.meta.url), "utf8")
+      .trim()
+      .split(/\s+/);
+    for (const [seed, digest] of digests.entries()) {
+      const given = randomViewCase(seed, 8, dialect);
+      assert.equal(digestOfResults(await runViewCase(given)), digest, `seed ${seed}: ${given.query}`);
+    }
+  });

@@ -1,13 +1,16 @@
 /** A seed's query and its input: insertions into the stream `s`, and upserts and deletions in the tables `t` and `u`. */
+
 import { hash } from "node:crypto";
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import { postgresqlGrammar } from "./random-postgresql-queries.ts";
 import { randomQuery } from "./random-queries.ts";
 import { type SimulatedInput, SimulatedView, sourcePartitions } from "./simulated-view.ts";
 
 export interface ViewCase {
+  readonly dialect: "standard" | "postgresql";
   readonly query: string;
   readonly steps: readonly (readonly SimulatedInput[])[];
   readonly random: Random;
@@ -19,9 +22,10 @@ export const viewCaseSources = `
   CREATE TABLE u (id INT PRIMARY KEY, a INT, b INT, c VARCHAR) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON');`;
 
 /** Rows are out of order, but not late. A key's records go to any partition, as with different partitioners. */
-export function randomViewCase(seed: number, stepCount = 8): ViewCase {
+export function randomViewCase(seed: number, stepCount = 8, dialect: ViewCase["dialect"] = "standard"): ViewCase {
   const { random } = createSimulation({ seed }).world("views");
-  const query = randomQuery(random, seed % 4);
+  const query =
+    dialect === "standard" ? randomQuery(random, seed % 4) : randomQuery(random, 1 + (seed % 2), postgresqlGrammar);
   const orNull = <Value>(value: Value): Value | null => (random.integer(7) === 0 ? null : value);
   let [timestamp, seconds] = [0, 10];
   const input = (): SimulatedInput => {
@@ -42,6 +46,7 @@ export function randomViewCase(seed: number, stepCount = 8): ViewCase {
     return { ...position, key: null, value: JSON.stringify({ ...row, ts: 1000 * (seconds - random.integer(4)) }) };
   };
   return {
+    dialect,
     query,
     random,
     steps: Array.from({ length: stepCount }, (_, step) =>
@@ -51,12 +56,9 @@ export function randomViewCase(seed: number, stepCount = 8): ViewCase {
 }
 
 /** Returns the sorted rows of the view after each step, and then those of a pull query, in JSON. */
-export async function runViewCase({ query, steps, random }: ViewCase): Promise<string[][]> {
-  const view = new SimulatedView(
-    `${viewCaseSources} CREATE MATERIALIZED VIEW v AS ${query};`,
-    random,
-    1 + random.integer(3),
-  );
+export async function runViewCase({ dialect, query, steps, random }: ViewCase): Promise<string[][]> {
+  const sources = `${viewCaseSources} SET 'samsa.sql.dialect' = '${dialect}';`;
+  const view = new SimulatedView(`${sources} CREATE MATERIALIZED VIEW v AS ${query};`, random, 1 + random.integer(3));
   const results = steps.map((inputs) => {
     for (const input of inputs) view.send(input);
     view.stir(random.integer(40));
@@ -64,7 +66,7 @@ export async function runViewCase({ query, steps, random }: ViewCase): Promise<s
     return view.rows;
   });
   const service = openTestService();
-  runStatements(service, `${viewCaseSources} SET 'samsa.sql.dialect' = 'standard';`);
+  runStatements(service, sources);
   const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
   for (const { topic, key, value, timestamp } of steps.flat())
     service.write(topic, { key: bytesOf(key), value: bytesOf(value), timestamp });

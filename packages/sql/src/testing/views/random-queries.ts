@@ -5,7 +5,10 @@
 import type { Random } from "@samsa/env";
 
 /** `<name>` stands for one of the alternatives of that name, and `<a|b>` for one of these words. */
-const grammar: Readonly<Record<string, readonly string[]>> = {
+export type Grammar = Readonly<Record<string, readonly string[]>>;
+
+/** Recorded results depend on each alternative and on their order. */
+export const standardGrammar: Grammar = {
   leaf: [
     "SELECT a, b, c FROM <s|t|u>",
     "SELECT id AS a, b, c FROM <t|u>",
@@ -133,11 +136,13 @@ const grammar: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-export function randomQuery(random: Random, depth: number): string {
+export function randomQuery(random: Random, depth: number, grammar: Grammar = standardGrammar): string {
   const pick = (choices: readonly string[]): string => choices[random.integer(choices.length)] as string;
   const expand = (text: string): string =>
     text.replace(/<(?![ =])([^>]+)>/g, (_, name: string) =>
-      name === "input" ? randomQuery(random, random.integer(depth)) : expand(pick(grammar[name] ?? name.split("|"))),
+      name === "input"
+        ? randomQuery(random, random.integer(depth), grammar)
+        : expand(pick(grammar[name] ?? name.split("|"))),
     );
   return expand(depth === 0 ? "<leaf>" : "<query>");
 }

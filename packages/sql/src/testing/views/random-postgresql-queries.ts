@@ -1,0 +1,78 @@
+/** The forms of random queries that only the dialect `postgresql` has, or plans in its own way. */
+import { type Grammar, standardGrammar } from "./random-queries.ts";
+
+export const postgresqlGrammar: Grammar = {
+  ...standardGrammar,
+  query: [
+    "<standard>",
+    "<standard>",
+    "<lateral>",
+    "<lateral>",
+    "<subquery>",
+    "<subquery>",
+    "<joins>",
+    "<sets>",
+    "<json>",
+    "<distribution>",
+  ],
+  standard: standardGrammar.query ?? [],
+  lateral: [
+    "SELECT <x|y>.a, y.b, <x|y>.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON true",
+    "SELECT x.a, y.b, y.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON <related>",
+    "SELECT x.a, y.b, z.c FROM (<input>) x, LATERAL (<dependent>) y <join> u z ON z.id = y.a",
+    "SELECT x.a, y.b, z.c FROM t x, u z, LATERAL (<dependent>) y WHERE z.id = y.b",
+    "SELECT x.a, n AS b, x.c FROM (<input>) x LEFT JOIN generate_series(x.a, x.b) n ON n != 2",
+  ],
+  subquery: [
+    "SELECT a, (SELECT <total> FROM (<dependent>) y)::int AS b, c FROM (<input>) x",
+    "SELECT (SELECT y.a + x.b FROM (<dependent>) y ORDER BY <order> LIMIT 1) AS a, (<scalar>)::int AS b, c FROM (<input>) x",
+    "SELECT * FROM (<input>) x WHERE <NOT|> EXISTS (<dependent>)",
+    "SELECT a, b, (x.a <NOT|> IN (SELECT b FROM (<dependent>) y))::text AS c FROM (<input>) x",
+    "SELECT a, (SELECT <y.b|x.b|y.b + x.b> FROM t y WHERE y.id = x.a <more> <|LIMIT 1>) AS b, c FROM (<input>) x",
+    "SELECT a, (SELECT count(*) FROM (<dependent>) y)::int AS b, c FROM (<input>) x GROUP BY <a, x.b, c|ROLLUP (a, x.b, c)>",
+    "SELECT x.a, y.b, y.c FROM (<input>) x <LEFT|RIGHT> JOIN u y ON <equal> AND y.b <compare> (SELECT max(b) FROM t WHERE t.a = <x|y>.a)",
+  ],
+  // These read the columns of `x`.
+  matching: ["SELECT * FROM (<leaf>) y WHERE <link>", "SELECT a, b, c FROM <s|t|u> y WHERE <link>", "<dependent>"],
+  link: ["<equal>", "<equal> <more>", "<related>", "<either>"],
+  dependent: [
+    "<matching>",
+    "SELECT x.a + 1 AS a, x.b, 'z'::text AS c <|WHERE x.b < 3>",
+    "SELECT coalesce(y.a, x.a) AS a, <x|y>.b, y.c FROM (<matching>) y",
+    "SELECT * FROM (<matching>) y ORDER BY <order> LIMIT <1|2> <||OFFSET 1>",
+    "SELECT <total>::int AS a, count(*)::int AS b, <text> AS c FROM (<matching>) y <||HAVING count(*) != 1|LIMIT 1>",
+    "SELECT max(y.a + x.a) AS a, <total>::int AS b, c FROM (<matching>) y GROUP BY <c|ROLLUP (c)>",
+    "SELECT DISTINCT a, 1 AS b, c FROM (<matching>) y",
+    "SELECT a, (<over>)::int AS b, c FROM (<matching>) y",
+    "(<matching>) <UNION|INTERSECT|EXCEPT> <ALL|> (<side>)",
+    "SELECT y.a, z.b, z.c FROM (<side>) y <join> (<side>) z ON y.a = z.a <|AND z.b != x.b>",
+    "SELECT y.a, z.b, z.c FROM t y, u z WHERE <equal> AND z.id = x.b",
+    "SELECT y.a, z.b, y.c FROM (<matching>) y LEFT JOIN LATERAL (SELECT <total>::int AS b FROM u WHERE u.a <compare> y.a <|AND u.b != x.b>) z ON true",
+    "SELECT * FROM (<side>) y WHERE <x|y>.a <NOT|> IN (SELECT a FROM u WHERE u.b <compare> <x|y>.b)",
+    "SELECT n AS a, x.b, x.c FROM <unnest(ARRAY[x.a, x.b])|(VALUES (x.a), (1))> v (n)",
+  ],
+  side: ["<matching>", "SELECT a, b, c FROM <t|u>"],
+  either: ["(<equal> <more> OR <equal> <more>)", "(x.a = y.a AND <related> OR y.a = x.a <more>)", "x.a IN (y.a, y.b)"],
+  joins: [
+    "SELECT x.a, y.b, y.c FROM (<input>) x <|LEFT|RIGHT> JOIN (<input>) y ON <either>",
+    "SELECT x.a, v.b, z.c FROM (<input>) x, t v, u z, (<leaf>) y WHERE <link> AND z.id = y.b <|+ x.a> AND v.id = <y|z>.a <|+ 1>",
+    "SELECT x.a, v.b, z.c FROM (<input>) x CROSS JOIN u z LEFT JOIN t v ON v.id = <x|z>.b, t y WHERE <link> AND y.id = <z.a|coalesce(v.a, 1)>",
+    "SELECT x.a, y.b, x.c FROM (SELECT x.a + 1 AS a, u.b, x.c FROM t x, u WHERE <test>) x, u y WHERE x.a = y.id AND x.b = y.b",
+  ],
+  sets: [
+    "SELECT a, (<total> + 100 * GROUPING(<a|c|c, a>))::int AS b, c FROM (<input>) x GROUP BY <|DISTINCT> <grouping> <||HAVING a IS NULL|HAVING c = 'x'|HAVING GROUPING(c) = 0>",
+    "SELECT a % 2 AS a, sum(a)::int AS b, <text> AS c FROM (<input>) x GROUP BY ROLLUP (<1|a % 2>)",
+    "SELECT extract(epoch FROM window_end)::int AS a, <total>::int AS b, c FROM <windows> x GROUP BY <window_end, ROLLUP (c)|CUBE (window_start, window_end, c)>",
+  ],
+  grouping: ["<ROLLUP|CUBE> (a, c)", "a, ROLLUP (c, (a, x.b))", "GROUPING SETS (a, (c, a), (), CUBE (c))", "a, c, ()"],
+  json: [
+    "SELECT x.a, x.b, <row_to_json|to_jsonb>(<y|y.*|ROW(x.a, y.c)>)::text AS c FROM (<input>) x <join> t y ON <equal>",
+    "SELECT a, b, left((SELECT coalesce(jsonb_agg(y), '[]') FROM (SELECT * FROM (<matching>) y ORDER BY <order> LIMIT 2) y)::text, 80) AS c FROM (<input>) x",
+    "SELECT x.a, count(y.*)::int AS b, (json_agg(y ORDER BY y.id) <|FILTER (WHERE y IS NOT NULL)|FILTER (WHERE NOT y IS NULL)>)::jsonb::text AS c FROM u x LEFT JOIN t y ON <equal> GROUP BY x.id",
+  ],
+  distribution: [
+    "SELECT a, ntile(<1|3|7|b + 1>) OVER (<partition> ORDER BY <order>) AS b, c FROM (<input>) x",
+    "SELECT a, (1000 * <percent_rank|cume_dist>() OVER (<partition> <|ORDER BY b|ORDER BY a DESC, c>))::int AS b, c FROM (<input>) x",
+    "SELECT a, nth_value(b, <1|2|3>) OVER (<partition> ORDER BY <order> ROWS <frame>) AS b, c FROM (<input>) x",
+  ],
+};
