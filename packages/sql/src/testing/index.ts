@@ -16,3 +16,5 @@ export {
 export type { TestService } from "./test-service.ts";
 export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSources } from "./views/random-cases.ts";
 export { toPostgres } from "./views/random-queries.ts";
+export { SimulatedView } from "./views/simulated-view.ts";
+export { planOfView } from "./views/view-plans.ts";

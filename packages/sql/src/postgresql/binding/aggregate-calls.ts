@@ -1,4 +1,5 @@
 /** Binds the call of an aggregate function: the value that it takes from each row, and its accumulator. */
+
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { planAggregateCall } from "../../planning/plan-calls.ts";
@@ -8,7 +9,7 @@ import { StatementError } from "../../statement-error.ts";
 import { jsonbOf } from "../../values/jsonb.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
 import { exactType, hasExactType } from "../../values/postgresql-types.ts";
-import { booleanType, doubleType, formatSqlType, varcharType } from "../../values/sql-type.ts";
+import { booleanType, doubleType, formatSqlType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
 import { jsonOf } from "../expressions/texts.ts";
@@ -216,13 +217,21 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
       value,
       accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
     };
-  const json = (tuples: readonly Row[]): string =>
-    `[${tuples.map(([item = null]) => jsonOf(item, (given[0] as Scalar).type)).join(", ")}]`;
+  const json = (tuples: readonly Row[]): string => jsonList(tuples, (given[0] as Scalar).type, binder.context.plan);
   if (name.name === "JSON_AGG") return { type: types.json, value, accumulator: listed(json) };
   if (name.name === "JSONB_AGG")
     return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
   const { type, result } = planOtherAggregate(call, given, binder.context.plan);
   return { type, value, accumulator: { kind: "list", keyOf, result } };
+}
+
+/** PostgreSQL starts a line for each further row or array. */
+function jsonList(tuples: readonly Row[], type: SqlType, plan: PlanContext): string {
+  const breaksLines = isPostgresql(plan) && ["ARRAY", "STRUCT"].includes(type.kind) && !isInterval(type);
+  const items = tuples.map(
+    ([item = null], index) => (breaksLines && index > 0 && item !== null ? "\n " : "") + jsonOf(item, type),
+  );
+  return `[${items.join(", ")}]`;
 }
 
 /** ksqlDB's and users' functions get all values in order, so they need neither retractions nor an order of reading. */

@@ -18,8 +18,8 @@ import {
 import { dependsOn, requireFewSteps } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { filter } from "../rules/push-down-filter.ts";
-import { comparedScalars } from "./comparable.ts";
 import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
+import { comparedScalars } from "./comparable.ts";
 import { ExpressionBinder, hasSubquery } from "./expression-binder.ts";
 import {
   type BindContext,
@@ -43,9 +43,8 @@ export function bindFrom(
   context: BindContext,
   preceding: readonly Field[] = [],
 ): BoundTable {
-  switch (node?.type) {
-    case undefined:
-      return { relation: singleRow(), fields: [] };
+  if (node === undefined) return { relation: singleRow(), fields: [] };
+  switch (node.type) {
     case "function":
       return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), lateralTo(preceding, context)));
     case "join":

@@ -133,7 +133,7 @@ function lateralValue(node: SubqueryExpression, { relation, fields }: BoundQuery
   binder.relation = unnestLateralJoin("left", outer, relation);
   if (binder.relation.keys.some((key) => isSubset(key, outer.columns))) return given;
   const column: Column = { name: binder.context.textOf(node), type: tupleType };
-  const firstTwo = (values: CountedValues): Row => Iterator.from(values).take(2).toArray();
+  const firstTwo = ([first, second]: CountedValues): Row => [first, second].filter((each) => each !== undefined);
   const accumulator = { kind: "list", keyOf: sortKey, result: firstTwo } as const;
   const rows = aggregate(relation, [], [{ column, value: tupleScalar([columnScalar(given)]), accumulator }]);
   binder.relation = unnestLateralJoin("left", outer, rows);

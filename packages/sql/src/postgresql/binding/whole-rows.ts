@@ -91,8 +91,6 @@ function allFields(node: Expression, are: "null" | "not null", binder: Expressio
 /** The functions of JSON take `ROW(a, b)`, whose fields are `f1` and `f2`. */
 function withRowsAsStructs(call: FunctionCall, binder: ExpressionBinder): Expression | undefined {
   const { name, arguments: given, at } = call;
-  if (["ROW_TO_JSON", "ARRAY_TO_JSON"].includes(name.name))
-    return binder.resolveNames({ ...call, name: { ...name, name: "TO_JSON" } });
   if (given === "*" || !name.name.includes("JSON") || !given.some(isRow)) return undefined;
   const asStruct = (node: Expression): Expression => {
     if (!isRow(node)) return node;

@@ -5,6 +5,7 @@ import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import { builderQueries } from "./builder-queries.ts";
 import { postgresqlGrammar } from "./random-postgresql-queries.ts";
 import { randomQuery } from "./random-queries.ts";
 import { type SimulatedInput, SimulatedView, sourcePartitions } from "./simulated-view.ts";
@@ -25,7 +26,9 @@ export const viewCaseSources = `
 export function randomViewCase(seed: number, stepCount = 8, dialect: ViewCase["dialect"] = "standard"): ViewCase {
   const { random } = createSimulation({ seed }).world("views");
   const query =
-    dialect === "standard" ? randomQuery(random, seed % 4) : randomQuery(random, 1 + (seed % 2), postgresqlGrammar);
+    dialect === "standard"
+      ? randomQuery(random, seed % 4)
+      : (Object.values(builderQueries)[seed] ?? randomQuery(random, 1 + (seed % 2), postgresqlGrammar));
   const orNull = <Value>(value: Value): Value | null => (random.integer(7) === 0 ? null : value);
   let [timestamp, seconds] = [0, 10];
   const input = (): SimulatedInput => {

@@ -68,7 +68,7 @@ export const postgresqlGrammar: Grammar = {
   json: [
     "SELECT x.a, x.b, <row_to_json|to_jsonb>(<y|y.*|ROW(x.a, y.c)>)::text AS c FROM (<input>) x <join> t y ON <equal>",
     "SELECT a, b, left((SELECT coalesce(jsonb_agg(y), '[]') FROM (SELECT * FROM (<matching>) y ORDER BY <order> LIMIT 2) y)::text, 80) AS c FROM (<input>) x",
-    "SELECT x.a, count(y.*)::int AS b, (json_agg(y ORDER BY y.id) <|FILTER (WHERE y IS NOT NULL)|FILTER (WHERE NOT y IS NULL)>)::jsonb::text AS c FROM u x LEFT JOIN t y ON <equal> GROUP BY x.id",
+    "SELECT x.a, count(y.*)::int AS b, (json_agg(y ORDER BY y.id) <|FILTER (WHERE y IS NOT NULL)|FILTER (WHERE NOT y IS NULL)>)::text AS c FROM u x LEFT JOIN t y ON <equal> GROUP BY x.id",
   ],
   distribution: [
     "SELECT a, ntile(<1|3|7|b + 1>) OVER (<partition> ORDER BY <order>) AS b, c FROM (<input>) x",

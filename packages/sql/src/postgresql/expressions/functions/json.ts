@@ -7,7 +7,7 @@ import { findEqualMapKey } from "../../../values/maps.ts";
 import type { Row, SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { type Argument, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { jsonOf, textOf } from "../texts.ts";
 import { typeName, types } from "../types.ts";
 
@@ -120,6 +120,10 @@ function builders(name: "json" | "jsonb"): Overload[] {
   ];
 }
 
+function toJson(value: Argument): CompiledExpression {
+  return strict(types.json, [value], (each: SqlValue) => jsonOf(each, value.type));
+}
+
 function fail(reason: string): never {
   throw new Error(reason);
 }
@@ -165,6 +169,7 @@ export const jsonFunctions: readonly Overload[] = [
     (json: string) => splitJsonArray(json)?.length ?? fail("The JSON is not an array."),
   ),
   simple("json_array_length,jsonb_array_length", "array", "integer", (items: Row) => items.length),
+  ...onlyPostgresql([prepared("row_to_json", "struct", toJson), prepared("array_to_json", "array", toJson)]),
   ...builders("json"),
   ...builders("jsonb"),
 ];

@@ -1,0 +1,36 @@
+/** The plan of a view, without running it. */
+import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import { allSteps } from "../../postgresql/dataflow/steps.ts";
+import { planStandardQuery } from "../../postgresql/plan-query.ts";
+import type { Relation } from "../../postgresql/relations/relation.ts";
+import { isEquality } from "../../postgresql/relations/scalar.ts";
+import { inputsOf } from "../../postgresql/relations/traverse.ts";
+import { syntaxOf } from "../../settings/statement-version.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
+import type { CreateView } from "../../statements/views.ts";
+import type { TestService } from "../test-service.ts";
+
+interface ViewPlan {
+  /** As EXPLAIN names them. */
+  readonly steps: readonly string[];
+  readonly key: readonly string[];
+  /** The joins without an equality, except those with a single row. */
+  readonly keylessJoins: number;
+}
+
+export function planOfView(service: TestService, query: string): ViewPlan {
+  const [create] = parseStatements(`CREATE MATERIALIZED VIEW v AS ${query};`, syntaxOf(service));
+  const plan = planStandardQuery(create as CreateView, service.context, "view");
+  return {
+    steps: allSteps(buildViewDataflow(plan, 3).root).map(({ text }) => text),
+    key: plan.fields.filter(({ isKey }) => isKey).map(({ written }) => written),
+    keylessJoins: countKeylessJoins(plan.relation),
+  };
+}
+
+function countKeylessJoins(node: Relation): number {
+  const inputs = inputsOf(node);
+  const isKeyless =
+    node.type === "join" && !node.comparisons.some(isEquality) && inputs.every(({ keys }) => keys[0].length > 0);
+  return inputs.reduce((sum, input) => sum + countKeylessJoins(input), Number(isKeyless));
+}
