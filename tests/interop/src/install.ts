@@ -38,6 +38,7 @@ export const paths = {
   wine: join(cacheDirectory, "wine"),
   kafkaLibs: join(kafkaDirectory(kafkaVersion), "libs"),
   python: join(cacheDirectory, "python", "bin", "python"),
+  tpchPython: join(cacheDirectory, "tpch", "bin", "python"),
   tablesPython: join(cacheDirectory, "tables", "bin", "python"),
   sparkPython: join(cacheDirectory, "spark", "bin", "python"),
   sparkLibs: join(cacheDirectory, "spark-iceberg", "libs"),
@@ -446,6 +447,7 @@ export type Prerequisite =
   | `mysql-${(typeof mysqlVersions)[number]}`
   | "python"
   | "tables"
+  | "tpch"
   | "s3-server"
   | "flink"
   | "franz"
@@ -490,6 +492,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "python") installPython(paths.python, "requirements.txt");
     // Readers of tables. DuckDB's extensions must be of exactly its version.
     if (need === "tables") installPython(paths.tablesPython, "tables-requirements.txt");
+    if (need === "tpch") installPython(paths.tpchPython, "tpch-requirements.txt");
     if (need === "flink") installFlink();
     if (need === "franz") installFranz();
     if (need === "s3-server") installS3Server();

@@ -82,6 +82,7 @@ export const clientSuites: readonly Suite[] = [
       { name: "sql-postgres", needs: ["postgres"] },
       { name: "sql-expressions", needs: ["postgres"] },
       { name: "views-postgres", needs: ["postgres"] },
+      { name: "views-tpch", needs: ["postgres", "tpch"] },
       { name: "views-kills", needs: ["kafka", "postgres"], brokers: both },
       { name: "views-nexmark", needs: ["tables"] },
       { name: "views-large" },
