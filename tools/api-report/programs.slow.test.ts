@@ -4,6 +4,25 @@ import { describe, test } from "node:test";
 import { runProgram } from "./run-program.ts";
 
 describe("released programs", { concurrency: 2 }, () => {
+  test("0.9: a view keeps its spelling and its types, and query yields a deletion as a row", async () => {
+    assert.deepEqual(await runProgram("0.9/views.mjs"), {
+      row: { city: "Oslo", Orders: 1, cents: "500", newest: "2024-05-04T09:00:00.000" },
+      record: { city: "Oslo", Orders: 1, cents: 500, newest: 1714813200000 },
+      followed: [
+        { city: "Oslo", orders: 1 },
+        { city: "Oslo", orders: null },
+      ],
+    });
+  });
+
+  test("0.9: a window with watermarks waits for the slowest topic, and a late record is copied", async () => {
+    assert.deepEqual(await runProgram("0.9/watermarks.mjs"), { counts: ["Oslo 0 2"], late: 1 });
+  });
+
+  test("0.9: dead letters fail no health check, and are redriven by their error", async () => {
+    assert.deepEqual(await runProgram("0.9/dead-letters.mjs"), { exitCodes: [0, 0], redriven: ["pen"] });
+  });
+
   test("0.8: a declared topic refuses a bigint, and a group at latest reads an added partition", async () => {
     assert.deepEqual(await runProgram("0.8/topics.mjs"), { refusal: "refused", added: { item: "new" } });
   });

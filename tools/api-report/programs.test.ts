@@ -12,6 +12,7 @@ const digests: Readonly<Record<string, string>> = {
   "0.6": "5d26125c927560e793e60c333ad4f4a6f6fe90f8",
   "0.7": "dcf5891103a02bdce420d1542b5d1402cd217292",
   "0.8": "2219f68356976b7342f8d128f307c7855de33855",
+  "0.9": "f4a3ee7cffc1770337e9df896d154a66bfd4d95b",
 };
 
 test("the programs of each release are unchanged", () => {

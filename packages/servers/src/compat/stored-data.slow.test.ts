@@ -1,4 +1,5 @@
 /** What earlier releases have stored opens whole. Each record.sh in testdata writes the files of a release. */
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
@@ -12,6 +13,7 @@ import { openTestWorker, rowSink, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
+import { openSql } from "@samsa/sql/program";
 import { FolderStore } from "@samsa/stores";
 import { Builder, json as jsonType, run, text } from "@samsa/streams";
 import { startNode } from "samsa";
@@ -386,3 +388,72 @@ for (const archive of globSync("testdata/crashes/*.json.gz", { cwd: import.meta.
     assert.deepEqual(await readStatements(kafka), await readStatements(ofRelease));
   });
 }
+
+/** Changes of the sources in testdata/views/views.sql. The last click closes all windows before it. */
+const viewChanges: readonly (readonly [string, number | null, object | null])[] = [
+  ["orders", 1, null],
+  ["orders", 3, { customer: 3, cents: 50, item: "pad" }],
+  ["orders", 5, { customer: 1, cents: 200, item: "ink" }],
+  ["orders", 6, { customer: 9, cents: 10, item: "cap" }],
+  ["customers", 1, { name: "Ann", city: "Bergen" }],
+  ["customers", 3, null],
+  // Late by the stored watermark, except for the hopping window from 09:00.
+  ["clicks", null, { id: 5, page: "cart", ts: Date.parse("2024-05-04T09:00:20Z") }],
+  ["clicks", null, { id: 0, page: "home", ts: Date.parse("2024-05-04T09:01:40Z") }],
+  ["clicks", null, { id: 7, page: "home", ts: Date.parse("2024-05-04T09:05:00Z") }],
+];
+const changedViews: Readonly<Record<string, readonly string[]>> = {
+  totals: ["1,3,600,300,2,200,ink+pen+ink", "3,1,50,50,1,50,pad", "9,1,10,10,1,10,cap"],
+  joined: [",,cap,10", ",,pad,50", "Ann,Bergen,ink,200", "Ann,Bergen,ink,300", "Ann,Bergen,pen,100", "Bo,Lund,,"],
+  inactive: ["Bo"],
+  others: ["3", "4", "5", "6"],
+  balances: ["2,300,", "3,50,", "4,400,ink", "5,600,pen", "6,10,"],
+  largest: ["2,300", "5,200"],
+  first_clicks: ["cart,3", "cart,5", "home,0", "home,1"],
+  per_minute: ["cart,09:01:00,1", "home,09:00:00,1", "home,09:01:00,3"],
+  hopping: ["08:59:00,1", "09:00:00,6", "09:01:00,4", "09:04:00,1", "09:05:00,1"],
+  visits: ["cart,09:01:20,1", "home,09:00:10,1", "home,09:01:10,3", "home,09:05:00,1"],
+  followed: ["0,", "1,", "2,4", "3,", "4,0"],
+};
+
+for (const archive of globSync("testdata/views/*.json.gz", { cwd: import.meta.dirname }))
+  for (const origin of ["local state", "changelogs"])
+    test(`the views of ${basename(archive, ".json.gz")} continue from their ${origin}, without their sources' records`, async (context) => {
+      const folder = unpack(join(import.meta.dirname, archive));
+      const stateDirectory = join(folder, origin === "changelogs" ? "empty" : "samsa-sql");
+      const settings = { ...properties, "log.retention.ms": "-1" };
+      await using node = await startNode({
+        logger: silentLogger,
+        directory: join(folder, "data"),
+        properties: settings,
+      });
+      await using kafka = new Kafka(node.clientOptions);
+      for (const topic of ["customers", "orders", "clicks"]) assert.deepEqual(await readValues(kafka, topic), []);
+      let restored = 0;
+      const info = (_: string, fields?: Readonly<Record<string, unknown>>): void => {
+        restored += Number(fields?.restored ?? 0);
+      };
+      await using db = await openSql({ ...node.clientOptions, stateDirectory, logger: { ...silentLogger, info } });
+      const producer = kafka.producer();
+      for (const [topic, key, row] of viewChanges)
+        await producer.send(topic, { key: key === null ? null : `${key}`, value: row && JSON.stringify(row) });
+      const waiting = { timeout: 120_000, interval: 200 };
+      for (const [view, expected] of Object.entries(changedViews))
+        await context.waitFor(async () => {
+          const raw = [`SELECT * FROM ${view}`];
+          const found = await db.all(Object.assign(raw, { raw }));
+          const texts = found.map((row) =>
+            Object.values(row)
+              .join()
+              .replace(/2024-05-04T(.{8})\.000/, "$1"),
+          );
+          assert.deepEqual({ [view]: texts.sort() }, { [view]: expected });
+          await using table = await kafka.table(view, { key: text, value: text });
+          assert.equal(table.rows.size, expected.length, view);
+        }, waiting);
+      await context.waitFor(async () => {
+        const counts = (await readValues(kafka, "COUNTED")).map((value) => Object.values(JSON.parse(value)).join());
+        assert.deepEqual(counts.sort(), ["1,cart", "1,home", "3,home"]);
+      }, waiting);
+      assert.equal(restored > 0, origin === "changelogs", `${restored} records were restored`);
+    });
