@@ -249,6 +249,7 @@ export class Application implements AsyncDisposable {
       heartbeatReceived: (statuses, heartbeatIntervalMs) => {
         this.#statuses.update(statuses, heartbeatIntervalMs);
         this.#addedPartitions.warn();
+        if (statuses.length === 0) this.#instance.renewOffsets();
         this.#update();
       },
       endpoint: settings.endpoint === undefined ? undefined : parseEndpoint(settings.endpoint),

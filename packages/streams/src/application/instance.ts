@@ -33,6 +33,11 @@ const sliceMs = 10;
 const reopenMs = { min: 50, max: 5000 };
 /** The sleep while nothing is scheduled. `wake` ends it. */
 const restMs = 60_000;
+/**
+ * How often unchanged offsets are committed again. Apache Kafka counts their retention, at least a minute, from their
+ * commit. So it would delete that of a quiet partition as soon as the last instance stops.
+ */
+const offsetRenewalMs = 30_000;
 
 /** A task that another instance processes, while this one keeps copies of its stores. */
 export interface StandbyTask {
@@ -104,6 +109,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   readonly #turns = new Map<string | number, TaskTurn>();
   /** The clock time of the next timer. 0 means that not all tasks have been checked yet. */
   #nextTimerMs = 0;
+  /** By the monotonic clock. The offsets can have any age at the start. */
+  #renewalDueMs = 0;
 
   constructor(options: ApplicationInstanceOptions) {
     this.#options = options;
@@ -154,6 +161,31 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   /** Commits without waiting for the interval. */
   requestCommit(urgency: CommitUrgency = "now"): void {
     this.#options.pacing.request(urgency);
+  }
+
+  /**
+   * Lets an idle or paused instance commit if a renewal is due. Call it when the group has responded: a commit during an
+   * outage would restart the tasks, and delay `close`.
+   */
+  renewOffsets(): void {
+    if (!this.#needsIdleCommit) return;
+    void this.#between(async () => {
+      if (!this.#needsIdleCommit || !(await this.#begin())) return;
+      this.#hasBegun = true;
+      await this.#commit();
+    });
+  }
+
+  get #needsIdleCommit(): boolean {
+    if (this.#hasBegun || this.#hasFailed || this.#isOver) return false;
+    return this.tasks.some((task) => this.#offsetsToRenew(task, []).length > 0);
+  }
+
+  /** Leaves out deleted topics, which would fail the commit. */
+  #offsetsToRenew(task: ActiveTask, changed: readonly OffsetWithTopicId[]): OffsetWithTopicId[] {
+    if (this.#clock.monotonicMs() < this.#renewalDueMs) return [];
+    const { topics } = this.#options.kafka.cluster.metadata;
+    return task.unchangedOffsets(changed).filter(({ topic, topicId }) => topics.get(topic)?.id === topicId);
   }
 
   pause(isPaused: boolean): void {
@@ -359,7 +391,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
         }
       for (const task of tasks) task.sendChanges();
       offsets = tasks.map((task) => task.offsetsToCommit());
-      await output.commit(() => this.#commitNow(offsets.flat()));
+      const renewed = () => tasks.flatMap((task, index) => this.#offsetsToRenew(task, offsets[index] ?? []));
+      const nowMs = this.#clock.monotonicMs();
+      await output.commit(() => this.#commitNow([...offsets.flat(), ...renewed()]));
+      if (nowMs >= this.#renewalDueMs && tasks.length > 0) this.#renewalDueMs = nowMs + offsetRenewalMs;
     } catch (error) {
       pacing.shrinkAfter(drainMs, unfinished);
       await this.#recover(error);

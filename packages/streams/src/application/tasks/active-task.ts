@@ -54,8 +54,8 @@ export class ActiveTask {
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
   readonly #committed = new Map<string, number>();
-  /** A watermark can advance without its offset. */
-  readonly #committedMetadata = new Map<string, string | undefined>();
+  /** With the metadata, in which a watermark can advance without its offset. */
+  readonly #lastCommits = new Map<string, OffsetWithTopicId>();
   readonly #pendingWatermarks = new Map<string, PendingWatermarks>();
   /** The number of known partitions of each topic that is read from `latest`. */
   readonly #knownPartitions = new Map<string, number>();
@@ -72,7 +72,7 @@ export class ActiveTask {
     this.#barrier = parts.barrier && new RepartitionedTableBarrier(parts.barrier, (topic) => this.#processed(topic));
     this.isAhead = from.some(({ mustBeCommitted }) => mustBeCommitted);
     this.#inputs = from.map((committed) => {
-      if (!committed.mustBeCommitted) this.#committed.set(committed.topic, committed.offset);
+      if (!committed.mustBeCommitted) this.#noteCommit(committed);
       const { partitionTimeMs, processorTimesMs } = metadataOf(committed, parts.logger);
       if (partitionTimeMs !== unknownTimeMs) parts.task.startAt(committed.topic, partitionTimeMs);
       // The metadata of each topic's offset has these times, and some may be from an earlier commit.
@@ -228,6 +228,7 @@ export class ActiveTask {
     if (!this.#parts.task.seek(topic, progress.doneOffset)) return false;
     // The group's offsets are deleted with their topic, and the same offset has another epoch after a truncation.
     this.#committed.delete(topic);
+    this.#lastCommits.delete(topic);
     if (this.#origins.get(input)?.topicId !== topicId && this.#knownPartitions.has(topic))
       this.#knownPartitions.set(topic, 0);
     this.#origins.set(input, { topicId, progress });
@@ -330,11 +331,18 @@ export class ActiveTask {
       const count = this.#knownPartitions.get(topic);
       if (count !== undefined) processorTimesMs.set(knownPartitionsName(topic), count);
       const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });
-      if (isSame && metadata === this.#committedMetadata.get(topic)) continue;
+      if (isSame && metadata === this.#lastCommits.get(topic)?.metadata) continue;
       const topicId = this.#origins.get(input)?.topicId;
       offsets.push({ topic, topicId, partition, offset, leaderEpoch: input.fetchEpoch, metadata });
     }
     return offsets;
+  }
+
+  /** Returns the last commit of each input that `changed` lacks. */
+  unchangedOffsets(changed: readonly OffsetWithTopicId[]): OffsetWithTopicId[] {
+    return this.#inputs
+      .filter((input) => !this.#hasPendingSeek(input) && changed.every(({ topic }) => topic !== input.topic))
+      .flatMap(({ topic }) => this.#lastCommits.get(topic) ?? []);
   }
 
   /**
@@ -348,14 +356,16 @@ export class ActiveTask {
 
   /** Called when the group has these offsets, and everything written before them was acknowledged. */
   async committed(offsets: readonly OffsetWithTopicId[]): Promise<void> {
-    for (const { topic, offset, metadata } of offsets) {
-      this.#committed.set(topic, offset);
-      this.#committedMetadata.set(topic, metadata);
-    }
+    for (const offset of offsets) this.#noteCommit(offset);
     this.isAhead = false;
     const { state, output } = this.#parts;
     state.commit(await output.takePositions());
     await state.room();
+  }
+
+  #noteCommit(committed: OffsetWithTopicId): void {
+    this.#committed.set(committed.topic, committed.offset);
+    this.#lastCommits.set(committed.topic, committed);
   }
 
   /** Drops what was not committed. */
