@@ -27,6 +27,8 @@ export interface LogConfig {
   readonly isBeingRestored: boolean;
   /** A restore that does not finish: clients can read the topic, and its start offset follows the source's. */
   readonly isStandby: boolean;
+  /** A segment also stays until the log is written `retentionMs` after it. */
+  readonly agesByWrites?: true;
   /** `remote.storage.enable` */
   readonly remoteStorageEnable: boolean;
   /** `remote.log.copy.disable`: what was copied is read on, but `retention.*` apply to the broker's files again. */

@@ -27,6 +27,7 @@ export class TopicLogConfigs {
     let config = effective.topics.get(key);
     if (config === undefined) {
       config = buildTopicLogConfig(overrides, effective.broker);
+      if (isWindowChangelog(topic, overrides)) config = { ...config, agesByWrites: true };
       effective.topics.set(key, config);
     }
     return config;
@@ -69,6 +70,22 @@ export class TopicLogConfigs {
     }
     return this.#last;
   }
+}
+
+/** Streams applications add this to the retention of a store. A shorter retention is an operator's. */
+const changelogReserveMs = 24 * 60 * 60 * 1000;
+
+/**
+ * Whether the topic has the name and the settings that Kafka Streams and Samsa give the changelog of windows or a join.
+ * Only later records close a window, so the clock alone would delete open ones: in a quiet week, or during a backfill.
+ */
+function isWindowChangelog(topic: string, overrides: ReadonlyMap<string, string>): boolean {
+  return (
+    topic.endsWith("-changelog") &&
+    overrides.has("cleanup.policy") &&
+    overrides.get("message.timestamp.type") === "CreateTime" &&
+    Number(overrides.get("retention.ms")) > changelogReserveMs
+  );
 }
 
 /** The settings derived from one state of the configurations. */

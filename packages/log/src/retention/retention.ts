@@ -35,7 +35,7 @@ export function findExpiredSegments(state: PartitionLogState, nowMs: number): Ex
   const ageMsMax = isCopied ? config.localRetentionMs : config.retentionMs;
   if (bytesMax !== Number.POSITIVE_INFINITY) count = countOverSize(state, count, bytesMax);
   const isPaused = !isCopied && nowMs < config.retentionResumeMs;
-  if (ageMsMax !== Number.POSITIVE_INFINITY && !isPaused) count = countOverAge(state, count, nowMs - ageMsMax);
+  if (ageMsMax !== Number.POSITIVE_INFINITY && !isPaused) count = countOverAge(state, count, nowMs, ageMsMax);
   const isAll = count === all.length;
   if (holds.size > 0) count = Math.max(below, countBelowHolds(state, count));
   return { deletable: count, isAll };
@@ -68,12 +68,15 @@ function countOverSize(state: PartitionLogState, from: number, bytesMax: number)
   return count;
 }
 
-function countOverAge(state: PartitionLogState, from: number, expiredMs: number): number {
+function countOverAge(state: PartitionLogState, from: number, nowMs: number, ageMsMax: number): number {
   const { all } = state.segments;
+  const agesByWrites = state.config.agesByWrites === true && !state.isCopied;
+  const newest = agesByWrites ? all.findLast(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
   let count = from;
   // Segments without timestamps are as old as their file.
   for (let segment = all[count]; segment !== undefined && isReplicated(state, count); segment = all[++count]) {
-    if (Number(segment.largestTimestamp) >= expiredMs) break;
+    if (Number(segment.largestTimestamp) >= nowMs - ageMsMax) break;
+    if (newest !== undefined && segment.modifiedMs >= newest.modifiedMs - ageMsMax) break;
   }
   return count;
 }
