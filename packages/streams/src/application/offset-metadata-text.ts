@@ -1,6 +1,8 @@
-/** The metadata that is committed with an offset. It has room for the times of about fifty steps. */
+/** The metadata that is committed with an offset. It has room for the times of about fifty steps, or of 135 with short names. */
+
 import { ProtocolError } from "@samsa/protocol";
 import { decodeOffsetMetadata, encodeOffsetMetadata, type OffsetMetadata } from "../formats/index.ts";
+import { shortEntryName } from "../formats/offset-metadata.ts";
 import { isObservedStreamTimeName } from "../operators/observed-stream-time.ts";
 
 /** Brokers reject longer metadata, unless `offset.metadata.max.bytes` allows it. */
@@ -11,7 +13,14 @@ export function encodeOffsetMetadataWithinLimit({ partitionTimeMs, processorTime
   const text = encodeOffsetMetadata({ partitionTimeMs, processorTimesMs });
   if (text.length <= lengthMax) return text;
   const needed = new Map([...processorTimesMs].filter(([name]) => !isObservedStreamTimeName(name)));
-  return encodeOffsetMetadata({ partitionTimeMs, processorTimesMs: needed });
+  const shorter = encodeOffsetMetadata({ partitionTimeMs, processorTimesMs: needed });
+  if (shorter.length <= lengthMax) return shorter;
+  const renamed = new Map<string, number>();
+  for (const [name, timeMs] of needed) {
+    const short = shortEntryName(name);
+    renamed.set(short, Math.max(timeMs, renamed.get(short) ?? timeMs));
+  }
+  return encodeOffsetMetadata({ partitionTimeMs, processorTimesMs: renamed });
 }
 
 /** Returns undefined if the format is unknown. */

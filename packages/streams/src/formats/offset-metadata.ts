@@ -4,7 +4,9 @@
  *
  * Anybody can commit an offset with other metadata. A task then continues without the times and logs a warning.
  */
+
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
+import { murmur3 } from "./murmur3.ts";
 import { checkNoTrailingBytes, readInt64 } from "./reading.ts";
 
 export interface OffsetMetadata {
@@ -53,4 +55,15 @@ export function decodeOffsetMetadata(text: string): OffsetMetadata {
   }
   checkNoTrailingBytes(reader);
   return { partitionTimeMs, processorTimesMs };
+}
+
+const shortNameLength = 10;
+
+/**
+ * Replaces the name of a store, or of an output's watermark, if the metadata has no room for it. The first character
+ * tells the kind of an entry. Samsa's other entries are short or have a prefix with a colon, and keep their names.
+ */
+export function shortEntryName(name: string): string {
+  if (name.length <= shortNameLength || name.indexOf(":") > 0) return name;
+  return `${name[0]}#${murmur3(Buffer.from(name)).toString("base64")}`.slice(0, shortNameLength);
 }

@@ -1,5 +1,6 @@
 /** Decides when the totals of windows are emitted. */
 
+import { shortEntryName } from "../formats/offset-metadata.ts";
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import { WindowCache } from "../stores/cache/window-cache.ts";
@@ -99,12 +100,14 @@ class ClosingWindows<Key, Total> {
   readonly #windows: WindowEmitterOptions<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
   readonly #find: RowLookup<Windowed<Key>, Total>;
+  readonly #shortName: string;
   readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlierTimestampedKey);
 
   constructor(context: OperatorContext, windows: WindowEmitterOptions<Key, Total>) {
     this.#context = context;
     this.#windows = windows;
     this.#store = context.store(windows.store);
+    this.#shortName = shortEntryName(windows.store);
     this.#find = windows.rows.open(context);
   }
 
@@ -139,7 +142,8 @@ class ClosingWindows<Key, Total> {
 
   /** Ignores windows that were already emitted, even if Kafka Streams had the task before and stored only this time. */
   #opened(window: Windowed<Key>): void {
-    const emittedUntilMs = this.#context.processorTimesMs.get(this.#windows.store) ?? -1;
+    const times = this.#context.processorTimesMs;
+    const emittedUntilMs = Math.max(times.get(this.#windows.store) ?? -1, times.get(this.#shortName) ?? -1);
     if (this.#isClosed(window, emittedUntilMs)) return;
     this.#open.add({ timeMs: window.endMs, startMs: window.startMs, key: this.#store.keyBytes(window), window });
   }

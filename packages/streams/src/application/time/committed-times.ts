@@ -1,5 +1,7 @@
 /** Watermarks and counts of late records in the metadata of an offset, among the times of the processors. */
+
 import { eventTimeEntries } from "@samsa/client/internals";
+import { shortEntryName } from "../../formats/offset-metadata.ts";
 import type { StreamTask } from "../../runtime/task.ts";
 
 type Entries = ReadonlyMap<string, number>;
@@ -35,5 +37,6 @@ export function inputWatermarkOf(entries: Entries): number {
 
 /** The watermark behind the records that the task had written to a repartition topic before this commit. */
 export function outputWatermarkOf(entries: Entries, topic: string): number {
-  return entries.get(`${watermarkName}:${topic}`) ?? inputWatermarkOf(entries);
+  const name = `${watermarkName}:${topic}`;
+  return entries.get(name) ?? entries.get(shortEntryName(name)) ?? inputWatermarkOf(entries);
 }
