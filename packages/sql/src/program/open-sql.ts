@@ -27,6 +27,14 @@ export interface CallOptions {
   readonly bigints?: boolean;
 }
 
+/** A change of a query's result. */
+export interface ResultChange<Row> {
+  /** The new row. A deleted one has its key, and null in the other columns; all columns if the result has no key. */
+  readonly row: Row;
+  /** Whether the row has left the result. */
+  readonly isDeletion: boolean;
+}
+
 /** The options of `print`. */
 export interface PrintOptions {
   /** `latest` by default, which prints only new records. */
@@ -73,11 +81,25 @@ export class Sql implements AsyncDisposable {
     );
   }
 
-  /** Iterates over the rows of a query. With EMIT CHANGES it continues until the loop is left. */
+  /**
+   * Iterates over the rows of a query. With EMIT CHANGES it continues until the loop is left. Follow a table or a view
+   * with `changes`, because a deletion looks like a row here.
+   */
   async *query<Row = Record<string, unknown>>(
     pieces: TemplateStringsArray,
     ...values: Parameter[]
   ): AsyncGenerator<Row, void, undefined> {
+    for await (const { row } of this.changes<Row>(pieces, ...values)) yield row;
+  }
+
+  /**
+   * Iterates over the changes of a query with EMIT CHANGES. A row replaces the one with its key. If the result has no
+   * key, an update is a deletion and then an insertion.
+   */
+  async *changes<Row = Record<string, unknown>>(
+    pieces: TemplateStringsArray,
+    ...values: Parameter[]
+  ): AsyncGenerator<ResultChange<Row>, void, undefined> {
     const ending = new AbortController();
     const { signal = ending.signal, bigints = false } = this.#options;
     const until = AbortSignal.any([signal, ending.signal]);
@@ -87,7 +109,8 @@ export class Sql implements AsyncDisposable {
       const result = await this.#service.runQuery(parsed, session, until);
       if (result.type === "lines")
         throw new TypeError("PRINT returns lines instead of rows, so it cannot be run as a query. Use db.print.");
-      for await (const { columns } of result.rows) yield rowToObject<Row>(result, columns, bigints);
+      for await (const { columns, isDeletion = false } of result.rows)
+        yield { row: rowToObject<Row>(result, columns, bigints), isDeletion };
       signal.throwIfAborted();
     } finally {
       ending.abort();
