@@ -33,7 +33,7 @@ import { assertSchema } from "./schemas/assert-schema.ts";
 import type { ExecutedStatement } from "./service-state.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
-import { findStatementWarnings } from "./warnings.ts";
+import { findNewQueryWarnings, findStatementWarnings } from "./warnings.ts";
 import { executeWrite, type WriteContext } from "./write-rows.ts";
 
 export interface StatementContext extends IntrospectionContext, WriteContext {
@@ -115,13 +115,15 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
         statementText: `${printStatement(statement)};`,
         hasFailed,
       });
+    const before = state.catalogue;
     const done = await state.change(statement, session.properties).catch((error: unknown) => {
       notify(true);
       throw error;
     });
     if (done.number === -1) return { "@type": "warning_entity", message: done.message };
     notify(false);
-    return { ...statusOf(statement, done), losses: done.warnings ?? [] };
+    const ofQuery = await findNewQueryWarnings(done.queryId, context, before);
+    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   switch (statement.type) {

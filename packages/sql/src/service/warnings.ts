@@ -1,13 +1,28 @@
 /** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
+
 import { messageOf } from "@samsa/env";
+import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { type Catalogue, queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Statement } from "../statements/statement.ts";
 import { isSameType } from "../values/sql-type.ts";
+import { findExpiringResultWarnings } from "./expiring-results.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";
+
+/** `before` is the catalogue before the statement, and `queryId` the query that it has created or replaced. */
+export async function findNewQueryWarnings(
+  queryId: string | undefined,
+  { kafka, functions, state: { catalogue } }: IntrospectionContext,
+  before: Catalogue,
+): Promise<string[]> {
+  const query = catalogue.queries.get(queryId ?? "");
+  const target = query && catalogue.sources.get(query.into);
+  if (query === undefined || target === undefined || before.queries.has(query.id)) return [];
+  return findExpiringResultWarnings(kafka, query, createPlanContext(catalogue, functions, query.version), target);
+}
 
 /** `before` is the catalogue before the statement. */
 export async function findStatementWarnings(
