@@ -10,6 +10,7 @@ import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
+import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directory.ts";
 
 /**
  * Resolves when all statements of the service are replayed, and its queries are starting. `release` is that of a node's
@@ -25,8 +26,10 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
   const kafkaOptions: KafkaOptions = { allowAutoTopicCreation: false, ...given, world, logger };
   const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
   const functions = createFunctionRegistry(world, userDefined);
+  let directory: ClaimedStateDirectory | undefined;
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
+    directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
     const registry = new RemoteRegistry(registryOptions, { world, logger });
     const state = new SqlServiceState({
       kafka,
@@ -42,7 +45,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
         world,
         logger,
         prefix: `_samsa-sql-${serviceId}query_`,
-        stateDirectory,
+        stateDirectory: directory.path,
         endpoint,
         readRules,
       },
@@ -58,6 +61,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       logger,
       functions,
       state,
+      stateLock: directory.lock,
       serviceId,
       clusterId: clusterId ?? "",
       forwardQuery,
@@ -66,6 +70,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       writesUpperCase: isReleaseUpTo(release ?? world.compatibility, "0.7"),
     });
   } catch (error) {
+    await directory?.lock?.release();
     await kafka.close().catch(() => {});
     throw error;
   }

@@ -10,7 +10,7 @@ import type { ConnectRequestSender } from "./connect-api.ts";
 export interface SqlOptions extends KafkaOptions {
   /** Servers with the same id share streams, tables and queries. `default_` by default, as in ksqlDB. */
   readonly serviceId?: string;
-  /** The directory of the state stores; `samsa-sql` by default. Each server on a machine needs its own. */
+  /** The directory of the state stores; `samsa-sql` by default. Further servers in it take subdirectories. */
   readonly stateDirectory?: string;
   /** `host:port` at which other servers of the service reach this one. */
   readonly endpoint?: string;

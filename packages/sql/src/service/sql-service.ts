@@ -1,6 +1,6 @@
 /** A server of a service: executes statements and runs queries. */
 
-import type { Logger, World } from "@samsa/env";
+import type { FileLock, Logger, World } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
@@ -43,6 +43,7 @@ export interface SqlServiceDependencies extends WriteContext {
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
   readonly state: SqlServiceState;
+  readonly stateLock: FileLock | undefined;
   readonly serviceId: string;
   readonly clusterId: string;
   readonly forwardQuery: QueryForwarder | undefined;
@@ -187,6 +188,7 @@ export class SqlService implements SqlEngine {
     this.#shown.endAll();
     if (this.#parts.user !== undefined) return;
     await this.#parts.state.close();
+    await this.#parts.stateLock?.release();
     await this.#parts.kafka.close();
   }
 
