@@ -340,6 +340,14 @@ export const problemKinds = {
     text: "The oldest pending job has used half of its topic's retention, which will delete it.",
     remedy: "Start more workers, or raise `retention.ms` of the queue's topic.",
   },
+  "rows-expiring": {
+    since: "0.10",
+    severity: "notice",
+    ends: "cause",
+    text: "Retention deletes rows of a SQL table, so a SELECT or a new view lacks them.",
+    remedy:
+      "Run `samsa configs alter topic NAME cleanup.policy=compact`. If other readers need every record, or some have no key, set `retention.ms=-1` and `retention.bytes=-1` instead.",
+  },
   "types-differ": {
     since: "0.6",
     severity: "notice",

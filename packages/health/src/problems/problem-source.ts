@@ -5,7 +5,7 @@ import type { Problem, ProblemFilter } from "./problem.ts";
 export const problemOwnerKinds = ["connector", "query", "table"] as const;
 
 export interface ProblemOwner {
-  readonly kind: (typeof problemOwnerKinds)[number] | "queue";
+  readonly kind: (typeof problemOwnerKinds)[number] | "queue" | "topic";
   readonly name: string;
 }
 

@@ -56,6 +56,8 @@ export interface ApplyStatementOptions {
   readonly version?: SqlSemanticsVersion;
   /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
   readonly keepsAllWindows?: boolean | undefined;
+  /** The new topic of a declared table has the broker's defaults, as up to 0.9. */
+  readonly leavesTablesUncompacted?: boolean | undefined;
 }
 
 export interface StatementOutcome {

@@ -6,6 +6,7 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import { outputTopicPrefixOf } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readOnlyReason } from "../sources/source.ts";
+import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -63,12 +64,24 @@ export function createSource(
     warnings: declarationNotices(source),
     topic: {
       name: source.topic,
-      properties,
+      properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source),
       isTable: kind === "TABLE",
       isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
     },
     ...(source.ownsTopic && !old?.ownsTopic && { newTopic: source.topic }),
   };
+}
+
+/**
+ * Retention would delete the rows of a table that do not change. A database's changes are all kept, since one can lack
+ * a key or a large value.
+ */
+function withRowsKept(
+  properties: SourceProperties,
+  { kind, envelope, hasStatedCleanup }: DataSource,
+): SourceProperties {
+  if (kind !== "TABLE" || hasStatedCleanup) return properties;
+  return { ...properties, ...(envelope === undefined ? { cleanupPolicy: "compact" } : { retentionMs: -1 }) };
 }
 
 /** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */

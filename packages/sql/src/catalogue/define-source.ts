@@ -67,6 +67,8 @@ export function defineSource(
     ...(window === undefined ? {} : { window }),
     ...timestampColumnOf(properties),
     ...(ownsTopic && { ownsTopic }),
+    ...(kind === "TABLE" &&
+      (properties.retentionMs ?? properties.cleanupPolicy) !== undefined && { hasStatedCleanup: true }),
   };
   const complete = isDeclared ? withDeclaration(plain, create, context) : plain;
   const source = { ...complete, ...watermarkOf(create, complete, properties) };

@@ -68,6 +68,7 @@ export function deriveSource(
     ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
     ...timestampColumnOf(properties),
+    ...(properties.cleanupPolicy !== undefined && { hasStatedCleanup: true }),
   };
   checkSourceFormats(source, name);
   return { source, properties, plan, ...timeOf(source, context, name) };

@@ -7,6 +7,7 @@ import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
+import { ExpiringTables } from "./expiring-tables.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
@@ -38,6 +39,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       functions,
       version: compatibility === "0.4" ? 2 : defaultSqlSemanticsVersion,
       keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
+      leavesTablesUncompacted: isReleaseUpTo(release ?? world.compatibility, "0.9"),
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {
         kafka: kafkaOptions,
@@ -56,6 +58,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       kafka,
       producer,
       writes: new Map(),
+      expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),
       world,
       logger,

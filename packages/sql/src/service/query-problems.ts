@@ -4,11 +4,13 @@ import { canAcknowledge, ownedBy, type Problem, type ProblemSource } from "@sams
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
+import type { ExpiringTables } from "./expiring-tables.ts";
 import { hiddenReason } from "./introspection/introspection-context.ts";
 
 export function createQueryProblemSource(
   visibleState: () => Promise<CatalogueAndQueries>,
   user: AuthenticatedUser | undefined,
+  expiringTables?: ExpiringTables,
 ): ProblemSource {
   const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
     problems.map((problem) =>
@@ -19,9 +21,10 @@ export function createQueryProblemSource(
   return {
     async list() {
       const state = await visibleState();
-      return [...state.catalogue.queries.keys()].flatMap((name) =>
+      const ofQueries = [...state.catalogue.queries.keys()].flatMap((name) =>
         ownedBy({ kind: "query", name }, shown(state, name, state.queries.get(name)?.listProblems())),
       );
+      return [...ofQueries, ...((await expiringTables?.list(state.catalogue)) ?? [])];
     },
     async acknowledge(name, filter) {
       const state = await visibleState();

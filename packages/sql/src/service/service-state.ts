@@ -32,7 +32,8 @@ import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 
-export interface SqlServiceStateOptions extends Pick<ApplyStatementOptions, "keepsAllWindows"> {
+export interface SqlServiceStateOptions
+  extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
@@ -126,10 +127,10 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry, keepsAllWindows } = this.#options;
+    const { functions, registry, keepsAllWindows, leavesTablesUncompacted } = this.#options;
     const version = versionOfSession(properties, this.version);
     const formats = { ...defaultFormats(properties), registry };
-    return { functions, version, number, formats, properties, keepsAllWindows };
+    return { functions, version, number, formats, properties, keepsAllWindows, leavesTablesUncompacted };
   }
 
   /**

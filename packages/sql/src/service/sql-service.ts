@@ -29,6 +29,7 @@ import type { ConnectRequestSender } from "./connect-api.ts";
 import type { PrintResult, QueryResult, RowInserter, Session, SqlEngine, StatementChangeListener } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
+import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
 import { createQueryProblemSource } from "./query-problems.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
@@ -39,6 +40,7 @@ import { substituteVariables } from "./variables.ts";
 import type { WriteContext } from "./write-rows.ts";
 
 export interface SqlServiceDependencies extends WriteContext {
+  readonly expiringTables: ExpiringTables;
   readonly world: World;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
@@ -161,7 +163,7 @@ export class SqlService implements SqlEngine {
   }
 
   get problems(): ProblemSource {
-    return createQueryProblemSource(() => this.#state(), this.#parts.user);
+    return createQueryProblemSource(() => this.#state(), this.#parts.user, this.#parts.expiringTables);
   }
 
   /** For the metrics. */

@@ -19,6 +19,8 @@ export interface DataSource {
   readonly envelope?: ChangeEnvelopeKind | undefined;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
+  /** Its declaration has RETENTION_MS or CLEANUP_POLICY, so rows that expire are intended. */
+  readonly hasStatedCleanup?: true;
   /** Set if the keys are windowed. */
   readonly window?: KeyWindow;
   /** The column with the timestamp of a row; by default that of the record. */

@@ -64,7 +64,7 @@ function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: Own
   const [isOpen, setOpen] = useState(false);
   const queries = useQueryClient();
   const { kind, name } = owner;
-  if (!useCanModifyCluster() || kind === "queue") return null;
+  if (!useCanModifyCluster() || kind === "queue" || kind === "topic") return null;
   return (
     <>
       <p>
