@@ -27,8 +27,9 @@ export class StreamsNode extends OneNode {
   static async with<Result>(
     topics: Record<string, number>,
     use: (node: StreamsNode) => Promise<Result>,
+    changes: Readonly<Record<string, string>> = {},
   ): Promise<Result> {
-    const node = new StreamsNode(settings);
+    const node = new StreamsNode({ ...settings, ...changes });
     await node.start();
     const result = await node.play(async () => {
       for (const [name, partitions] of Object.entries(topics)) await node.createTopic(name, 0, { partitions });
