@@ -1,6 +1,5 @@
 /** Two servers of one service on a node: both follow every statement, and terminated queries leave nothing behind. */
 import assert from "node:assert/strict";
-import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
@@ -53,10 +52,10 @@ test("two SQL servers share streams, queries and query terminations", async () =
   await second[Symbol.asyncDispose]();
   await first.execute("DROP TABLE `by-city` DELETE TOPIC;", session);
   assert.deepEqual(await left(), []);
-  assert.deepEqual(await readdir(join(directory, "first")), []);
-  assert.notDeepEqual(await readdir(join(directory, "second")), []);
+  assert.deepEqual(await kafka.cluster.world.files.listDirectories(join(directory, "first")), []);
+  assert.notDeepEqual(await kafka.cluster.world.files.listDirectories(join(directory, "second")), []);
   const back = await open("second");
-  await waitUntil(async () => (await readdir(join(directory, "second"))).length === 0);
+  await waitUntil(async () => (await kafka.cluster.world.files.listDirectories(join(directory, "second"))).length === 0);
   await Promise.all([first, back].map((service) => service[Symbol.asyncDispose]()));
 });
 

@@ -22,6 +22,7 @@ const task = {
   task: { prepareCommit: () => true, unfinished: 0 },
   sendChanges() {},
   offsetsToCommit: () => [{ topic: "in", partition: 0, offset: 1 }],
+  unchangedOffsets: () => [],
   committed: async () => {},
   doneWork: [],
   close: async () => {},
@@ -43,7 +44,7 @@ function instanceWith(
     arrived: async () => true,
   };
   const instance = new ApplicationInstance({
-    kafka: { cluster: { world } } as Kafka,
+    kafka: { cluster: { world, metadata: { topics: new Map() } } } as unknown as Kafka,
     logger: silentLogger,
     output: output as StreamsProducer,
     isExactlyOnce: false,

@@ -20,7 +20,7 @@ test("SHOW QUERIES reports only the unread ones of the records that were deleted
   {
     await using service = await open();
     await service.execute(
-      `CREATE TABLE stock (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='stock', VALUE_FORMAT='JSON', PARTITIONS=2);
+      `CREATE TABLE stock (id VARCHAR PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='stock', VALUE_FORMAT='JSON', PARTITIONS=2, CLEANUP_POLICY='delete');
        CREATE TABLE copied AS SELECT * FROM stock;`,
       fromBeginningSession,
     );
