@@ -55,7 +55,9 @@ test("two SQL servers share streams, queries and query terminations", async () =
   assert.deepEqual(await kafka.cluster.world.files.listDirectories(join(directory, "first")), []);
   assert.notDeepEqual(await kafka.cluster.world.files.listDirectories(join(directory, "second")), []);
   const back = await open("second");
-  await waitUntil(async () => (await kafka.cluster.world.files.listDirectories(join(directory, "second"))).length === 0);
+  await waitUntil(
+    async () => (await kafka.cluster.world.files.listDirectories(join(directory, "second"))).length === 0,
+  );
   await Promise.all([first, back].map((service) => service[Symbol.asyncDispose]()));
 });
 
