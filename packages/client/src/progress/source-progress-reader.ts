@@ -145,7 +145,7 @@ export class SourceProgressReader {
       const isFirst = this.#replayed !== replayed;
       this.#replayed = replayed;
       if (isFirst || keys.includes(sourceProgressKeys.source)) this.#listener.published?.();
-      if (isFirst || keys.includes(sourceProgressKeys.request)) this.#listener.requested?.();
+      if (keys.includes(sourceProgressKeys.request) && !isFirst) this.#listener.requested?.();
       for (const check of this.#waiting) check();
     }
   }

@@ -29,6 +29,8 @@ export interface SourceProgress {
   readonly completeMs: number;
   /** The boundary has all that the database committed before any record below this offset was appended. */
   readonly completeOffset: number;
+  /** Since the boundary, the connector has committed records without their position in the database. */
+  readonly isAheadOfPosition?: boolean;
 }
 
 export const sourceProgressKeys = { source: "source", request: "request", topicPrefix: "topic:" } as const;
@@ -63,10 +65,17 @@ export function parseTopicProgress(value: Buffer | null): TopicProgress | undefi
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseSourceProgress(value: Buffer | null): SourceProgress | undefined {
-  const { version, connector, progressTopicId, completeMs, completeOffset } = parseFields(value);
+  const { version, connector, progressTopicId, completeMs, completeOffset, isAheadOfPosition } = parseFields(value);
   if (version !== 1 || typeof connector !== "string" || typeof progressTopicId !== "string") return undefined;
   if (!isCount(completeMs) || !isCount(completeOffset)) return undefined;
-  return { version, connector, progressTopicId, completeMs, completeOffset };
+  return {
+    version,
+    connector,
+    progressTopicId,
+    completeMs,
+    completeOffset,
+    isAheadOfPosition: isAheadOfPosition === true,
+  };
 }
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

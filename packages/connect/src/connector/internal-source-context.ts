@@ -1,5 +1,7 @@
 /** A part of the context of sources that is not public. */
+
 import type { ProblemReporter } from "../problems/problem-reporter.ts";
+import type { BoundaryOpener } from "./rows/boundaries.ts";
 export interface InternalSourceContext {
   /** The topics in which the worker stores its connectors, their offsets and their states. */
   readonly storageTopics?: readonly string[];
@@ -20,6 +22,7 @@ export interface InternalSourceContext {
   /** Whether the bytes of a key depend on its schema. */
   readonly hasKeySchemas?: boolean;
   readonly problems?: ProblemReporter;
+  readonly openBoundaries?: BoundaryOpener;
   /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
   readonly reportAlive?: () => void;
 }

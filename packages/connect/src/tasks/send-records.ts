@@ -8,6 +8,12 @@ export interface RoutedRecord {
   readonly record: RecordToSend<Bytes, Bytes>;
 }
 
+export interface StoredPosition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
 /** Less than half of the producer's `bufferBytes`, which is what one partition may use. */
 const unacknowledgedBytesMax = 8 * 1024 * 1024;
 /** The framing of a record in a batch, at most. */
@@ -19,21 +25,21 @@ export function recordSizeInBytes({ key, value, headers }: RoutedRecord["record"
   return bytes;
 }
 
-/** Resolves with the offsets of the records when all are acknowledged. */
+/** Resolves with the positions of the records when all are acknowledged. */
 export async function sendRecords(
   transaction: Transaction<Bytes, Bytes>,
   records: readonly RoutedRecord[],
-): Promise<readonly number[]> {
-  const offsets: number[] = [];
-  let deliveries: Promise<{ readonly offset: number }>[] = [];
+): Promise<readonly StoredPosition[]> {
+  const stored: StoredPosition[] = [];
+  let deliveries: Promise<StoredPosition>[] = [];
   let bytes = 0;
   for (const [index, { topic, record }] of records.entries()) {
     deliveries.push(transaction.send(topic, record));
     bytes += recordSizeInBytes(record) + overheadBytes;
     if (bytes < unacknowledgedBytesMax && index < records.length - 1) continue;
-    for (const { offset } of await Promise.all(deliveries)) offsets.push(offset);
+    for (const each of await Promise.all(deliveries)) stored.push(each);
     deliveries = [];
     bytes = 0;
   }
-  return offsets;
+  return stored;
 }

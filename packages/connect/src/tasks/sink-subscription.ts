@@ -1,5 +1,7 @@
 /** The topics of a sink. With an expression, new ones are added while it runs. */
+
 import type { Consumer } from "@samsa/client";
+import { parseSourceProgressTopic } from "@samsa/client/internals";
 import type { DefinitionReader } from "../connector/rows/table-definition.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import { sleepOrThrow, type TaskContext } from "./task-context.ts";
@@ -58,6 +60,8 @@ export class SinkSubscription {
   async #matching(regex: string): Promise<readonly string[]> {
     const pattern = compileRegex(regex);
     const topics = await this.#context.kafka.admin().topics.list();
-    return topics.filter(({ name, isInternal }) => !isInternal && pattern.matches(name)).map(({ name }) => name);
+    return topics
+      .filter(({ name, isInternal }) => !isInternal && !parseSourceProgressTopic(name) && pattern.matches(name))
+      .map(({ name }) => name);
   }
 }

@@ -29,6 +29,15 @@ export interface QueuedBatch {
   readonly sizeInBytes: number;
 }
 
+/** A point between two transactions of the source's database. */
+export interface Boundary {
+  /** How many records the source has yielded before it. */
+  readonly records: number;
+  readonly position: unknown;
+  /** The topics that are not at this point. */
+  readonly uncovered: readonly string[];
+}
+
 export class SourceQueue {
   readonly #bytesMax: number;
   readonly #copiesRecords: boolean;
@@ -36,6 +45,10 @@ export class SourceQueue {
   #batches = 0;
   #records = 0;
   #bytes = 0;
+  #addedRecords = 0;
+  #takenRecords = 0;
+  /** The one that directly follows the taken records, and the last one among those that wait. */
+  #boundaries: { taken?: Boundary | undefined; waiting?: Boundary } = {};
 
   /** `copiesRecords`: the source may change its records after it has yielded them. */
   constructor({ copiesRecords, memoryScale }: { readonly copiesRecords: boolean } & Pick<World, "memoryScale">) {
@@ -67,11 +80,36 @@ export class SourceQueue {
     const batch = { records: kept, partition, partitionId, partitionJson, offset, offsetJson, sizeInBytes };
     this.#waiting.push(batch);
     this.#count(batch, 1);
+    this.#addedRecords += kept.length;
   }
 
-  /** Returns the batches that wait. They count until they are released. */
+  /** Sets a boundary after the records that were added. */
+  mark(position: unknown, uncovered: readonly string[]): void {
+    const records = this.#addedRecords;
+    this.#boundaries[records === this.#takenRecords ? "taken" : "waiting"] = { records, position, uncovered };
+  }
+
+  /** The boundary that directly follows the taken records. */
+  get boundary(): Boundary | undefined {
+    return this.#boundaries.taken;
+  }
+
+  clearBoundaries(): void {
+    this.#boundaries = {};
+  }
+
+  /** Returns the batches that wait, up to their last boundary if they have one. They count until they are released. */
   take(): readonly QueuedBatch[] {
-    return this.#waiting.splice(0);
+    const { waiting } = this.#boundaries;
+    const end = waiting?.records ?? this.#addedRecords;
+    if (end > this.#takenRecords) this.#boundaries = { taken: waiting };
+    let count = 0;
+    for (const { records } of this.#waiting) {
+      if (this.#takenRecords + records.length > end) break;
+      this.#takenRecords += records.length;
+      count++;
+    }
+    return this.#waiting.splice(0, count);
   }
 
   release(batches: readonly QueuedBatch[]): void {

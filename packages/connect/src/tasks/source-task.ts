@@ -4,24 +4,28 @@
  * Invariants: records and the offset after them are committed in one transaction; a position is read only after the
  * predecessor is fenced, so nothing is read twice or left out.
  */
-import type { Kafka, Producer } from "@samsa/client";
+
+import { type Kafka, KafkaError, type Producer } from "@samsa/client";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { printDiagnosticJson, printJson } from "@samsa/values";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
+import type { BoundaryMarker, BoundarySource } from "../connector/rows/boundaries.ts";
 import { definitionNoteKind, parseDefinitionNote } from "../connector/rows/table-definition.ts";
 import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
+import { BoundaryPublisher } from "./boundaries/boundary-publisher.ts";
+import { mayUseProgressTopic } from "./boundaries/progress-topic.ts";
 import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
-import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
+import { type RoutedRecord, recordSizeInBytes, type StoredPosition, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
 import { SourceLagTracker } from "./source-lag.ts";
-import { type QueuedBatch, restoreYieldedPosition, SourceQueue } from "./source-queue.ts";
+import { type Boundary, type QueuedBatch, restoreYieldedPosition, SourceQueue } from "./source-queue.ts";
 import { SourceStallWatch } from "./stall-watch.ts";
 import {
   createConnectorContext,
@@ -114,7 +118,9 @@ class SourceTask {
     this.#send(
       records.map((each) => ({ ...each, given: undefined })),
       [],
+      () => undefined,
     );
+  #boundaries: BoundaryPublisher | undefined;
   #lastTurn: Promise<void> = Promise.resolve();
   #hasEnded = false;
   #isStartDeferred = false;
@@ -174,6 +180,7 @@ class SourceTask {
     } finally {
       if (writers.get(this.#context.connectorName) === writer) writers.delete(this.#context.connectorName);
       removeListener();
+      this.#boundaries?.close();
       signal.removeEventListener("abort", stop);
       this.#lag.end();
       this.#stalls.end();
@@ -209,6 +216,7 @@ class SourceTask {
         sourcesOf,
         hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,
         waitForCommits,
+        openBoundaries: (source) => this.#openBoundaries(source as BoundarySource<unknown>, signal),
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
         publishesDefinitions: publishesDefinitions(configuration.written),
@@ -246,6 +254,30 @@ class SourceTask {
     this.#wake();
   }
 
+  async #openBoundaries(
+    source: BoundarySource<unknown>,
+    signal: AbortSignal,
+  ): Promise<BoundaryMarker<unknown> | undefined> {
+    const { transactionalId, interceptor } = this.#options;
+    const wake = (): void => this.#wake();
+    const options = { source, producer: this.#producer, transactionalId, routing: interceptor.routing, wake };
+    await this.#inTurn(async () => {
+      this.#queue.clearBoundaries();
+      this.#boundaries = await BoundaryPublisher.open({ ...this.#context, signal }, options);
+    });
+    const publisher = this.#boundaries;
+    return (
+      publisher && {
+        mark: (position, uncovered) => {
+          this.#queue.mark(position, uncovered);
+          wake();
+        },
+        // It still reports the records that are queued.
+        [Symbol.dispose]: () => publisher.close(),
+      }
+    );
+  }
+
   #deferStart(signal: AbortSignal): () => void {
     this.#isStartDeferred = true;
     return () => {
@@ -274,13 +306,14 @@ class SourceTask {
 
   async #commitAll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
+      const { boundary } = this.#queue;
       const batches = this.#queue.take();
-      if (batches.length === 0) {
+      if (batches.length === 0 && !this.#boundaries?.isDue(boundary)) {
         if (this.#hasEnded) await whenAborted(signal);
         else await this.#next();
         continue;
       }
-      this.#lastCommit = this.#context.watch(this.#inTurn(() => this.#commit(batches)));
+      this.#lastCommit = this.#context.watch(this.#inTurn(() => this.#commit(batches, boundary)));
       await this.#lastCommit;
       this.#queue.release(batches);
       this.#lag.setUncommitted(this.#queue.records);
@@ -295,8 +328,12 @@ class SourceTask {
     return turn;
   }
 
-  async #commit(batches: readonly QueuedBatch[]): Promise<void> {
+  /** `before`: the boundary that directly precedes the batches. */
+  async #commit(batches: readonly QueuedBatch[], before: Boundary | undefined): Promise<void> {
     const { counts } = this.#context;
+    const after = (): Boundary | undefined => this.#queue.boundary;
+    await this.#boundaries?.prepare(before);
+    if (batches.length === 0) return this.#send([], [], after);
     await this.#define(batches);
     let toSend: OutgoingRecord[] = [];
     let skipped = 0;
@@ -321,7 +358,7 @@ class SourceTask {
       toSend = await this.#withTopics(toSend);
       await this.#context.problems.flush();
       try {
-        await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...sharedNotes]);
+        await this.#send(toSend, [...lastBatches.map(restoreYieldedPosition), ...sharedNotes], after);
         break;
       } catch (error) {
         if (!isRecordRejectedError(error)) throw error;
@@ -374,7 +411,11 @@ class SourceTask {
   }
 
   /** `newest`: the last batch of each source partition. */
-  async #send(toSend: readonly OutgoingRecord[], newest: readonly OffsetToStore[]): Promise<void> {
+  async #send(
+    toSend: readonly OutgoingRecord[],
+    newest: readonly OffsetToStore[],
+    boundary: () => Boundary | undefined,
+  ): Promise<void> {
     const { storage } = this.#options;
     const positions = newest.flatMap(({ owner = this.#context.connectorName, partition, offset, offsetJson }) =>
       storage.offsets.recordsForAllKeys(owner, partition, offset).map(
@@ -388,10 +429,29 @@ class SourceTask {
         }),
       ),
     );
-    const offsets = await this.#producer.transaction((transaction) =>
-      sendRecords(transaction, [...toSend, ...positions]),
-    );
-    for (const [index, offset] of offsets.entries()) toSend[index]?.given?.onStored?.(offset);
+    const stored = await this.#transact(toSend, positions, boundary);
+    for (const [index, { offset }] of stored.entries()) toSend[index]?.given?.onStored?.(offset);
+  }
+
+  /** A connector that loses the permission for its progress topic continues without boundaries. */
+  async #transact(
+    toSend: readonly OutgoingRecord[],
+    positions: readonly RoutedRecord[],
+    boundary: () => Boundary | undefined,
+  ): Promise<readonly StoredPosition[]> {
+    const publisher = this.#boundaries;
+    if (publisher !== undefined) {
+      try {
+        return await publisher.commit(toSend, positions, boundary);
+      } catch (error) {
+        const isDenied = KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED";
+        if (!isDenied || (await mayUseProgressTopic(this.#context.kafka, publisher.topic))) throw error;
+        this.#context.logger.warn(`The connector publishes no more boundaries: ${error.message}`);
+        publisher.close();
+        this.#boundaries = undefined;
+      }
+    }
+    return this.#producer.transaction((transaction) => sendRecords(transaction, [...toSend, ...positions]));
   }
 
   /** Creates missing topics. Records are refused if their topic cannot exist, or if they are too large for it. */

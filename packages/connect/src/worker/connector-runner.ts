@@ -20,6 +20,7 @@ import {
 import { canonicalJson } from "../storage/json-objects.ts";
 import { begunPartitionKind, deleteNotes } from "../storage/notes.ts";
 import { activeTopicRecord, type ConnectorState, statusRecord } from "../storage/statuses.ts";
+import { removeProgressTopics } from "../tasks/boundaries/progress-topic.ts";
 import { RunningTask } from "../tasks/running-task.ts";
 import { fenceTransactionalId } from "../tasks/source-task.ts";
 import {
@@ -224,6 +225,10 @@ export class ConnectorRunner {
         `The status records of the deleted connector could not be removed: ${messageWithCauses(error)}`,
       );
     }
+    if (configuration?.plugin.type !== "sink")
+      await removeProgressTopics(this.#setup.kafka, transactionalIdOf(this.#setup, this.#name, 0)).catch((error) =>
+        this.#logger.warn(`The progress topic of the deleted connector is left: ${messageWithCauses(error)}`),
+      );
     if (configuration?.connector.remove === undefined) return;
     const timer = this.#clock.setTimer(removalMsMax, () => late.abort());
     const context = createConnectorContext({ ...this.#setup, ...this.#own(configuration, late.signal) });

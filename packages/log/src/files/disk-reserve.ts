@@ -11,7 +11,8 @@
 import { FileSystemError } from "@samsa/env";
 
 /** Their records commit offsets, pause connectors, end queries, and let remote storage free the disk. */
-const internalTopics = /^(__.*|_schemas|connect-(configs|offsets|status)|_confluent-ksql-.*_command_topic)$/;
+const internalTopics =
+  /^(__.*|_schemas|_samsa-source-.*|connect-(configs|offsets|status)|_confluent-ksql-.*_command_topic)$/;
 /** Producers resume with some room, so that leaders do not move back and forth. */
 const resumeFactor = 1.25;
 /** Other directories and programs may share the disk, so it is measured several times while a reserve is written. */

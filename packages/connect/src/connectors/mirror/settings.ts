@@ -1,5 +1,6 @@
 /** The settings of the connectors. Names, meanings and defaults are those of MirrorMaker 2. */
 
+import { parseSourceProgressTopic } from "@samsa/client/internals";
 import type { Problem } from "@samsa/health/problems";
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
 import { compileRegex, regexSyntaxError } from "../../transforms/patterns.ts";
@@ -256,5 +257,7 @@ export function createSelectionFilter(
   const isSelected = createNameFilter(include, exclude);
   const sqlPatterns = include.filter((pattern) => pattern.startsWith(sqlPrefix));
   const isNamed = createNameFilter(sqlPatterns, exclude);
-  return (name) => (keepsNames && name.startsWith(sqlPrefix) ? isNamed(name) : isSelected(name));
+  // The boundaries of a source are offsets of its own cluster.
+  return (name) =>
+    !parseSourceProgressTopic(name) && (keepsNames && name.startsWith(sqlPrefix) ? isNamed(name) : isSelected(name));
 }

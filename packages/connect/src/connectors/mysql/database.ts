@@ -211,6 +211,13 @@ export class MysqlDatabase implements AsyncDisposable {
     );
   }
 
+  /** Only for MariaDB: the position of the session's snapshot, or else of the last commit. It needs no privilege. */
+  async snapshotPosition(): Promise<Pick<BinlogPosition, "file" | "pos">> {
+    const found = await this.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
+    const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
+    return { file: status.get("binlog_snapshot_file") ?? "", pos: Number(status.get("binlog_snapshot_position")) };
+  }
+
   /** Only for MySQL. While transactions commit, the file can have some that the GTIDs lack. */
   async binlogEnd(): Promise<BinlogPosition> {
     const hasGtids = (await this.variable("gtid_mode")) === "ON";

@@ -1,4 +1,5 @@
 /** Reads the tables of a PostgreSQL source for a verification. */
+
 import type { ConnectorContext } from "../../connector/index.ts";
 import {
   type DatabaseTable,
@@ -11,43 +12,16 @@ import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
-import type { Queries } from "./connections/statements.ts";
-import { parseLsn } from "./lsn.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
 import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/reader-components.ts";
 import type { DiscoveredTable } from "./reading/table-discovery.ts";
 import { CatalogTableMappings } from "./reading/table-mappings.ts";
 import { TableSnapshot } from "./reading/table-snapshot.ts";
 import { Publication } from "./replication/publication.ts";
+import { readCommittedWalEnd } from "./replication/wal-end.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
 
 const rowsMax = 1000;
-const walPollMs = 20;
-
-/**
- * An asynchronous commit is visible before it is written, for up to three times `wal_writer_delay`. The insert position
- * itself is no goal, because nothing may ever write up to it.
- */
-async function readCommittedWalEnd(
-  database: Queries,
-  { clock, signal }: Pick<ConnectorContext<typeof postgresSettingDefinitions>, "clock" | "signal">,
-): Promise<bigint> {
-  const lsnOf = async (position: string): Promise<bigint> => {
-    const [row] = await database.query<{ lsn: string }>(
-      `SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE ${position} END)::text AS lsn`,
-    );
-    return parseLsn(row?.lsn ?? "0/0");
-  };
-  const inserted = await lsnOf("pg_current_wal_insert_lsn()");
-  const [delay] = await database.query<{ ms: string }>(
-    "SELECT setting AS ms FROM pg_settings WHERE name = 'wal_writer_delay'",
-  );
-  for (let leftMs = 3 * Number(delay?.ms ?? 0); ; leftMs -= walPollMs) {
-    const written = await lsnOf("pg_current_wal_lsn()");
-    if (written >= inserted || leftMs <= 0) return written;
-    await sleepOrThrow(clock, walPollMs, signal);
-  }
-}
 
 export async function openPostgresTables(
   context: ConnectorContext<typeof postgresSettingDefinitions>,
@@ -120,7 +94,8 @@ export async function openPostgresTables(
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     async mark() {
-      const end = await readCommittedWalEnd(database, context);
+      const sleep = (delayMs: number) => sleepOrThrow(context.clock, delayMs, context.signal);
+      const end = await readCommittedWalEnd(database, { isUrgent: false, sleep });
       return (offsetOf) => (positionIn(offsetOf)?.lsn ?? 0n) >= end;
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

@@ -160,10 +160,12 @@ export class BinlogChangeReader {
     // Also after events between transactions, which may have been waiting at the end of the last one.
     if (this.#transactions.hasWaiting && fill > 0 && fill < 0.5) return;
     const hasMoved = this.#yielded?.pos !== reading.position.pos || this.#yielded.file !== reading.position.file;
-    if (fill === 0 && (!hasMoved || clock.monotonicMs() - this.#yieldedMs <= idleCommitMs)) return;
-    this.#yielded = reading.position;
-    this.#yieldedMs = clock.monotonicMs();
-    yield reading.batch();
+    if (fill > 0 || (hasMoved && clock.monotonicMs() - this.#yieldedMs > idleCommitMs)) {
+      this.#yielded = reading.position;
+      this.#yieldedMs = clock.monotonicMs();
+      yield reading.batch();
+    }
+    reading.markBoundary();
   }
 
   /** The rows that are already written may only be skipped in their own transaction. */

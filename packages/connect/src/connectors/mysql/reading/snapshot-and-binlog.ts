@@ -100,17 +100,22 @@ async function* readRowsAndChanges(
     reading.position = { ...reading.position, identity };
   };
   await checkBinlog();
+  await using stack = new AsyncDisposableStack();
   if (!("position" in start)) {
     reading.tables.clear();
     const tables = await listTables(reading);
     await handleEarlierRecords(reading, tables);
     yield* reading.replacedRows.store();
     yield* addTables(reading, tables);
+    await reading.openBoundaries(stack);
     yield* writeSnapshot(reading, tables, start);
     await database.query("ROLLBACK");
     if (isSnapshotOnly) return;
     await checkBinlog();
-  } else await takeOver(reading, start);
+  } else {
+    await takeOver(reading, start);
+    await reading.openBoundaries(stack);
+  }
   const transactions = new CommittedTransactionReader(open, reading.position, heldBytesMax);
   const changes = new BinlogChangeReader(reading, transactions, {
     id: Number(await database.variable("server_id")),
@@ -120,7 +125,12 @@ async function* readRowsAndChanges(
     for (;;) {
       if (yield* updateTables(reading, changes, transactions)) await checkBinlog();
       if (isSnapshotOnly) return;
-      for (const request of yield* changes.follow()) yield* writeRequestedSnapshot(reading, changes, request);
+      const requests = yield* changes.follow();
+      reading.requestedTables = requests.map(({ table }) => table);
+      for (const request of requests) {
+        yield* writeRequestedSnapshot(reading, changes, request);
+        reading.requestedTables = reading.requestedTables.slice(1);
+      }
     }
   } catch (error) {
     if (ConfigurationRefused.is(error)) yield* commit(reading);

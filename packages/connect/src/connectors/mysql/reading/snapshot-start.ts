@@ -95,10 +95,7 @@ async function beginTransaction(database: MysqlDatabase): Promise<void> {
 
 async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
   await beginTransaction(database);
-  const found = await database.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
-  const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
-  const file = status.get("binlog_snapshot_file") ?? "";
-  const pos = Number(status.get("binlog_snapshot_position"));
+  const { file, pos } = await database.snapshotPosition();
   const [gtid] = await database.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
   return { file, pos, gtids: String(gtid?.gtids ?? ""), isExact: true };
 }

@@ -31,6 +31,7 @@ export async function* writeSnapshot(
     await database.query("ROLLBACK TO SAVEPOINT before_table");
     reading.finish(name);
     yield reading.batch();
+    reading.markBoundary();
     yield* reading.replacedRows.store();
   }
   yield* reading.storeTables();

@@ -2,8 +2,11 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { ConnectorContext, SourceBatch, SourceContext } from "../../../connector/index.ts";
+import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
+import type { BoundaryMarker } from "../../../connector/rows/boundaries.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
+import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { type Outdated, PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
@@ -39,6 +42,7 @@ import {
   type mysqlSettingDefinitions,
   trustedEngineFilter,
 } from "../settings.ts";
+import { BinlogProbe } from "./binlog-probe.ts";
 import { ColumnTypeHistory } from "./column-types.ts";
 
 export type MysqlConnectorContext = ConnectorContext<typeof mysqlSettingDefinitions>;
@@ -106,6 +110,9 @@ export class MysqlSourceRun {
   readonly columnTypes: ColumnTypeHistory;
   readonly definitions: PublishedDefinitions;
   readonly replacedRows: ReplacedRows;
+  /** The tables whose requested snapshots are due or under way. An earlier run may have begun them. */
+  requestedTables: readonly string[] = [];
+  #boundaries: BoundaryMarker<MysqlSourcePosition> | undefined;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
@@ -199,6 +206,29 @@ export class MysqlSourceRun {
   noteEngine(table: CatalogTable): void {
     if (this.#hasTrustedEngine(table)) this.untrustedEngines.delete(fullTableName(table));
     else this.untrustedEngines.set(fullTableName(table), table.engine);
+  }
+
+  /** Must be called before the first record. `stack` gets what must be closed at the end of the run. */
+  async openBoundaries(stack: AsyncDisposableStack): Promise<void> {
+    if (this.context.config["snapshot.mode"] === "initial_only") return;
+    const binlog = stack.use(new BinlogProbe(this.database));
+    const opening = (this.context as InternalSourceContext).openBoundaries?.<MysqlSourcePosition>({
+      topicPrefix: sanitizeTopicName(this.shapeSettings.prefix),
+      topics: () => this.#topicsOf([...this.tables.keys()]),
+      probe: () => binlog.probe(),
+    });
+    this.#boundaries = stack.use(await opening);
+  }
+
+  /** Must be called between transactions. It does nothing while records wait, or a resumed transaction has not come. */
+  markBoundary(): void {
+    const { rows, events, unfinished } = this.position;
+    if (this.records.fill > 0 || rows > 0 || events) return;
+    this.#boundaries?.mark(this.position, this.#topicsOf([...unfinished, ...this.requestedTables]));
+  }
+
+  #topicsOf(tables: readonly string[]): string[] {
+    return tables.map((table) => sanitizeTopicName(`${this.shapeSettings.prefix}.${table}`));
   }
 
   batch(): SourceBatch {

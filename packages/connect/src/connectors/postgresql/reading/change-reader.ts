@@ -2,8 +2,8 @@
  * Turns the messages of the replication stream into records, with the position behind them.
  *
  * Invariants: changes come once, in the order of their transactions, except that other tables pass a locked one; a batch
- * ends when `pending` is full; the position never passes a change that is not in a batch before it, or part of a table's
- * snapshot.
+ * ends when `pending` is full, and at the last commit of each read; the position never passes a change that is not in a
+ * batch before it, or part of a table's snapshot.
  */
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
@@ -47,6 +47,8 @@ export interface ChangeBatch {
 }
 
 export class WalChangeReader {
+  /** Set if the last batch ends between two transactions. The `locked` tables lack changes before it. */
+  boundary: { readonly lsn: bigint; readonly locked: readonly string[] } | undefined;
   readonly #options: WalChangeReaderOptions;
   #lsn: bigint;
   #yielded: StreamPosition & Pick<PostgresSourcePosition, "ahead">;
@@ -69,6 +71,8 @@ export class WalChangeReader {
   async *read(received: readonly ReplicationMessage[]): AsyncGenerator<ChangeBatch> {
     const { pending, shapes, untilVisible } = this.#options;
     if (!pending.mayHold) yield* this.readHeld();
+    const lastCommit = received.findLast(({ message }) => message?.type === "commit")?.message;
+    const endsWithCommit = received.findLast(({ message }) => message !== undefined)?.message === lastCommit;
     for (const { message, lsn } of received) {
       if (message === undefined) {
         if (this.#transaction === undefined) this.#passed(lsn);
@@ -79,7 +83,7 @@ export class WalChangeReader {
         if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
         await shapes.announce(message.relation);
       } else this.#take(message, lsn);
-      if (pending.isFull) yield* this.#batches();
+      if (pending.isFull || (message === lastCommit && !endsWithCommit)) yield* this.#batches();
     }
     yield* this.#batches();
   }
@@ -122,7 +126,16 @@ export class WalChangeReader {
         ? resumed
         : held && { heldTableId: held.shape.tableId, commitLsn, changes };
     this.#yielded = { ...(held?.start ?? end), ...(ahead && { ahead }) };
+    const isWhole = this.#isBetweenTransactions(end) && (ahead === undefined || ahead !== resumed);
+    this.boundary = isWhole ? { lsn: end.lsn, locked: held ? [formatTableName(held.shape)] : [] } : undefined;
     return { records, position: this.position, newestChangeMs: this.#newestChangeMs };
+  }
+
+  /** The stream may pass the offset of the start without sending its transaction again, as after Debezium. */
+  #isBetweenTransactions({ lsn, partial }: StreamPosition): boolean {
+    if (partial === undefined) return true;
+    if (partial !== this.#resumed || this.#transaction !== undefined) return false;
+    return "commitLsn" in partial ? partial.commitLsn < lsn : partial.lsn <= lsn;
   }
 
   /** Whether this change of the transaction, counted from 1, has passed held changes before the start. */

@@ -5,11 +5,14 @@
  * committed offset before it is published, so a connector that is killed between the two reads its rows later; only the
  * loop in `#follow` yields batches, so their positions never go back.
  */
+
 import { sleep } from "@samsa/env";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
-import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import { type InternalSourceContext, reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import type { BoundaryMarker } from "../../../connector/rows/boundaries.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
+import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
@@ -31,6 +34,7 @@ import {
   resolveStoredPosition,
 } from "../replication/start-position.ts";
 import { readTimelineHistory, timelineToSourceOffset } from "../replication/timelines.ts";
+import { readCommittedWalEnd } from "../replication/wal-end.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import { missingPublicationProblem } from "../table-problems.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
@@ -44,7 +48,7 @@ const idleCommitMs = 10_000;
 /** How often the connector looks whether an offset is committed, or whether the stream has reached a position. */
 const pollMs = 100;
 
-type Context = SourceContext<typeof postgresSettingDefinitions>;
+type Context = SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext;
 
 type Item =
   | { readonly type: "changes"; readonly received: readonly ReplicationMessage[] }
@@ -55,6 +59,7 @@ type Item =
 
 interface Running extends PostgresReaderComponents {
   readonly stream: ReplicationStream;
+  readonly boundaries: BoundaryMarker<bigint> | undefined;
 }
 
 export interface PostgresSourceRunOptions {
@@ -150,18 +155,46 @@ export class PostgresSourceRun {
     const stream = await ReplicationStream.open(this.#options.address, name, start, clock);
     try {
       this.#stream = stream;
-      const running = { ...parts, stream };
+      const isWholeRun = config["snapshot.mode"] !== "initial_only";
+      using boundaries = isWholeRun ? await this.#openBoundaries(parts, stream) : undefined;
+      const running = { ...parts, stream, boundaries };
       await this.#measureLag(running);
       items.add(this.#received(running));
       items.add(this.#surveys());
       items.add(this.#snapshots(running));
-      const isWholeRun = config["snapshot.mode"] !== "initial_only";
-      while (isWholeRun || parts.loading.unfinished.length > 0) yield* this.#take(await items.next(), running);
+      while (isWholeRun || parts.loading.unfinished.length > 0) {
+        yield* this.#take(await items.next(), running);
+        this.#markBoundary(running);
+      }
     } finally {
       signal.removeEventListener("abort", stop);
       this.#stream = undefined;
       await Promise.all([stream.close(), this.#snapshotSession?.[Symbol.asyncDispose]()]);
     }
+  }
+
+  async #openBoundaries(
+    { survey }: PostgresReaderComponents,
+    stream: ReplicationStream,
+  ): Promise<Running["boundaries"]> {
+    return this.#context.openBoundaries?.<bigint>({
+      topicPrefix: sanitizeTopicName(this.#partition.server),
+      topics: () => this.#topicsOf(survey.readable.map(formatTableName)),
+      probe: async (cause) => {
+        const options = { isUrgent: cause === "request", sleep: (delayMs: number) => this.#sleep(delayMs) };
+        const end = await readCommittedWalEnd(this.#options.database, options);
+        stream.requestPosition();
+        return (lsn) => lsn >= end;
+      },
+    });
+  }
+
+  #markBoundary({ boundaries, changes: { boundary }, loading }: Running): void {
+    if (boundary) boundaries?.mark(boundary.lsn, this.#topicsOf([...loading.unfinished, ...boundary.locked]));
+  }
+
+  #topicsOf(tables: readonly string[]): string[] {
+    return tables.map((table) => sanitizeTopicName(`${this.#partition.server}.${table}`));
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
@@ -188,6 +221,7 @@ export class PostgresSourceRun {
       if (newestChangeMs !== undefined) this.#context.report({ newestChangeMs });
       if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
       if (needsSurvey) yield* this.#survey(running);
+      else this.#markBoundary(running);
     }
   }
 

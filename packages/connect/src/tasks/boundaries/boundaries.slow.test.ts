@@ -1,0 +1,243 @@
+/** A worker publishes the boundaries of a scripted source, and a reader stops trusting them when they are stale. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { type Acl, Deadline, listStableEnds, SourceBoundaries } from "@samsa/client/internals";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { type RunningNode, startNode } from "samsa";
+import { source } from "../../connector/index.ts";
+import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
+
+/** The log of each connector's database. `a` and `b` are rows of these tables, and `;` is a commit. */
+const logs = new Map<string, string>();
+const scripted = source({
+  config: {},
+  async *read(context) {
+    const { name } = context;
+    using boundaries = await (context as InternalSourceContext).openBoundaries?.<number>({
+      topicPrefix: name,
+      topics: () => [`${name}.a`, `${name}.b`],
+      async probe() {
+        const end = (logs.get(name) ?? "").lastIndexOf(";") + 1;
+        return (position) => position >= end;
+      },
+    });
+    for (let position = Number(context.offset?.position ?? 0); ; ) {
+      while (position === logs.get(name)?.length) await context.sleep(5);
+      const entry = logs.get(name)?.[position++];
+      if (entry === ";") boundaries?.mark(position, []);
+      else yield { records: [{ topic: `${name}.${entry}`, value: { value: position } }], offset: { position } };
+    }
+  },
+});
+
+let node: RunningNode;
+let opened: TestWorker;
+before(async () => {
+  const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+  node = await startNode({
+    properties: { "authorizer.class.name": authorizer, "allow.everyone.if.no.acl.found": "true" },
+  });
+  opened = await openTestWorker(node.bootstrapServers, { connectors: { scripted } });
+});
+after(async () => {
+  await opened[Symbol.asyncDispose]();
+  await node.stop();
+});
+
+/** Starts a connector that has written one transaction, and a reader whose time can be advanced. */
+async function start(name: string, config: Record<string, string> = {}, topicPrefix = name) {
+  const real = createRealWorld({ logger: silentLogger });
+  let skippedMs = 0;
+  const monotonicMs = (): number => real.clock.monotonicMs() + skippedMs;
+  const clock = new Proxy(real.clock, {
+    get: (target, key) => (key === "monotonicMs" ? monotonicMs : Reflect.get(target, key)?.bind(target)),
+  });
+  const kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger, world: { ...real, clock } });
+  const reader = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
+  const deadline = (timeoutMs = 30_000) => new Deadline(clock, timeoutMs);
+  const [a, b] = [`${topicPrefix}.a`, `${topicPrefix}.b`];
+  const stable = async (topic: string) =>
+    listStableEnds(kafka, [await kafka.cluster.topic(topic, deadline())], deadline());
+  const latest = async (topic: string) => (await reader.latest(await stable(topic))).get(topic);
+  const fresh = async (topic: string, timeoutMs?: number) =>
+    (await reader.fresh([topic], deadline(timeoutMs))).get(topic);
+  async function append(entries: string): Promise<void> {
+    const log = (logs.get(name) ?? "") + entries;
+    logs.set(name, log);
+    const position = log.replace(/;$/, "").length;
+    await waitUntil(kafka, () => opened.worker.storage.offsets.get(name, {})?.position === position);
+  }
+  const written = append("ab;");
+  await opened.worker.configure(name, {
+    "connector.class": "scripted",
+    "topic.creation.default.partitions": "1",
+    ...config,
+  });
+  await written;
+  return {
+    ...{ a, b, kafka, latest, fresh, append },
+    async pause() {
+      await opened.worker.setTarget(name, "PAUSED");
+      await opened.reaches(name, "PAUSED", 0);
+    },
+    skip(ms: number) {
+      skippedMs += ms;
+    },
+    untilReleased: (topic: string) =>
+      waitUntil(kafka, async () => {
+        skippedMs += 50;
+        return (await latest(topic)) === undefined;
+      }),
+    async [Symbol.asyncDispose]() {
+      reader.close();
+      await kafka.close();
+      if (opened.worker.names.includes(name)) await opened.worker.delete(name);
+    },
+  };
+}
+
+async function findProgressTopic(connector: string): Promise<string | undefined> {
+  return (await opened.kafka.admin().topics.list()).find(({ name }) => name.endsWith(`-${connector}`))?.name;
+}
+
+async function deny(operation: Acl["operation"], resourceName: string): Promise<AsyncDisposable> {
+  const resource = {
+    resourceType: "TOPIC",
+    patternType: "PREFIXED",
+    resourceName,
+    principal: "User:*",
+    host: "*",
+  } as const;
+  const acls: Acl[] = [
+    { ...resource, permissionType: "ALLOW", operation: "ALL" },
+    { ...resource, permissionType: "DENY", operation },
+  ];
+  await opened.kafka.admin().acls.create(acls);
+  return { [Symbol.asyncDispose]: async () => void (await opened.kafka.admin().acls.delete(acls)) };
+}
+
+test("a stopped connector's part of a transaction stays hidden, also behind aborted records, until its commit", async () => {
+  await using shop = await start("stopped");
+  assert.deepEqual(await shop.fresh(shop.a), [2]);
+  await shop.append("a");
+  await shop.pause();
+  await using producer = opened.kafka.producer({ transactionalId: "aborting" });
+  const aborting = producer.transaction(async (transaction) => {
+    await Promise.all([shop.a, shop.b].map((topic) => transaction.send(topic, { value: "x" })));
+    throw new Error("abort");
+  });
+  await assert.rejects(aborting, /abort/);
+  await waitUntil(shop.kafka, async () => (await shop.latest(shop.b))?.ends?.[0] === 4);
+  shop.skip(20_000);
+  await assert.rejects(shop.fresh(shop.a, 200), /connector stopped to update stopped.a timed out/);
+  const stopped = await shop.latest(shop.a);
+  assert.deepEqual(stopped?.ends, [2]);
+  await opened.worker.setTarget("stopped", "STARTED");
+  await shop.append("b");
+  assert.deepEqual((await shop.latest(shop.a))?.ends, [2]);
+  await shop.append(";");
+  assert.deepEqual(await shop.fresh(shop.a), [6]);
+  assert.ok(((await shop.latest(shop.a))?.completeMs ?? 0) > stopped.completeMs);
+});
+
+test("a quiet source stays current with few records, and fresh reads share requests", async () => {
+  await using shop = await start("quiet");
+  await shop.fresh(shop.a);
+  const topic = (await findProgressTopic("quiet")) ?? "";
+  await Promise.all(Array.from({ length: 100 }, () => shop.fresh(shop.a)));
+  const laterMs = shop.kafka.cluster.world.clock.nowMs() + 2000;
+  await waitUntil(shop.kafka, async () => ((await shop.latest(shop.a))?.completeMs ?? 0) > laterMs);
+  const [end] = await shop.kafka.admin().records.offsets([{ topic, partition: 0 }], "latest");
+  assert.ok(end !== undefined && end.error === undefined && end.offset < 50, JSON.stringify(end));
+});
+
+test("a topic that a transform has chosen has boundaries", async () => {
+  const route = {
+    "transforms.r.type": "RegexRouter",
+    "transforms.r.regex": "routed(.*)",
+    "transforms.r.replacement": "to$1",
+  };
+  await using shop = await start("routed", { transforms: "r", ...route }, "to");
+  await shop.append("a");
+  assert.deepEqual((await shop.latest(shop.a))?.ends, [2]);
+});
+
+test("another writer's record releases only its topic, and a fresh read includes it", async () => {
+  await using shop = await start("shared");
+  await using producer = opened.kafka.producer();
+  await producer.send(shop.a, { value: "x" });
+  assert.deepEqual(await shop.fresh(shop.a), [3]);
+  await shop.append("b");
+  await shop.pause();
+  await producer.send(shop.a, { value: "y" });
+  await shop.untilReleased(shop.a);
+  shop.skip(20_000);
+  assert.deepEqual(await shop.fresh(shop.a), [4]);
+  assert.deepEqual((await shop.latest(shop.b))?.ends, [2]);
+});
+
+test("a worker without boundaries that finishes a transaction in one topic releases all", async () => {
+  await using shop = await start("older");
+  await shop.append("a");
+  await shop.pause();
+  assert.deepEqual((await shop.latest(shop.a))?.ends, [2]);
+  await using producer = opened.kafka.producer({ transactionalId: "older" });
+  await producer.transaction((transaction) => transaction.send(shop.b, { value: "x" }));
+  shop.skip(20_000);
+  assert.equal(await shop.fresh(shop.a), undefined);
+  assert.equal(await shop.latest(shop.a), undefined);
+});
+
+for (const mayDelete of [true, false])
+  test(`a deleted connector releases its topics ${mayDelete ? "with" : "without"} the permission DELETE`, async () => {
+    const name = `deleted-${mayDelete}`;
+    await using _denial = mayDelete ? undefined : await deny("DELETE", "_samsa-source-");
+    await using shop = await start(name);
+    await shop.append("a");
+    assert.deepEqual((await shop.latest(shop.a))?.ends, [2]);
+    await opened.worker.delete(name);
+    await shop.untilReleased(shop.a);
+    assert.equal((await findProgressTopic(name)) === undefined, mayDelete);
+  });
+
+test("a recreated topic and a restored progress topic have no boundaries until the connector publishes again", async () => {
+  await using shop = await start("restored");
+  await shop.fresh(shop.a);
+  await shop.pause();
+  const { topics } = opened.kafka.admin();
+  async function recreate(name: string): Promise<void> {
+    const records: { key: Buffer | null; value: Buffer | null }[] = [];
+    for await (const { key, value } of opened.kafka.consumer({ topics: name, from: "earliest", until: "end" }))
+      records.push({ key, value });
+    await topics.delete([name]);
+    await topics.create([{ name, partitions: 1 }]);
+    await using producer = opened.kafka.producer();
+    await producer.send(name, records);
+    shop.skip(5000);
+  }
+  await recreate(shop.a);
+  await shop.untilReleased(shop.a);
+  assert.deepEqual((await shop.latest(shop.b))?.ends, [2]);
+  await recreate((await findProgressTopic("restored")) ?? "");
+  await shop.untilReleased(shop.b);
+  await opened.worker.setTarget("restored", "STARTED");
+  await shop.append("a;");
+  assert.deepEqual(await shop.fresh(shop.a), [3]);
+});
+
+test("a running connector whose progress topic is deleted creates it again", async () => {
+  await using shop = await start("lost");
+  await opened.kafka.admin().topics.delete([(await findProgressTopic("lost")) ?? ""]);
+  await shop.append("a;");
+  await waitUntil(shop.kafka, async () => ((await shop.fresh(shop.a))?.[0] ?? 0) >= 4);
+});
+
+test("a connector that lacks or loses the permission for its progress topic writes its records", async () => {
+  await using early = await start("early");
+  await using _denial = await deny("ALL", "_samsa-source-");
+  await early.append("a;");
+  await using late = await start("late");
+  assert.equal(await late.latest(late.a), undefined);
+});

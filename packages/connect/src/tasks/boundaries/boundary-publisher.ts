@@ -1,0 +1,252 @@
+/**
+ * Writes a database source's progress topic, in the transactions of its task.
+ *
+ * Invariants: a topic is announced before its first record; each transaction reports how far it has written; a boundary
+ * is published only at the end of a transaction, when exactly the records before it are written.
+ */
+import type { Producer } from "@samsa/client";
+import {
+  Deadline,
+  type SourceProgress,
+  SourceProgressReader,
+  sourceHeartbeatMs,
+  sourceProgressKeys,
+  type TopicProgress,
+} from "@samsa/client/internals";
+import { messageOf, type Timer } from "@samsa/env";
+import type { TopicRouting } from "../../connector/context.ts";
+import type { BoundarySource } from "../../connector/rows/boundaries.ts";
+import type { OutgoingRecord } from "../interceptors.ts";
+import { type RoutedRecord, type StoredPosition, sendRecords } from "../send-records.ts";
+import type { Boundary } from "../source-queue.ts";
+import type { TaskContext } from "../task-context.ts";
+import { type Completeness, DatabaseProbes } from "./database-probes.ts";
+import { progressTopicOf, removeProgressTopics, requireProgressTopic } from "./progress-topic.ts";
+import { afterBoundary, afterListing, afterWrite, isWhole, listTopics, unknownTopic } from "./topic-progress.ts";
+import { TopicRoutes } from "./topic-routes.ts";
+
+/** While records are written, the database is probed so often. */
+const tickMs = 1000;
+const loadTimeoutMs = 30_000;
+
+export interface BoundaryPublisherOptions {
+  readonly source: BoundarySource<unknown>;
+  readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
+  readonly transactionalId: string;
+  readonly routing: TopicRouting;
+  /** Called when `isDue` may have changed. */
+  readonly wake: () => void;
+}
+
+interface Progress extends Completeness {
+  readonly topics: ReadonlyMap<string, TopicProgress>;
+  readonly boundary: Boundary | undefined;
+  readonly isAheadOfPosition?: boolean;
+}
+
+export class BoundaryPublisher {
+  readonly topic: string;
+  readonly #context: TaskContext;
+  readonly #options: BoundaryPublisherOptions;
+  readonly #reader: SourceProgressReader;
+  readonly #probes: DatabaseProbes;
+  readonly #routes: TopicRoutes;
+  #progress: Progress = { topics: new Map(), boundary: undefined, completeMs: 0, completeOffset: 0 };
+  #published: ReadonlyMap<string, TopicProgress> = new Map();
+  /**
+   * The run before has ended while its topics were ahead of its stored position, as with the tombstones of a TRUNCATE.
+   * The first boundary must then have all that the database had at the start.
+   */
+  #wasInterrupted = false;
+  #timer: Timer | undefined;
+  readonly #lastMs = { published: 0, written: 0, probed: 0, listed: 0 };
+
+  private constructor(context: TaskContext, options: BoundaryPublisherOptions, topic: { name: string; id: string }) {
+    const { kafka, logger } = context;
+    this.topic = topic.name;
+    this.#context = context;
+    this.#options = options;
+    this.#routes = new TopicRoutes(options.routing);
+    this.#reader = new SourceProgressReader(kafka, topic, { logger, requested: () => this.#probes.start("request") });
+    this.#probes = new DatabaseProbes(options.source, {
+      now: () => ({ completeMs: Math.floor(kafka.cluster.world.clock.nowMs()), completeOffset: this.#reader.position }),
+      finished: options.wake,
+      failed: (error) => logger.debug("The end of the database's log is unknown", { error: messageOf(error) }),
+    });
+    // The brokers would create a deleted topic again without compaction.
+    kafka.cluster.topicCreators.set(topic.name, () => void requireProgressTopic(kafka, topic.name).catch(() => {}));
+  }
+
+  /** Returns undefined if the cluster refuses the progress topic. */
+  static async open(context: TaskContext, options: BoundaryPublisherOptions): Promise<BoundaryPublisher | undefined> {
+    const { kafka, logger, signal } = context;
+    const name = progressTopicOf(options.transactionalId, options.source.topicPrefix);
+    await removeProgressTopics(kafka, options.transactionalId, name);
+    const refusal = await requireProgressTopic(kafka, name);
+    if (refusal !== undefined) {
+      logger.info(`Views can show parts of transactions, because the connector publishes no boundaries: ${refusal}`);
+      return undefined;
+    }
+    const deadline = new Deadline(kafka.cluster.world.clock, loadTimeoutMs, signal);
+    // The client may still know the id of a deleted topic.
+    kafka.cluster.removed(name);
+    const publisher = new BoundaryPublisher(context, options, await kafka.cluster.topic(name, deadline));
+    try {
+      await publisher.#load(deadline);
+      return publisher;
+    } catch (error) {
+      publisher.close();
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#reader.close();
+    this.#context.kafka.cluster.topicCreators.delete(this.topic);
+  }
+
+  /** Whether it needs a transaction though there are no records. `boundary`: the one after all written records. */
+  isDue(boundary: Boundary | undefined): boolean {
+    if (this.#nowMs - this.#lastMs.published > sourceHeartbeatMs + tickMs) return true;
+    if (boundary === undefined || !this.#accepts(boundary)) return false;
+    const last = this.#progress.boundary;
+    if (last?.records !== boundary.records || last.uncovered.join() !== boundary.uncovered.join()) return true;
+    return this.#probes.isAnyReached(boundary.position);
+  }
+
+  /** Must be called before more of the source's records are sent. `boundary`: the one after all written records. */
+  async prepare(boundary: Boundary | undefined): Promise<void> {
+    if (this.#nowMs - this.#lastMs.listed >= sourceHeartbeatMs) await this.#listAll({ isExact: false });
+    this.#progress = this.#withBoundary(this.#progress, boundary);
+  }
+
+  /** Commits the records and the offsets with their progress. `boundary` returns the one after them, if there is one. */
+  async commit(
+    records: readonly OutgoingRecord[],
+    offsets: readonly RoutedRecord[],
+    boundary: () => Boundary | undefined,
+  ): Promise<readonly StoredPosition[]> {
+    await this.#announce(records);
+    const { stored, progress } = await this.#options.producer.transaction(async (transaction) => {
+      const stored = await sendRecords(transaction, [...records, ...offsets]);
+      const topics = new Map(this.#progress.topics);
+      for (const [topic, own] of Map.groupBy(stored, ({ topic }) => topic)) {
+        const known = topics.get(topic);
+        if (known !== undefined) topics.set(topic, afterWrite(known, own));
+      }
+      const isAhead = records.length > 0 && offsets.length === 0;
+      const progress = this.#withBoundary(
+        { ...this.#progress, topics, ...(isAhead && { isAheadOfPosition: true }) },
+        boundary(),
+      );
+      for (const [key, value] of this.#changesOf(progress)) {
+        const bytes = value === null ? null : Buffer.from(JSON.stringify(value));
+        // The commit flushes it at once, and fails with it.
+        transaction.send(this.topic, { partition: 0, key: Buffer.from(key), value: bytes });
+      }
+      return { stored, progress };
+    });
+    this.#progress = progress;
+    this.#published = progress.topics;
+    this.#lastMs.published = this.#nowMs;
+    if (records.length > 0) this.#lastMs.written = this.#nowMs;
+    return stored;
+  }
+
+  get #nowMs(): number {
+    return this.#context.kafka.cluster.world.clock.monotonicMs();
+  }
+
+  async #load(deadline: Deadline): Promise<void> {
+    await this.#reader.catchUp("end", deadline);
+    const { source, topics } = this.#reader;
+    this.#published = new Map(topics);
+    if (source !== undefined) {
+      const { completeMs, completeOffset, isAheadOfPosition = false } = source;
+      this.#progress = { topics: this.#published, boundary: undefined, completeMs, completeOffset, isAheadOfPosition };
+      this.#wasInterrupted = isAheadOfPosition;
+    }
+    await this.#listAll({ isExact: true });
+    this.#lastMs.published = this.#nowMs;
+    this.#lastMs.probed = Number.NEGATIVE_INFINITY;
+    this.#tick();
+  }
+
+  #tick(): void {
+    const { written, probed } = this.#lastMs;
+    if (written >= probed || this.#nowMs - probed > sourceHeartbeatMs - tickMs / 2) {
+      this.#lastMs.probed = this.#nowMs;
+      this.#probes.start("heartbeat");
+    }
+    this.#options.wake();
+    this.#timer = this.#context.kafka.cluster.world.clock.setTimer(tickMs, () => this.#tick());
+  }
+
+  #accepts({ position }: Boundary): boolean {
+    return !this.#wasInterrupted || this.#progress.boundary !== undefined || this.#probes.isAnyReached(position);
+  }
+
+  #withBoundary(before: Progress, boundary: Boundary | undefined): Progress {
+    if (boundary === undefined || !this.#accepts(boundary)) return before;
+    const uncovered = this.#routes.targetsOf(boundary.uncovered);
+    const topics = new Map<string, TopicProgress>();
+    for (const [topic, progress] of before.topics)
+      topics.set(topic, afterBoundary(progress, !uncovered.has(topic), before.completeMs));
+    const reached = [before, ...this.#probes.takeReached(boundary.position)];
+    const completeMs = Math.max(...reached.map((each) => each.completeMs));
+    return { topics, boundary, completeMs, completeOffset: Math.max(...reached.map((each) => each.completeOffset)) };
+  }
+
+  *#changesOf({ topics, boundary: _, ...rest }: Progress): Generator<[string, TopicProgress | SourceProgress | null]> {
+    const { topicPrefix, source } = sourceProgressKeys;
+    for (const topic of this.#published.keys()) if (!topics.has(topic)) yield [topicPrefix + topic, null];
+    for (const [topic, each] of topics) if (this.#published.get(topic) !== each) yield [topicPrefix + topic, each];
+    const connector = this.#context.connectorName;
+    yield [source, { version: 1, connector, progressTopicId: this.#reader.topic.id, ...rest }];
+  }
+
+  /** A reader could otherwise see a topic's first records before the marker in the progress topic. */
+  async #announce(records: readonly OutgoingRecord[]): Promise<void> {
+    const names = new Set<string>();
+    for (const { topic, given } of records) {
+      if (given === undefined) continue;
+      this.#routes.add(given.topic, topic);
+      names.add(topic);
+    }
+    const unlisted = [...names].filter((topic) => !this.#progress.topics.get(topic)?.topicId);
+    if (unlisted.length > 0) await this.#list(unlisted, { isExact: false });
+    if ([...names].some((topic) => !this.#published.has(topic))) await this.commit([], [], () => undefined);
+  }
+
+  /** Adds the topics of new tables, and withdraws those that the connector no longer writes. */
+  async #listAll(options: { readonly isExact: boolean }): Promise<void> {
+    const { source, routing } = this.#options;
+    const declared = this.#routes.targetsOf(source.topics());
+    const listed = await this.#list([...new Set([...declared, ...this.#progress.topics.keys()])], options);
+    this.#lastMs.listed = this.#nowMs;
+    if (listed === undefined) return;
+    // Not all routes of earlier runs are known. The source may not list the table of its last changes.
+    const isKept = ([topic, progress]: [string, TopicProgress]): boolean =>
+      declared.has(topic) || (listed.has(topic) && (routing.hasTransforms === true || !isWhole(progress)));
+    this.#progress = { ...this.#progress, topics: new Map([...this.#progress.topics].filter(isKept)) };
+  }
+
+  /** Returns the topics that exist, or undefined if the brokers do not respond. The next heartbeat tries again. */
+  async #list(names: readonly string[], { isExact }: { readonly isExact: boolean }) {
+    const listed = await listTopics(this.#context.kafka, [this.topic, ...names]).catch((error: unknown) => {
+      this.#context.logger.debug("The ends of the connector's topics are unknown", { error: messageOf(error) });
+      return undefined;
+    });
+    const { id } = this.#reader.topic;
+    if ((listed?.get(this.topic)?.id ?? id) !== id)
+      throw new Error(`${this.topic} was deleted, so the source starts again.`);
+    const topics = new Map(this.#progress.topics);
+    for (const name of names) {
+      const [known, found] = [topics.get(name) ?? unknownTopic, listed?.get(name)];
+      topics.set(name, found === undefined ? known : afterListing(known, found, isExact));
+    }
+    this.#progress = { ...this.#progress, topics };
+    return listed;
+  }
+}

@@ -1,0 +1,59 @@
+/** Creates and deletes the topic of a connector's boundaries. */
+import { crc32 } from "node:zlib";
+import { type Kafka, KafkaError } from "@samsa/client";
+import {
+  createTopic,
+  parseSourceProgressTopic,
+  permittedTopics,
+  sourceProgressKeys,
+  sourceProgressTopic,
+} from "@samsa/client/internals";
+
+const compacted = { "cleanup.policy": "compact" };
+/** Each reader begins at the start, so old records and their markers should go soon. */
+const shortLived = { "segment.bytes": "4194304", "delete.retention.ms": "600000", "min.compaction.lag.ms": "0" };
+
+/** Two groups of workers can have connectors with the same name, but not with the same transactional id. */
+const ownerOf = (transactionalId: string): string => crc32(transactionalId).toString(16).padStart(8, "0");
+
+export function progressTopicOf(transactionalId: string, topicPrefix: string): string {
+  return sourceProgressTopic({ owner: ownerOf(transactionalId), topicPrefix });
+}
+
+/** Brokers log no denial for it. */
+export async function mayUseProgressTopic(kafka: Kafka, name: string): Promise<boolean> {
+  for (const operation of ["READ", "WRITE"] as const)
+    if ((await permittedTopics(kafka, [name], operation, { includeMissing: true })).size === 0) return false;
+  return true;
+}
+
+/** Creates the topic if it is missing. Returns why the connector cannot use it, if it cannot. */
+export async function requireProgressTopic(kafka: Kafka, name: string): Promise<string | undefined> {
+  if (!(await mayUseProgressTopic(kafka, name))) return `it lacks READ or WRITE on ${name}`;
+  if ((await kafka.admin().topics.describe([name]))[0]?.error === undefined) return undefined;
+  const create = (configs: Record<string, string>) => createTopic(kafka, { name, partitions: 1, configs });
+  try {
+    await create({ ...compacted, ...shortLived }).catch((error: unknown) => {
+      // Hosted services refuse some settings.
+      if (KafkaError.is(error) && ["POLICY_VIOLATION", "INVALID_CONFIG"].includes(error.code)) return create(compacted);
+      throw error;
+    });
+    return undefined;
+  } catch (error) {
+    if (!KafkaError.is(error) || error.retriable || error.code === "TIMED_OUT") throw error;
+    return error.message;
+  }
+}
+
+/** Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, a tombstone does it. */
+export async function removeProgressTopics(kafka: Kafka, transactionalId: string, kept?: string): Promise<void> {
+  const { topics } = kafka.admin();
+  for (const { name } of await topics.list()) {
+    if (name === kept || parseSourceProgressTopic(name)?.owner !== ownerOf(transactionalId)) continue;
+    const mayDelete = (await permittedTopics(kafka, [name], "DELETE")).has(name);
+    if (mayDelete && (await topics.delete([name]))[0]?.error === undefined) continue;
+    if (!(await mayUseProgressTopic(kafka, name))) continue;
+    await using producer = kafka.producer();
+    await producer.send(name, { partition: 0, key: sourceProgressKeys.source, value: null });
+  }
+}

@@ -1,0 +1,58 @@
+/** How writes, boundaries and the brokers' own offsets change the progress of topics. An unchanged one keeps its object. */
+import type { Kafka } from "@samsa/client";
+import { Deadline, listStableEnds, permittedTopics, type TopicProgress } from "@samsa/client/internals";
+import type { StoredPosition } from "../send-records.ts";
+
+export const unknownTopic: TopicProgress = { topicId: "", written: [], ends: null };
+
+const listTimeoutMs = 2000;
+
+export interface ListedTopic {
+  readonly id: string;
+  /** Undefined if a partition is offline. */
+  readonly ends: readonly number[] | undefined;
+}
+
+export const isWhole = ({ written, ends }: TopicProgress): boolean => ends !== null && isSame(written, ends);
+
+const isSame = (a: readonly number[], b: readonly number[]): boolean =>
+  a === b || (a.length === b.length && a.every((offset, partition) => offset === b[partition]));
+
+/** `stored`: the topic's records in one transaction, in their order. */
+export function afterWrite(progress: TopicProgress, stored: readonly StoredPosition[]): TopicProgress {
+  const written = [...progress.written];
+  // The transaction's marker follows the last record.
+  for (const { partition, offset } of stored) written[partition] = offset + 2;
+  return { ...progress, written: Array.from(written, (offset) => offset ?? 0) };
+}
+
+/** `completeMs`: that of the boundary before. */
+export function afterBoundary(progress: TopicProgress, isCovered: boolean, completeMs: number): TopicProgress {
+  const { topicId, written, ends } = progress;
+  if (isCovered) return isWhole(progress) ? progress : { topicId, written, ends: written };
+  return ends === null ? progress : { topicId, written, ends: null, completeMs };
+}
+
+/** Takes in aborted records and those of other writers. `isExact`: no marker of the connector is on its way. */
+export function afterListing(progress: TopicProgress, { id, ends }: ListedTopic, isExact: boolean): TopicProgress {
+  if (ends === undefined) return progress;
+  const isRecreated = progress.topicId !== "" && progress.topicId !== id;
+  const hasLostRecords = isExact && progress.written.some((offset, partition) => offset > (ends[partition] ?? 0));
+  if (isRecreated || hasLostRecords) return { topicId: id, written: ends, ends: null };
+  const length = Math.max(ends.length, progress.written.length);
+  const written = Array.from({ length }, (_, at) => Math.max(ends[at] ?? 0, progress.written[at] ?? 0));
+  return progress.topicId === id && isSame(written, progress.written)
+    ? progress
+    : { ...progress, topicId: id, written };
+}
+
+/** Omits the topics that do not exist, or that the connector may not write. */
+export async function listTopics(kafka: Kafka, names: readonly string[]): Promise<ReadonlyMap<string, ListedTopic>> {
+  const deadline = new Deadline(kafka.cluster.world.clock, listTimeoutMs);
+  const existing = await deadline.within(permittedTopics(kafka, names, "WRITE"), "no topics were described");
+  if (existing.size === 0) return new Map();
+  const topics = [...(await kafka.cluster.uncachedMetadata([...existing], deadline)).topics.values()];
+  const online = topics.filter(({ partitions }) => partitions.every(({ leader }) => leader >= 0));
+  const ends = await listStableEnds(kafka, online, deadline);
+  return new Map(topics.map(({ name, id }) => [name, { id, ends: ends.get(name) }]));
+}
