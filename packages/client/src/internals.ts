@@ -90,6 +90,7 @@ export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { listStableEnds, type SourceBoundary, type TopicEnds } from "./progress/followed-source.ts";
+export { readStep, type StepRecord } from "./progress/read-step.ts";
 export { SourceBoundaries } from "./progress/source-boundaries.ts";
 export {
   parseSourceProgressTopic,
@@ -115,6 +116,7 @@ export {
   topicEndsOf,
   type ViewProgress,
 } from "./progress/view-progress.ts";
+export { ViewSteps } from "./progress/view-steps.ts";
 export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export {

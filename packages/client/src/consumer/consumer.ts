@@ -227,6 +227,20 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** @internal */
+  hasTransactions(partition: TopicPartition): boolean {
+    return this.#assigned.named([partition])[0]?.hasTransactions === true;
+  }
+
+  /**
+   * Does nothing if the partition is no longer assigned, or is that of another topic by now.
+   * @internal
+   */
+  seekInTopic(to: TopicPartitionOffset, topicId: string | undefined): void {
+    for (const state of this.#assigned.named([to])) if (state.topicId === topicId) state.seek(to.offset);
+    this.#fetcher.wake();
+  }
+
+  /** @internal */
   allowIdling(): void {
     this.#context.settings.mayBeIdle = true;
   }

@@ -30,6 +30,10 @@ export function progressTopicSuffix(viewTopic: string): string {
   return `-progress-${(murmur2(Buffer.from(viewTopic)) >>> 0).toString(16).padStart(8, "0")}`;
 }
 
+export function isProgressTopicOf(name: string, viewTopic: string): boolean {
+  return name.startsWith("_samsa-sql-") && name.endsWith(progressTopicSuffix(viewTopic));
+}
+
 export function encodeViewProgress({ sources, views, ...others }: ViewProgress): string {
   return JSON.stringify({ version, ...others, sources: Object.fromEntries(sources), views: Object.fromEntries(views) });
 }

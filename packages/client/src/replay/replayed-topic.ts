@@ -24,6 +24,8 @@ export interface ReplayedBatch<Record = ReplayedRecord> {
   readonly records: readonly Record[];
   /** The position after this part. The last offsets may have no records, such as those of transaction markers. */
   readonly nextOffset: number;
+  /** Batches that are replayed before this one, without a pause. */
+  readonly atOnce?: readonly ReplayedBatch<Record>[];
 }
 
 /** The offset after the last record, by partition. */
@@ -195,8 +197,9 @@ export class ReplayedTopic<Record = ReplayedRecord> {
           });
         }
         for await (const part of source.read(signal)) {
+          for (const each of part.atOnce ?? []) if (!signal.aborted) this.#replay(each, 0, undefined);
           for (let next = 0; !signal.aborted; ) {
-            const paused = this.#replay(part, next);
+            const paused = this.#replay(part, next, this.#options.pacer);
             if (paused === undefined) break;
             next = paused.index;
             await paused.pause;
@@ -219,8 +222,9 @@ export class ReplayedTopic<Record = ReplayedRecord> {
   #replay(
     { partition, records, nextOffset }: ReplayedBatch<Record>,
     first: number,
+    pacer: HandlerPacer | undefined,
   ): { readonly index: number; readonly pause: Promise<void> } | undefined {
-    const { pacer, replay } = this.#options;
+    const { replay } = this.#options;
     for (let index = first; index < records.length; index++) {
       const pause = pacer?.pauseSynchronous();
       if (pause !== undefined) return { index, pause };

@@ -42,7 +42,9 @@ export class TopicReader {
   /** Does nothing if the partition is read already. */
   add(partition: number, offset: number): void {
     if (this.#isClosed || this.#states.has(partition)) return;
-    this.#states.set(partition, this.#reader.add({ topic: this.#topic, partition, offset }));
+    const state = this.#reader.add({ topic: this.#topic, partition, offset });
+    state.compactedBefore = 0;
+    this.#states.set(partition, state);
     this.#arrival.resolve();
   }
 

@@ -21,6 +21,7 @@ export class TableChanges<Key, Row> implements AsyncIterableIterator<TableChange
   /** It is never advanced to its end, so it also yields later keys. */
   readonly #keys = this.#pending.keys();
   #rowsMax = 0;
+  #atOnceMax = 0;
   #change: PromiseWithResolvers<void> | undefined;
   #end: { readonly error: unknown } | undefined;
 
@@ -30,10 +31,15 @@ export class TableChanges<Key, Row> implements AsyncIterableIterator<TableChange
     this.#ended = ended;
   }
 
+  /** No loop can keep up with these changes, so they do not count as a backlog. */
+  expectAtOnce(count: number): void {
+    this.#atOnceMax = Math.max(this.#atOnceMax, count);
+  }
+
   add(key: Key): void {
     this.#pending.set(key, true);
     this.#rowsMax = Math.max(this.#rowsMax, this.#rows.size);
-    if (this.#pending.size > this.#rowsMax + deletedKeysMax)
+    if (this.#pending.size > this.#rowsMax + this.#atOnceMax + deletedKeysMax)
       this.end(new KafkaError("CLOSED", `the loop over changes() is more than ${deletedKeysMax} deleted rows behind`));
     this.#change?.resolve();
     this.#change = undefined;

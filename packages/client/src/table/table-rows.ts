@@ -9,7 +9,7 @@ import { estimateBytes } from "./estimate-bytes.ts";
 import { RowMap } from "./row-map.ts";
 import type { TableOptions } from "./table-options.ts";
 
-const defaultBytesMax = 268_435_456;
+export const defaultBytesMax = 268_435_456;
 /** The entries of a row in the maps. */
 const entryBytes = 120;
 /** A row is measured again when records of this share of its size were folded into it, so the cost stays linear. */

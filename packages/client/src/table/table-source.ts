@@ -1,18 +1,20 @@
 /** The topic of a table. It may be created later or get more partitions, and counts as empty while it is missing. */
-import { type Logger, sleep } from "@samsa/env";
+
+import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { Deadline } from "../cluster/deadline.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
+import { ViewSteps } from "../progress/view-steps.ts";
 import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
 import { TopicReader } from "../replay/topic-reader.ts";
 import { waitUntilDeserializable } from "../values/prepare-record.ts";
+import { WholeSteps, type WholeStepsOptions } from "./whole-steps.ts";
 
-export interface TableSourceOptions {
+export interface TableSourceOptions extends WholeStepsOptions {
   readonly kafka: Kafka;
-  readonly logger: Logger;
   /** The default timeout of a call. */
   readonly timeoutMs: number;
   /** Whether the rows are wrong without the topic's first records. */
@@ -70,13 +72,15 @@ export class TableSource implements ReplaySource<RawRecord> {
     this.#reader = reader;
     for (const [partition, offset] of this.#starts) reader.add(partition, offset);
     void this.#keepDiscovering(ending.signal);
+    let steps: WholeSteps | undefined;
     try {
       for await (const batch of reader.read(signal)) {
         for (const record of batch.records) {
           const preparing = prepare(record);
           if (preparing !== undefined && !(await waitUntilDeserializable(signal, preparing))) return;
         }
-        yield batch;
+        steps ??= new WholeSteps(new ViewSteps(kafka, this.name, this.topicId ?? ""), reader.partitions, this.#options);
+        yield* steps.add(batch, signal);
       }
     } finally {
       this.#reader = undefined;

@@ -21,7 +21,7 @@ import { ReplayedTopic } from "../replay/replayed-topic.ts";
 import { prepareDeserialization } from "../values/prepare-record.ts";
 import { type TableChange, TableChanges } from "./table-changes.ts";
 import { checkTableOptions, type TableOptions } from "./table-options.ts";
-import { TableRows } from "./table-rows.ts";
+import { defaultBytesMax, TableRows } from "./table-rows.ts";
 import { TableSource } from "./table-source.ts";
 
 export interface TableContext {
@@ -68,6 +68,11 @@ export class TopicTable<Key, Row> {
       ...context,
       needsHistory: Boolean(options.evolve) || typeof options.asOfMs === "number",
       prepare: (record) => this.#prepare(record),
+      bytesMax: options.bytesMax ?? defaultBytesMax,
+      isLoading: () => !this.#isLoaded,
+      releasing: (count) => {
+        for (const loop of this.#loops) loop.expectAtOnce(count);
+      },
     });
     this.#replayed = new ReplayedTopic({
       source: this.#source,

@@ -37,6 +37,7 @@ export interface FetchOnceResult {
   readonly aborted: readonly AbortedTransaction[];
   /** The records in these bytes, starting at the offset. */
   readonly records: FetchedRecords;
+  readonly lastStableOffset: number;
 }
 
 const noBytes = Buffer.alloc(0);
@@ -79,6 +80,6 @@ export function fetchOnce(
       firstOffset: Number(firstOffset),
     }));
     const records = new FetchedRecords(name, bytes, from.offset, { aborted });
-    return { bytes, aborted, records };
+    return { bytes, aborted, records, lastStableOffset: Number(partitionResponse?.lastStableOffset) };
   });
 }

@@ -25,7 +25,7 @@ import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { findEndOfLastOffsetGap, logPositionAfterBatches } from "./batches/batch-bounds.ts";
+import { beginsWithTransaction, findEndOfLastOffsetGap, logPositionAfterBatches } from "./batches/batch-bounds.ts";
 import { type FetchRequestPartitions, sendFetchRequest } from "./fetch-request.ts";
 import { FetchSession, type FetchSessionPartition } from "./fetch-session.ts";
 import type { ConsumedPartitionState } from "./partition-state.ts";
@@ -421,6 +421,7 @@ export class Fetcher {
     const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
     if (partition.compactedBefore !== undefined && findEndOfLastOffsetGap(records, offset) !== undefined)
       partition.compactedBefore = partition.lastStableOffset;
+    partition.hasTransactions ||= beginsWithTransaction(records);
     partition.advance(next);
     partition.servedAt = ++this.#served;
     this.replacedLogs?.fetched(partition, next.offset, records);

@@ -27,6 +27,8 @@ export class ConsumedPartitionState implements TopicPartition {
   logStartOffset = -1;
   /** Once set, it gets the last stable offset of each response that lacks records because of compaction. */
   compactedBefore: number | undefined;
+  /** Whether a response has begun with a batch of a transaction, as those of a view do. */
+  hasTransactions = false;
   /** True while its prefetched records are being used up, so that no fetch of other partitions may wait long. */
   isDraining = false;
   /** The replica in the consumer's own rack that the leader has named; undefined to read from the leader. */

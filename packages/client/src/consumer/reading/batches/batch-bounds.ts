@@ -92,3 +92,7 @@ export function logPositionAfterBatches(records: Buffer, from: LogPosition): Log
   }
   return { offset, leaderEpoch };
 }
+
+export function beginsWithTransaction(records: Buffer): boolean {
+  return isCompleteBatch(records, 0) && !isLegacyMessage(records, 0) && recordBatch.isTransactional(records, 0);
+}
