@@ -1,5 +1,7 @@
 /** What a kind of connector adds to the work of its tasks. `given` is a record before the transforms, `changed` after them. */
-import type { ConsumedRecord, TopicPartition } from "@samsa/client";
+
+import type { TopicPartition } from "@samsa/client";
+import type { StepRecord } from "@samsa/client/internals";
 import type { OpenSink, SinkConnector, SinkPartition } from "../connector/connector.ts";
 import type { TopicRouting } from "../connector/context.ts";
 import type { SourceBatch } from "../connector/index.ts";
@@ -11,7 +13,7 @@ import type { RoutedRecord } from "./send-records.ts";
 import type { TaskContext } from "./task-context.ts";
 import type { NewTopicSettings } from "./topics.ts";
 
-export type ConsumedBytes = ConsumedRecord<Buffer | null, Buffer | null>;
+export type ConsumedBytes = StepRecord;
 
 export interface SinkBatch {
   readonly consumed: readonly ConsumedBytes[];

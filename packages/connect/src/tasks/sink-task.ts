@@ -3,6 +3,7 @@
  *
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
+
 import type { Consumer, KafkaError, Producer, TopicPartition } from "@samsa/client";
 import { ReplacedLogDetector } from "@samsa/client/internals";
 import { createProblem, type Problem } from "@samsa/health/problems";
@@ -28,6 +29,7 @@ import { readRecordsAhead } from "./read-ahead.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
 import type { RoutedRecord } from "./send-records.ts";
 import { createStartOffsetCommitter, createWrittenPartitions } from "./sink-start-offsets.ts";
+import { SinkSteps } from "./sink-steps.ts";
 import { SinkSubscription } from "./sink-subscription.ts";
 import { SinkTables } from "./sink-tables.ts";
 import { createConnectorContext, raceWithAbort, type TaskContext, taskStopTimeoutMs } from "./task-context.ts";
@@ -118,10 +120,20 @@ export async function runSinkTask(
     interceptor && new SinkTables(context, { consumer, interceptor, definitions: storage.definitions });
   const ending = new AbortController();
   const task: SinkTask = new SinkTask(context, sink, interceptor);
+  const steps = new SinkSteps(context, {
+    consumer,
+    sink,
+    group,
+    definitions: storage.definitions,
+    bytesMax: sinkBatchBytesMax,
+    signal: AbortSignal.any([signal, ending.signal]),
+    write: (records) => task.writePartOfStep(records),
+  });
   // Also a sink without offsets of its own may use them as ids or versions.
   consumer.requireDurableRecords();
   const replacedLogs = new ReplacedLogDetector(kafka.cluster, (message) => context.logger.warn(message));
   consumer.detectReplacedLogs(replacedLogs, ({ topic, partition, offset }, nextOffset) => {
+    steps.onReplaced(topic);
     const from = framework["consumer.override.auto.offset.reset"];
     const next = nextOffset === undefined ? `as auto.offset.reset=${from} says` : `at offset ${nextOffset}`;
     context.problems.raise(
@@ -144,7 +156,7 @@ export async function runSinkTask(
     context.progress.started();
     const following = subscription.follow(consumer);
     await Promise.race([
-      task.run(consumer, tables),
+      task.run(consumer, tables, steps),
       tables?.follow(ending.signal) ?? following,
       following,
       closed.promise,
@@ -258,22 +270,33 @@ class SinkTask {
     this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
 
-  async run(consumer: Consumer<Buffer | null, Buffer | null>, tables: SinkTables | undefined): Promise<void> {
+  async run(
+    consumer: Consumer<Buffer | null, Buffer | null>,
+    tables: SinkTables | undefined,
+    steps: SinkSteps,
+  ): Promise<void> {
     const { configuration, watch } = this.#context;
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
-      for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax }))
+      for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
+        this.#current = batch[0];
+        if (await steps.take(batch)) continue;
         if (!(await watch(tables?.write(batch, () => this.#process(batch)) ?? this.#process(batch)))) return;
+      }
     } finally {
       await this.#deadLetters?.close();
     }
   }
 
+  async writePartOfStep(records: readonly ConsumedBytes[]): Promise<void> {
+    await this.#context.watch(this.#process(records, "step"));
+    this.#context.signal.throwIfAborted();
+  }
+
   /** Returns false if the task was stopped before it has written the records. */
-  async #process(records: readonly ConsumedBytes[]): Promise<boolean> {
+  async #process(records: readonly ConsumedBytes[], unit: "batch" | "step" = "batch"): Promise<boolean> {
     const { counts, progress, problems, confirmed, signal } = this.#context;
     progress.working();
-    this.#current = records[0];
     const converted: Converted[] = [];
     for (const consumed of records) {
       const record = await this.#converted(consumed);
@@ -285,7 +308,8 @@ class SinkTask {
     // After a pause of the whole process, another worker may have written these records.
     await confirmed();
     if (signal.aborted) return false;
-    this.requireCurrentBatch();
+    // The target's lock protects a step, which may outlast the assignment.
+    if (unit === "batch") this.requireCurrentBatch();
     let isComplete = false;
     try {
       await this.#write(converted);
@@ -294,7 +318,7 @@ class SinkTask {
       await this.#interceptor?.afterBatch(batch, isComplete);
     }
     problems.flushInBackground();
-    progress.worked();
+    if (unit === "batch") progress.worked();
     counts.newestMs = records.at(-1)?.timestamp;
     return true;
   }

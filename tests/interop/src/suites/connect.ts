@@ -110,6 +110,10 @@ export const connectSuites: readonly Suite[] = [
     [{ name: "view-readers", needs: ["postgres-server", "tables"], core: true }],
   ),
   ...covering(
+    ["packages/client/src/progress", "packages/connect/src/connectors/postgresql-sink", "packages/connect/src/tasks"],
+    [{ name: "view-steps", needs: ["postgres-server"], core: true }],
+  ),
+  ...covering(
     ["packages/connect/src/connectors/mirror"],
     [{ name: "mirror-handover", needs: ["kafka-connect"], brokers: both }],
   ),

@@ -1,17 +1,23 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /**
- * Writes each batch with its offsets in one transaction.
+ * Writes each batch, or each step of a view, with its offsets in one transaction.
  *
  * The first attempt assumes that the tables and the stored offsets are as the last batch has left them, so it takes one
  * round trip. PostgreSQL checks that. A second attempt reads them first.
  */
+
 import type { Problem } from "@samsa/health/problems";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
+import type { StepWork } from "../../connector/rows/step-sink.ts";
 import type { TableDefinition } from "../../connector/rows/table-definition.ts";
 import { isTopicCompacted } from "../../connector/topics/topic-records.ts";
 import type { SinkRows } from "../../rows/row-writer.ts";
 import type { PostgresSession } from "../postgresql/connections/session.ts";
-import { AssumptionFailed, type PipelinedQueries } from "../postgresql/connections/transaction.ts";
+import {
+  AssumptionFailed,
+  type PipelinedQueries,
+  type PostgresTransaction,
+} from "../postgresql/connections/transaction.ts";
 import { withoutOutdated } from "../row-changes/defined-rows.ts";
 import { withoutNullCharacters } from "../row-changes/null-characters.ts";
 import { defineTable } from "./define-table.ts";
@@ -50,6 +56,13 @@ const lockedMs = 10_000;
 
 type Attempt = "optimistic" | "careful" | "after concurrent creation";
 
+interface OpenStep {
+  readonly transaction: PostgresTransaction;
+  readonly tables: Set<TargetTable>;
+  /** By partition. */
+  readonly lastRecords: Map<number, SinkRecord>;
+}
+
 export class DatabaseWriter {
   readonly offsets: SinkOffsetsTable;
   readonly #session: PostgresSession;
@@ -63,6 +76,7 @@ export class DatabaseWriter {
   readonly #lockedUntilMs = new Map<string, number>();
   /** Those of the current attempt. They count only if it commits. */
   #problems: Problem[] = [];
+  #step: OpenStep | undefined;
 
   constructor(session: PostgresSession, context: WriterContext, rows: SinkRows) {
     const { config, name, kafka } = context;
@@ -112,26 +126,58 @@ export class DatabaseWriter {
     this.#defined.set(topic, definition);
   }
 
+  async writeStep(view: { readonly topic: string; readonly topicId: string }, work: StepWork): Promise<boolean> {
+    const tables = new Set<TargetTable>();
+    const lastRecords = new Map<number, SinkRecord>();
+    try {
+      const isWritten = await this.#session.transaction({}, async (transaction) => {
+        transaction.send(transactionLimits);
+        const stored = await this.offsets.lockTopic(transaction, view);
+        if (stored === undefined) return false;
+        await this.offsets.requireAcknowledged(transaction);
+        this.#step = { transaction, tables, lastRecords };
+        for (const [partition, offset] of await work(stored))
+          if (lastRecords.get(partition)?.offset !== offset - 1)
+            this.offsets.skipTo(transaction, { ...view, partition, offset });
+        return true;
+      });
+      this.offsets.onCommitted([...lastRecords.values()]);
+      return isWritten;
+    } catch (error) {
+      this.#rollBack(tables);
+      throw asWriteError(error, []);
+    } finally {
+      this.#step = undefined;
+    }
+  }
+
   async write(records: readonly SinkRecord[], attempt: Attempt = "optimistic"): Promise<void> {
     const begun: TargetTable[] = [];
     this.#problems = [];
+    const step = this.#step;
+    const isOptimistic = attempt === "optimistic";
     try {
-      await this.#session.transaction({ isOptimistic: attempt === "optimistic" }, (transaction) =>
-        this.#apply(transaction, records, begun),
-      );
+      if (step) await step.transaction.savepoint(isOptimistic, () => this.#apply(step.transaction, records, begun));
+      else await this.#session.transaction({ isOptimistic }, (transaction) => this.#apply(transaction, records, begun));
     } catch (error) {
-      for (const table of begun) {
-        table.rollBack();
-        this.#writers.forget(table.name);
-      }
+      this.#rollBack(begun);
       if (error instanceof AssumptionFailed) return this.write(records, "careful");
       if (isConcurrentCreation(error) && attempt !== "after concurrent creation")
         return this.write(records, "after concurrent creation");
       this.#noteLock(topicOf(records), error);
       throw asWriteError(error, records);
     }
-    this.offsets.onCommitted(records);
+    if (step === undefined) this.offsets.onCommitted(records);
+    for (const table of begun) step?.tables.add(table);
+    for (const last of records.slice(-1)) step?.lastRecords.set(last.partition, last);
     for (const problem of this.#problems.splice(0)) this.#rows.report(problem);
+  }
+
+  #rollBack(tables: Iterable<TargetTable>): void {
+    for (const table of tables) {
+      table.rollBack();
+      this.#writers.forget(table.name);
+    }
   }
 
   /** Adds the tables that it changes to `begun`. */
@@ -140,7 +186,7 @@ export class DatabaseWriter {
     this.#limit(transaction, topicOf(records), lockTimeouts.batch);
     if (config["session.replication.role"].toLowerCase() === "replica")
       transaction.send("SET LOCAL session_replication_role = replica");
-    await this.offsets.requireAcknowledged(transaction);
+    if (this.#step === undefined) await this.offsets.requireAcknowledged(transaction);
     const given = this.#rows.changesOf(await this.offsets.unwritten(transaction, records));
     const changes = withoutNullCharacters(withoutOutdated(given, this.#defined), config["null.character.replacement"]);
     for (const [table, ofTable] of this.#tables.group(withTruncatedColumnNames(changes))) {

@@ -3,6 +3,7 @@
 
 import type { ConnectorContext } from "../../connector/index.ts";
 import type { FingerprintingSink } from "../../connector/rows/record-fingerprint.ts";
+import type { StepSink } from "../../connector/rows/step-sink.ts";
 import type { DefinableSink, TableDefinition } from "../../connector/rows/table-definition.ts";
 import { rowSink } from "../../rows/row-sink.ts";
 import { quoteTableName } from "../postgresql/catalog/table-catalog.ts";
@@ -91,7 +92,7 @@ export const postgresqlSink = rowSink(
         [Symbol.asyncDispose]: () => sql[Symbol.asyncDispose](),
       };
     },
-    async open(context, rows): Promise<FingerprintingSink & DefinableSink> {
+    async open(context, rows): Promise<FingerprintingSink & DefinableSink & StepSink> {
       await using stack = new AsyncDisposableStack();
       const session = stack.use(await connect(context));
       const writer = new DatabaseWriter(session, context as typeof context & WriterContext, rows);
@@ -103,6 +104,7 @@ export const postgresqlSink = rowSink(
           define: (definition: TableDefinition) => writer.define(definition),
         }),
         write: (records) => writer.write(records),
+        writeStep: (view, work) => writer.writeStep(view, work),
         offsets: (partitions) => writer.offsets.read(session, partitions),
         onRevoked: (partitions) => writer.offsets.forget(partitions),
         close: () => owned.disposeAsync(),

@@ -20,6 +20,7 @@ import {
 import { tableExists } from "./target-columns.ts";
 
 const table = "samsa_connect_offsets";
+const describeTimeoutMs = 30_000;
 const storedColumns = `topic, partition, next_offset::float8 AS offset,
   (SELECT l.topic_id FROM ${table} l
     WHERE (l.connector, l.topic, l.partition) = (${table}.connector, ${table}.topic, -1 - ${table}.partition)) AS "lastRecord"`;
@@ -92,6 +93,33 @@ export class SinkOffsetsTable {
     return valid;
   }
 
+  /** Returns the offsets of all partitions; undefined if another transaction has the lock. */
+  async lockTopic(
+    sql: Queries,
+    { topic, topicId }: Required<Omit<SinkPartition, "partition">>,
+  ): Promise<Map<number, number> | undefined> {
+    const [lock] = await sql.query<{ isHeld: boolean }>(
+      `SELECT pg_try_advisory_xact_lock(hashtext($1), hashtext($2)) AS "isHeld"`,
+      [this.#connector, topic],
+    );
+    if (!lock?.isHeld) return undefined;
+    const stored = await sql.query<PartitionOffset>(
+      `SELECT partition, next_offset::float8 AS offset FROM ${table}
+        WHERE connector = $1 AND topic = $2 AND topic_id = $3 AND next_offset > 0`,
+      [this.#connector, topic, topicId],
+    );
+    return new Map(stored.map(({ partition, offset }) => [partition, offset]));
+  }
+
+  /** The next step must not read the records again that were dropped or refused. */
+  skipTo(sql: PipelinedQueries, { topic, partition, topicId = "", offset }: PartitionOffset): void {
+    sql.send(
+      `INSERT INTO ${table} VALUES ($1, $2, $3, $4, $5) ON CONFLICT (connector, topic, partition)
+         DO UPDATE SET topic_id = $4, next_offset = $5 WHERE ${table}.topic_id <> $4 OR ${table}.next_offset < $5`,
+      [this.#connector, topic, partition, topicId, offset],
+    );
+  }
+
   onCommitted(records: readonly SinkRecord[]): void {
     for (const { originalTopic: topic, topicId, partition, offset } of lastOfEachPartition(records))
       this.#acknowledge({ topic, topicId, partition, offset: offset + 1 });
@@ -127,7 +155,10 @@ export class SinkOffsetsTable {
         WHERE next_offset IS NULL OR next_offset < known.next`,
       [this.#connector, JSON.stringify(acknowledged)],
     );
-    this.#reportMissing(behind.flatMap(({ name, isMissing }) => (isMissing ? name : [])));
+    const missing = behind.flatMap(({ name, isMissing }) => (isMissing && this.#acknowledged.get(name)) || []);
+    // Another task may have written a step of the view that has the name now.
+    if (missing.length > 0) this.forget(await this.#topics.ofDeletedTopics(missing, describeTimeoutMs));
+    this.#reportMissing(missing.map(formatTopicPartition).filter((name) => this.#acknowledged.has(name)));
     const lost = behind.find(({ isMissing }) => !isMissing);
     if (lost !== undefined)
       throw new Error(`The database has lost committed records of ${lost.name}. They are written again.`);

@@ -56,10 +56,12 @@ export class PostgresTransaction implements PipelinedQueries, Disposable {
   readonly #parts: TransactionParts;
   #unsent: UnsentStatement[] = [];
   #hasBegun = false;
+  #isOptimistic: boolean;
 
   constructor(connection: ReservedSql, parts: TransactionParts) {
     this.#connection = connection;
     this.#parts = parts;
+    this.#isOptimistic = parts.isOptimistic;
   }
 
   send(text: string, parameters: readonly Parameter[] = [], onCount?: (count: number) => void): void {
@@ -72,7 +74,7 @@ export class PostgresTransaction implements PipelinedQueries, Disposable {
   }
 
   async expectNoRows<Row extends object>(text: string, parameters: readonly Parameter[] = []): Promise<Row[]> {
-    if (!this.#parts.isOptimistic) return this.query(text, parameters);
+    if (!this.#isOptimistic) return this.query(text, parameters);
     const check = `SELECT concat('${assumptionText}', count(*))::int FROM (${text}) unexpected HAVING count(*) > 0`;
     this.#unsent.push({ text: check, parameters, isAssumption: true });
     return [];
@@ -99,17 +101,28 @@ export class PostgresTransaction implements PipelinedQueries, Disposable {
     if (rows.length > 0) yield rows;
   }
 
+  /** If `work` fails, only its statements are undone, and the transaction continues. */
+  async savepoint(isOptimistic: boolean, work: () => Promise<void>): Promise<void> {
+    this.#isOptimistic = isOptimistic;
+    this.send("SAVEPOINT part");
+    try {
+      await work();
+      await this.query("RELEASE part");
+    } catch (error) {
+      const cause = await this.#firstCause(error);
+      await this.query("ROLLBACK TO part").catch(() => Promise.reject(cause));
+      this.send("RELEASE part");
+      throw cause;
+    }
+  }
+
   async commit(): Promise<void> {
     if (this.#hasBegun || this.#unsent.length > 0) await this.query("COMMIT");
   }
 
   /** Returns the first cause. The caller's `error` can be the result of a wrong assumption, or of a value that PostgreSQL refuses. */
   async rollBack(error: unknown): Promise<unknown> {
-    let cause = error;
-    if (this.#unsent.length > 0)
-      await this.#flush().catch((earlier: unknown) => {
-        cause = earlier;
-      });
+    const cause = await this.#firstCause(error);
     if (this.#hasBegun) await this.query("ROLLBACK").catch(() => {});
     return cause;
   }
@@ -117,6 +130,14 @@ export class PostgresTransaction implements PipelinedQueries, Disposable {
   /** The library closes a connection whose transaction is still open. */
   [Symbol.dispose](): void {
     this.#connection.release();
+  }
+
+  async #firstCause(error: unknown): Promise<unknown> {
+    if (this.#unsent.length === 0) return error;
+    return this.#flush().then(
+      () => error,
+      (earlier: unknown) => earlier,
+    );
   }
 
   async #flush(): Promise<StatementResult[]> {
