@@ -1,6 +1,9 @@
 /** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
 
 import { canAcknowledge, ownedBy, type Problem, type ProblemSource } from "@samsa/health/problems";
+import { defaultSpelling } from "../parser/names.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
+import type { DataSource } from "../sources/source.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
@@ -38,4 +41,24 @@ export function createQueryProblemSource(
       return shown(state, query.id, problems.acknowledge(filter));
     },
   };
+}
+
+/** The errors in rows of these views, and of those that they read, until they end or are acknowledged. */
+export function findViewErrors(sources: readonly DataSource[], state: CatalogueAndQueries): ProcessingError[] {
+  const queries = [...state.catalogue.queries.values()];
+  const names = new Set(sources.map(({ name }) => name));
+  const errors: ProcessingError[] = [];
+  // The loop also visits the names that it adds.
+  for (const name of names) {
+    const view = queries.find(({ into, plan }) => into === name && "relation" in plan);
+    if (view === undefined) continue;
+    for (const read of view.reads) names.add(read);
+    const problem = state.queries
+      .get(view.id)
+      ?.problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
+    if (problem === undefined) continue;
+    const detail = state.mayReadInputOf?.(view.id) === false ? hiddenReason : problem.details.join(" ");
+    errors.push({ doing: `reading the view ${defaultSpelling(name)}`, reason: `It has rows with errors. ${detail}` });
+  }
+  return errors;
 }

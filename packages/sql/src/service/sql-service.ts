@@ -31,7 +31,7 @@ import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
-import { createQueryProblemSource } from "./query-problems.ts";
+import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
@@ -239,6 +239,8 @@ export class SqlService implements SqlEngine {
     const kind = statement.emit === undefined ? "pull" : "push";
     const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
+    if ("root" in select && dialectOf(properties) === "postgresql")
+      for (const error of findViewErrors(select.sources, state)) problems.inherit(error);
     const memory = this.#parts.memory.openAccount();
     const isForwarded = isForwardedRequest(properties);
     const options: SelectOptions = {

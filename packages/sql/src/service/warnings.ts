@@ -11,6 +11,7 @@ import { isSameType } from "../values/sql-type.ts";
 import { findExpiringResultWarnings } from "./expiring-results.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";
+import { findTimeUnitWarnings } from "./time-unit-warnings.ts";
 
 /** `before` is the catalogue before the statement, and `queryId` the query that it has created or replaced. */
 export async function findNewQueryWarnings(
@@ -45,6 +46,12 @@ export async function findStatementWarnings(
     : isChanged && !hasSameColumns(source, before.sources.get(source.name))
       ? await findFieldNumberWarnings(source).catch(failedComparisonWarnings)
       : [];
+  if (statement.type === "create source")
+    ofColumns.push(
+      ...(await findTimeUnitWarnings(source, (topic) => fetchNewestRecords(context.kafka, topic)).catch(
+        failedComparisonWarnings,
+      )),
+    );
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];

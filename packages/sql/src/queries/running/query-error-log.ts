@@ -45,6 +45,7 @@ export class QueryErrorLog {
   readonly #problems = new Map<string, Problem>();
   /** The rows that have each problem. Those of an earlier run are unknown, so only an acknowledgement ends it. */
   readonly #rows = new Map<string, number>();
+  readonly #inherited: string[] = [];
   #count = 0;
   #store: ((problems: readonly Problem[]) => void) | undefined;
   #listener: ((warning: string) => void) | undefined;
@@ -96,6 +97,14 @@ export class QueryErrorLog {
   /** Also passes further log lines to `listener`, with the same rate limit. */
   listen(listener: (warning: string) => void): void {
     this.#listener = listener;
+    for (const warning of this.#inherited) listener(warning);
+  }
+
+  /** Adds a problem of a query whose result this one reads. That query has logged it. */
+  inherit({ doing, reason }: ProcessingError): void {
+    this.#count++;
+    this.#keep({ doing, reason });
+    this.#inherited.push(`${doing}: ${reason}`);
   }
 
   readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1 }) => {
