@@ -26,6 +26,10 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
     example: "samsa registry --port 8081",
     load: () => import("@samsa/servers/registry-command"),
   },
+  psql: {
+    description: "create and query tables and views in PostgreSQL's SQL, at a prompt",
+    load: () => import("@samsa/commands/psql"),
+  },
   sql: {
     description: "query streams and tables with SQL, at a prompt like ksqlDB's",
     load: () => import("./commands/sql.ts"),

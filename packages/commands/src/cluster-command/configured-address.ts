@@ -43,7 +43,7 @@ export async function checkConfiguredAddress(called: Command, terminal: Terminal
 /** With the address of its HTTP server, a command uses no broker. */
 function namesItsServer(called: Command): boolean {
   const { url, registry } = called.optsWithGlobals();
-  if (called.name() === "sql") return called.args.length > 0;
+  if (["sql", "psql"].includes(called.name())) return called.args.length > 0;
   return ([called.name(), called.parent?.name()].includes("schemas") ? registry : url) !== undefined;
 }
 

@@ -2,13 +2,14 @@
 import { inspect } from "node:util";
 import { isUserFacingError, unwrapSuppressedError } from "../calling/start-error.ts";
 import type { InteractiveTerminal } from "../terminal/terminal.ts";
+import { psqlHelp } from "./backslash-commands.ts";
 import { completeSqlInput, fetchCompletionNames, type SqlCompletionNames } from "./completion.ts";
 import { SqlHistory, sqlHistoryPath } from "./history.ts";
 import { LineEditor } from "./line-editor.ts";
 import type { SqlPromptScreen } from "./screen.ts";
 import type { SqlRestClient } from "./sql-service.ts";
 import type { SqlSession } from "./sql-session.ts";
-import { type EnteredSqlStatement, SqlStatementSplitter } from "./statement-reader.ts";
+import type { EnteredSqlStatement } from "./statement-reader.ts";
 
 const help = `Statements end with a semicolon and may span several lines:\n\n  SHOW STREAMS;  SHOW TABLES;  SHOW VIEWS;  SHOW TOPICS;  SHOW QUERIES;  SHOW FUNCTIONS;\n  DESCRIBE name;               columns; with EXTENDED also topic, queries and statistics\n  PRINT topic FROM BEGINNING;  the records of a topic\n  CREATE MATERIALIZED VIEW name AS SELECT …;  keeps the result up to date\n  SELECT * FROM name EMIT CHANGES LIMIT 10;\n  SET 'auto.offset.reset' = 'earliest';  queries start at the earliest row\n  RUN SCRIPT 'file.sql';       runs the statements in a file\n  SPOOL 'file.txt';            copies all output to a file, until SPOOL OFF;\n\nTab completes words and names. Ctrl-C cancels a query; exit or Ctrl-D leaves the prompt.\n`;
 
@@ -24,7 +25,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
   const { version, serviceId } = await service.fetchInfo();
   screen.remark(`Connected to ${service.address}, version ${version}, service ${serviceId}. Type help for help.`);
   const history = new SqlHistory(sqlHistoryPath());
-  let reader = new SqlStatementSplitter();
+  let reader = session.newSplitter();
   let names: Promise<SqlCompletionNames> | undefined;
   const editor = new LineEditor(keyboard, {
     history: history.entries,
@@ -44,8 +45,12 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
       return false;
     }
   };
-  for (let isLeaving = false; ; ) {
-    const typed = await editor.next(reader.isInside ? "   > " : "sql> ");
+  for (let isLeaving = false; !session.hasQuit; ) {
+    const typed = await editor.next(
+      (session.isPostgresql ? (["samsa=> ", "samsa-> "] as const) : (["sql> ", "   > "] as const))[
+        reader.isInside ? 1 : 0
+      ],
+    );
     names = undefined;
     if (typed.type === "end") {
       keyboard.screen.write("\n");
@@ -58,18 +63,19 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
         keyboard.screen.write("\n");
         screen.remark("Press Ctrl-C again to leave, or use exit or Ctrl-D.");
       }
-      reader = new SqlStatementSplitter();
+      reader = session.newSplitter();
       continue;
     }
     isLeaving = false;
     const command = reader.isInside ? "" : typed.text.replace(/;\s*$/, "").trim().toLowerCase();
-    if (command === "exit" || command === "quit") break;
+    if (command === "exit" || command === "quit" || (session.isPostgresql && typed.text.trim() === "\\q")) break;
     if (command === "help") {
-      screen.write(help);
+      screen.write(session.isPostgresql ? psqlHelp : help);
       continue;
     }
-    for (const statement of reader.add(`${typed.text}\n`)) if (!(await run(statement))) break;
-    if (!reader.isInside) reader = new SqlStatementSplitter();
+    let hasFailed = false;
+    for (const statement of reader.add(`${typed.text}\n`)) if (!hasFailed) hasFailed = !(await run(statement));
+    if (!reader.isInside) reader = session.newSplitter();
   }
   editor.close();
 }

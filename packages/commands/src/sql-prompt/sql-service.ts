@@ -55,6 +55,16 @@ export class SqlRestClient {
     await this.#requestJson(`is_valid_property/${encodeURIComponent(name)}`, undefined, signal);
   }
 
+  /** ksqlDB lacks the dialect, and so does Samsa before 0.10. Rejects if the server cannot be used at all. */
+  async hasPostgresqlDialect(): Promise<boolean> {
+    const body = JSON.stringify({ ksql: "SET 'samsa.sql.dialect' = 'postgresql';" });
+    const response = await this.#request("ksql", body, AbortSignal.timeout(greetingTimeoutMs));
+    return this.#contentOf(response).then(
+      (entities) => Array.isArray(entities) && entities.length > 0,
+      (error: unknown) => (response.status === 400 ? false : Promise.reject(error)),
+    );
+  }
+
   /** Runs any statements other than SELECT and PRINT, and returns their results. */
   async execute(ksql: string, state: SqlSessionState, signal: AbortSignal): Promise<readonly unknown[]> {
     const response = await this.#requestJson("ksql", bodyOf(ksql, state), signal);

@@ -4,10 +4,12 @@
  */
 import { readFileSync } from "node:fs";
 import { decodeTextLeniently } from "@samsa/env";
+import { dialectOf, dialectSetting } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
+import { parseBackslashCommand, psqlHelp, relationsStatements, showRelations } from "./backslash-commands.ts";
 import { formatKsqlEntityOrJson } from "./results/entity.ts";
 import { showQueryRows } from "./results/rows.ts";
 import type { SqlPromptScreen } from "./screen.ts";
@@ -18,7 +20,7 @@ import { type EnteredSqlStatement, refuseReplacedCharacters, SqlStatementSplitte
 const scriptDepthMax = 20;
 
 /** Statements that the session handles itself. */
-const ownStatement = /^(?:SET|UNSET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
+const ownStatement = /^(?:SET|UNSET|RESET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
 
 /** Matches a pull query with a WHERE clause, and the name of its source. */
 const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
@@ -33,9 +35,24 @@ export class SqlSession {
   #commandSequenceNumber = -1;
   #scriptDepth = 0;
 
-  constructor(service: SqlRestClient, screen: SqlPromptScreen) {
+  readonly #defaultDialect: string | undefined;
+  /** After `\q`, no further statement runs. */
+  hasQuit = false;
+
+  /** Without a dialect, the session has that of the server. */
+  constructor(service: SqlRestClient, screen: SqlPromptScreen, dialect?: string) {
+    this.#defaultDialect = dialect;
+    if (dialect !== undefined) this.#properties.set(dialectSetting, dialect);
     this.#service = service;
     this.#screen = screen;
+  }
+
+  get isPostgresql(): boolean {
+    return dialectOf(this.#properties) === "postgresql";
+  }
+
+  newSplitter(): SqlStatementSplitter {
+    return new SqlStatementSplitter(() => this.isPostgresql);
   }
 
   get state(): SqlSessionState {
@@ -47,7 +64,8 @@ export class SqlSession {
   async run({ text, margin }: EnteredSqlStatement, signal: AbortSignal): Promise<void> {
     this.#screen.note(`sql> ${text}\n`);
     try {
-      if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
+      if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
+      else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
       else if (/^(?:(?:SELECT|WITH|VALUES)\b|\()/i.test(text)) await this.#select(margin + text, signal);
       else if (/^PRINT\b/i.test(text)) await this.#print(margin + text, signal);
       else await this.#execute(margin + text, signal);
@@ -73,9 +91,8 @@ export class SqlSession {
 
   /** `isValid`: whether the text was decoded without replacing bytes. */
   async runText(text: string, signal: AbortSignal, isValid = true): Promise<void> {
-    const reader = new SqlStatementSplitter();
-    for (const statement of [...reader.add(`${text.replaceAll("\r\n", "\n")}\n`), ...reader.end()]) {
-      if (signal.aborted) return;
+    for (const statement of this.newSplitter().split(text.replaceAll("\r\n", "\n"))) {
+      if (signal.aborted || this.hasQuit) return;
       if (!isValid) refuseReplacedCharacters(statement);
       await this.run(statement, signal);
     }
@@ -88,20 +105,38 @@ export class SqlSession {
     if (value !== undefined) this.#variables.set(name, value);
   }
 
+  async #runBackslashCommand(line: string, signal: AbortSignal): Promise<void> {
+    const command = parseBackslashCommand(line);
+    if (command.type === "quit") this.hasQuit = true;
+    else if (command.type === "help") this.#screen.write(psqlHelp);
+    else if (command.type === "file") await this.runFile(command.path, signal);
+    else if (command.type === "statement") await this.#execute(command.text, signal);
+    else showRelations(command, await this.#service.execute(relationsStatements, this.state, signal), this.#screen);
+  }
+
   async #runOwn(written: string, signal: AbortSignal): Promise<void> {
     const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
-    const text = substituteVariables(written, variables);
-    const [statement] = parseStatements(text);
+    const dialect = dialectOf(this.#properties);
+    const text = substituteVariables(written, variables, { dialect });
+    const [statement] = parseStatements(text, { dialect });
     switch (statement?.type) {
+      case "without effect":
+        return this.#execute(written, signal);
       case "set": {
         const [name, value] = [statement.name.value, statement.value.value];
         await this.#service.checkProperty(name, signal);
+        // A server ignores an invalid value that comes with a statement, such as a dialect that it lacks.
+        if (this.isPostgresql || (name === dialectSetting && /^p/i.test(value)))
+          await this.#service.execute(written, this.state, signal);
         this.#properties.set(name, value);
         return this.#screen.remark(`${name} is ${value} for the following statements.`);
       }
       case "unset": {
         const name = statement.name.value;
-        if (!this.#properties.delete(name)) throw new StartError(`${name} is not set in this session.`);
+        if (!this.#properties.delete(name) && !this.isPostgresql)
+          throw new StartError(`${name} is not set in this session.`);
+        if (name === dialectSetting && this.#defaultDialect !== undefined)
+          return void this.#properties.set(name, this.#defaultDialect);
         return this.#screen.remark(`${name} has the server's default again.`);
       }
       case "define":
@@ -126,7 +161,7 @@ export class SqlSession {
     const isPush = /\bEMIT\b/i.test(text);
     const count = await showQueryRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
     this.#screen.remark(count === 1 ? "1 row" : `${count} rows`);
-    if (!isPush && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
+    if (!isPush && !this.isPostgresql && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
   }
 
   /**

@@ -7,15 +7,14 @@ import { StartError } from "../calling/start-error.ts";
 /** The maximum length of a statement, which is the limit of the server's parser. */
 const statementLengthMax = 4 * 1024 * 1024;
 
-/** The beginnings and ends of text in which semicolons are skipped. */
-const closings = new Map([
-  ["'", "'"],
-  ['"', '"'],
-  ["`", "`"],
-  ["/*", "*/"],
-]);
+/** The beginnings of text in which semicolons are skipped. */
+const opening = /^(?:E?'|["`]|\/\*|\$.*\$)$/i;
 const firstOfStatement = /--[^\r\n]*|\/\*|[^\s;]/g;
 const nextInStatement = /--[^\r\n]*|\/\*|['"`;]/g;
+
+/** PostgreSQL also has `E'…'` and dollar quotes, and a backslash begins a command that ends with its line. */
+const firstOfPostgresql = /--[^\r\n]*|\/\*|\\[^\r\n]*|[^\s;]/g;
+const nextInPostgresql = /--[^\r\n]*|\/\*|['"`;]|(?<![\p{L}\w$])(?:[Ee]'|\$(?:[\p{L}_][\p{L}\w]*)?\$)/gu;
 
 export interface EnteredSqlStatement {
   readonly text: string;
@@ -42,14 +41,22 @@ export class SqlStatementSplitter {
   /** The text before this position has been scanned. */
   #position = 0;
   #start: number | undefined;
-  #closing: string | undefined;
+  /** What has begun a text or comments that have not ended, the innermost last. */
+  #openings: string[] = [];
   /** The number of removed line feeds, and the column where the remaining text begins. */
   #linesBefore = 0;
   #columnsBefore = 0;
 
+  readonly #isPostgresql: () => boolean;
+
+  /** The dialect is asked for after each statement that was yielded, which may have changed it. */
+  constructor(isPostgresql: () => boolean = () => false) {
+    this.#isPostgresql = isPostgresql;
+  }
+
   /** Whether a statement has begun and not ended. */
   get isInside(): boolean {
-    return this.#start !== undefined || this.#closing !== undefined;
+    return this.#start !== undefined || this.#openings.length > 0;
   }
 
   /** The text of the unfinished statement. */
@@ -58,45 +65,62 @@ export class SqlStatementSplitter {
   }
 
   /**
-   * `lines` must end with a line feed. Returns the statements that end in them. Throws `StartError` if a statement is
+   * `lines` must end with a line feed. Yields the statements that end in them. Throws `StartError` if a statement is
    * too long.
    */
-  add(lines: string): EnteredSqlStatement[] {
+  *add(lines: string): Generator<EnteredSqlStatement, void, undefined> {
     this.#text += lines;
-    const found: EnteredSqlStatement[] = [];
-    for (let end = this.#nextEnd(); end !== undefined; end = this.#nextEnd()) found.push(this.#take(end));
+    for (let end = this.#nextEnd(); end !== undefined; end = this.#nextEnd()) yield this.#take(end);
     if (this.#text.length > statementLengthMax)
       throw new StartError(`A statement can have at most ${statementLengthMax} characters.`);
-    return found;
+  }
+
+  *split(text: string): Generator<EnteredSqlStatement, void, undefined> {
+    yield* this.add(`${text}\n`);
+    yield* this.end();
   }
 
   /** Returns the last statement, whose semicolon may be missing. */
   end(): EnteredSqlStatement[] {
+    if (this.#start === undefined && this.isInside && this.#isPostgresql())
+      throw new StartError("A comment is not closed. Each /* needs its own */.");
     return this.#start === undefined ? [] : [this.#take(this.#text.length)];
   }
 
   /** Returns the position after the next semicolon that ends a statement. */
   #nextEnd(): number | undefined {
-    while (this.#position < this.#text.length) {
-      if (this.#closing !== undefined) {
-        const at = this.#text.indexOf(this.#closing, this.#position);
-        if (at < 0) break;
-        this.#position = at + this.#closing.length;
-        this.#closing = undefined;
-      }
-      const pattern = this.#start === undefined ? firstOfStatement : nextInStatement;
-      pattern.lastIndex = this.#position;
-      const match = pattern.exec(this.#text);
-      if (match === null) break;
-      const [found] = match;
-      this.#closing = closings.get(found);
+    const isPostgresql = this.#isPostgresql();
+    const [first, next] = isPostgresql ? [firstOfPostgresql, nextInPostgresql] : [firstOfStatement, nextInStatement];
+    while (this.#closeOpenings(isPostgresql)) {
+      const found = this.#find(this.#start === undefined ? first : next);
+      if (found === undefined) break;
+      if (opening.test(found)) this.#openings.push(found);
       const isComment = found.startsWith("--") || found === "/*";
-      if (!isComment) this.#start ??= match.index;
-      this.#position = match.index + found.length;
-      if (found === ";") return this.#position;
+      if (!isComment) this.#start ??= this.#position - found.length;
+      if (found === ";" || (isPostgresql && found.startsWith("\\"))) return this.#position;
     }
     this.#position = this.#text.length;
     return undefined;
+  }
+
+  /** Returns false if the text ends first. */
+  #closeOpenings(nestsComments: boolean): boolean {
+    for (let open = this.#openings.at(-1); open !== undefined; open = this.#openings.at(-1)) {
+      const ofText = /^E/i.test(open) ? /\\.|''?/gs : new RegExp(open.replaceAll("$", "\\$"), "g");
+      const found = this.#find(open !== "/*" ? ofText : nestsComments ? /\/\*|\*\//g : /\*\//g);
+      if (found === undefined) return false;
+      if (found === "/*") this.#openings.push(found);
+      else if (found !== "''" && !found.startsWith("\\")) this.#openings.pop();
+    }
+    return true;
+  }
+
+  /** Moves behind the next match. */
+  #find(pattern: RegExp): string | undefined {
+    pattern.lastIndex = this.#position;
+    const found = pattern.exec(this.#text)?.[0];
+    if (found !== undefined) this.#position = pattern.lastIndex;
+    return found;
   }
 
   #take(end: number): EnteredSqlStatement {
@@ -106,7 +130,7 @@ export class SqlStatementSplitter {
     const text = this.#text.slice(0, end - start);
     this.#cut(end - start);
     this.#start = undefined;
-    this.#closing = undefined;
+    this.#openings = [];
     this.#position = 0;
     return { text: text.trimEnd(), margin };
   }

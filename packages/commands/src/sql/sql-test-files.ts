@@ -12,10 +12,10 @@ export interface SqlTestFileOutcome extends SqlTestOutcome {
   readonly file: string;
 }
 
-/** `directory`: contains user-defined functions. */
+/** `functions`: a directory with user-defined functions. */
 export async function runSqlTestFiles(
   paths: readonly string[],
-  directory: string | undefined,
+  { functions: directory, dialect }: { readonly functions?: string; readonly dialect?: string },
   done: (outcome: SqlTestFileOutcome) => void,
 ): Promise<SqlTestFileOutcome[]> {
   const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));
@@ -26,7 +26,7 @@ export async function runSqlTestFiles(
   for (const path of files) {
     const file = relative(resolveFromCallerDirectory("."), path);
     for (const test of testsOf(path, file)) {
-      const outcome = { file, ...(await runSqlTest(test, functions, (script) => textOfScript(path, script))) };
+      const outcome = { file, ...(await runSqlTest(test, functions, (script) => textOfScript(path, script), dialect)) };
       outcomes.push(outcome);
       done(outcome);
     }

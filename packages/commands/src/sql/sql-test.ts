@@ -1,5 +1,5 @@
 /** `samsa sql test`: runs ksqlDB's test files, without a broker. */
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { setUsage } from "../calling/usage.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -7,6 +7,7 @@ import type { SqlTestFileOutcome } from "./sql-test-files.ts";
 
 interface SqlTestOptions {
   readonly functions?: string;
+  readonly dialect?: string;
   readonly json?: true;
 }
 
@@ -16,13 +17,20 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>
       resolveFromCallerDirectory(path),
     )
+    .addOption(
+      new Option("--dialect <name>", "the dialect in which each test begins").choices([
+        "auto",
+        "standard",
+        "postgresql",
+      ]),
+    )
     .option("--json", "print one JSON value per test");
   setUsage(command, { example: "samsa sql test ./tests", refuses: ["--file", "--execute"] });
   command.action(async (paths: readonly string[]) => {
     // `samsa sql` also has the option --json, and commander assigns it there.
     const options = command.optsWithGlobals<SqlTestOptions>();
     const { runSqlTestFiles: runTestFiles } = await import("./sql-test-files.ts");
-    const outcomes = await runTestFiles(paths, options.functions, (outcome) => {
+    const outcomes = await runTestFiles(paths, options, (outcome) => {
       if (options.json === true) terminal.write(`${JSON.stringify(outcome)}\n`);
       else writeOutcome(outcome, terminal);
     });

@@ -2,23 +2,12 @@
  * `samsa sql`: a prompt like ksqlDB's, for users and for scripts, which connects to a SQL server of Samsa or ksqlDB.
  */
 
-import { isUtf8 } from "node:buffer";
 import { type Command, Option } from "commander";
 import { setUsage } from "../calling/usage.ts";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
-import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
-import { addServerOptions, findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
-import { runSqlPrompt } from "../sql-prompt/prompt.ts";
-import { SqlPromptScreen } from "../sql-prompt/screen.ts";
-import { SqlRestClient } from "../sql-prompt/sql-service.ts";
-import { SqlSession } from "../sql-prompt/sql-session.ts";
-import {
-  type EnteredSqlStatement,
-  refuseReplacedCharacters,
-  SqlStatementSplitter,
-} from "../sql-prompt/statement-reader.ts";
-import { readLines, stripBom } from "../terminal/lines.ts";
+import { addServerOptions, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { runSqlSession } from "./run-session.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
 
 interface SqlOptions extends ServerOptions {
@@ -42,43 +31,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--json", "print one JSON value per line");
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });
-  command.action(async (address: string | undefined, options: SqlOptions) => {
-    await using found = await findServer(address, {
-      kind: sidecarServerKinds.sql,
-      options,
-      terminal,
-      urlOption: "The argument ADDRESS",
-    });
-    const service = new SqlRestClient(found.url, found.access);
-    const screen = new SqlPromptScreen(terminal, options.json === true);
-    const session = new SqlSession(service, screen);
-    for (const [name, value] of propertiesFromPairsAndFile(options.define ?? [])) session.define(name, value);
-    const { keyboard } = terminal;
-    if (keyboard !== undefined && options.execute === undefined && options.file === undefined)
-      return await runSqlPrompt({ keyboard, service, session, screen });
-    const stop = new AbortController();
-    const ignoreNoMore = terminal.onInterrupt(() => stop.abort());
-    if (options.execute !== undefined) await session.runText(options.execute, stop.signal);
-    else if (options.file !== undefined) await session.runFile(options.file, stop.signal);
-    else await runLines(session, terminal.input, stop.signal);
-    ignoreNoMore();
+  command.action((address: string | undefined, options: SqlOptions) => {
+    const { execute: text, file: path, define: variables } = options;
+    const scripts = text !== undefined ? [{ text }] : path !== undefined ? [{ path }] : [];
+    return runSqlSession({ address, scripts, variables }, options, terminal);
   });
-}
-
-/** Runs each statement as soon as it is complete. */
-async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-  const reader = new SqlStatementSplitter();
-  let isValid = true;
-  const run = (statement: EnteredSqlStatement) => {
-    if (!isValid) refuseReplacedCharacters(statement);
-    return session.run(statement, signal);
-  };
-  for await (const line of readLines(stripBom(input))) {
-    isValid &&= isUtf8(line);
-    for (const statement of reader.add(`${line}\n`)) {
-      await run(statement);
-      if (signal.aborted) return;
-    }
-  }
-  for (const statement of reader.end()) await run(statement);
 }

@@ -11,6 +11,7 @@ const commandsByTask: Readonly<Record<string, readonly string[]>> = {
     "share-groups",
     "schemas",
     "connect",
+    "psql",
     "sql",
     "tables",
   ],

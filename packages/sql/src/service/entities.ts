@@ -76,6 +76,12 @@ export interface SchemaInfo {
 }
 
 export interface SourceDescription {
+  /** Only in the dialect `postgresql`: the source with the names and types of that dialect. */
+  readonly postgresql?: {
+    readonly kind: string;
+    readonly name: string;
+    readonly columns: readonly { readonly name: string; readonly type: string; readonly details: string }[];
+  };
   readonly name: string;
   readonly windowType: string | null;
   readonly readQueries: readonly QueryInfo[];

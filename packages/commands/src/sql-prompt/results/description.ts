@@ -8,7 +8,7 @@ const factWidth = "Timestamp".length + 2;
 const listIndent = 2;
 
 export function formatSourceDescription(source: SourceDescription, room: number): string {
-  const { name, type, topic, keyFormat, valueFormat, windowType, fields } = source;
+  const { name, type, topic, keyFormat, valueFormat, windowType, fields, postgresql } = source;
   const facts = source.extended
     ? [
         ["Topic", `${topic} (partitions: ${source.partitions}, replicas: ${source.replication})`],
@@ -19,15 +19,21 @@ export function formatSourceDescription(source: SourceDescription, room: number)
       ]
     : [];
   return [
-    `${type} ${name}\n`,
+    `${postgresql?.kind ?? type} ${postgresql?.name ?? name}\n`,
     factLines(facts),
     "\n",
-    columnsTable(fields, room, type === "TABLE" ? "PRIMARY KEY" : "KEY"),
+    postgresql
+      ? formatResultTable(
+          ["COLUMN", "TYPE", ""],
+          postgresql.columns.map((each) => [each.name, each.type, each.details]),
+          room,
+        )
+      : columnsTable(fields, room, type === "TABLE" ? "PRIMARY KEY" : "KEY"),
     queryList("Queries that write to it", source.writeQueries),
     queryList("Queries that read from it", source.readQueries),
     titled("Figures", source.statistics ?? ""),
     titled("Errors", source.extended ? source.errorStats : ""),
-    source.extended ? "" : `\nDESCRIBE ${name} EXTENDED; also shows its topic, queries and statistics.\n`,
+    source.extended || postgresql ? "" : `\nDESCRIBE ${name} EXTENDED; also shows its topic, queries and statistics.\n`,
   ].join("");
 }
 

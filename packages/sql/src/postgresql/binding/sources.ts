@@ -17,8 +17,7 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
   useTable(name, source);
   const { watermark, view } = source;
   const spellings = [...(source.valueFormat.fieldNames ?? []), ...(source.keyFormat.fieldNames ?? [])];
-  const writtenOf = (own: string): string =>
-    spellings.find((each) => each.toUpperCase() === own) ?? defaultSpelling(own);
+  const writtenOf = (own: string): string => spellingOfColumn(source, own);
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
     layout.map((each): [string, Column] => [each.name, { name: writtenOf(each.name), type: each.type }]),
@@ -61,6 +60,11 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
     ...(!shown.includes(own) && { visibility: "pseudo" }),
   });
   return { relation, fields: [...new Set([...shown, ...columns.keys()])].map(fieldOf) };
+}
+
+export function spellingOfColumn({ valueFormat, keyFormat }: DataSource, name: string): string {
+  const isOwn = (each: string): boolean => each.toUpperCase() === name;
+  return valueFormat.fieldNames?.find(isOwn) ?? keyFormat.fieldNames?.find(isOwn) ?? defaultSpelling(name);
 }
 
 export function nestedPaths(type: SqlType): string[] {

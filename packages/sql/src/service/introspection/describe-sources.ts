@@ -1,8 +1,12 @@
 /** DESCRIBE for streams and tables. With EXTENDED it also has metrics from the brokers and the state of the queries. */
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
+import { dialectOf } from "../../settings/settings.ts";
+import { type DataSource, isGeneratedKey } from "../../sources/source.ts";
 import { printSourceDefinition } from "../../statements/print-source.ts";
+import { formatPostgresqlType } from "../../values/postgresql-types.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";
@@ -47,6 +51,7 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
   const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   return {
     name,
+    ...(dialectOf(context.session.properties) === "postgresql" && { postgresql: describeAsPostgresql(source) }),
     windowType: window?.type ?? null,
     readQueries: readers.map((query) => toQueryInfo(query, context)),
     writeQueries: writers.map((query) => toQueryInfo(query, context)),
@@ -63,6 +68,25 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
     replication: 0,
     statement: `${statementOf(source, context.state.catalogue)};`,
   };
+}
+
+function describeAsPostgresql(source: DataSource): NonNullable<SourceDescription["postgresql"]> {
+  const columns = source.columns.flatMap(({ name, type, role, isNotNull, default: initial }, index) => {
+    const computed = source.declaration?.columns[index]?.computed;
+    const details = [
+      role === "key" ? `${source.kind === "TABLE" ? "PRIMARY " : ""}KEY` : isNotNull && "NOT NULL",
+      initial && (initial === "identity" ? "IDENTITY" : `DEFAULT ${initial.text}`),
+      computed && `AS ${computed.text}`,
+      source.watermark?.column === name && "WATERMARK",
+    ];
+    const column = {
+      name: spellingOfColumn(source, name),
+      type: formatPostgresqlType(type),
+      details: details.filter(Boolean).join(" "),
+    };
+    return isGeneratedKey(source, name) ? [] : [column];
+  });
+  return { kind: source.view ? "MATERIALIZED VIEW" : source.kind, name: defaultSpelling(source.name), columns };
 }
 
 /** The statement of the query that writes the source, or else a CREATE statement with its columns. */
