@@ -127,8 +127,8 @@ else {
         ]);
         return readFileSync(await download.path(), "utf8");
       };
-      assert.equal(await saved("CSV"), `"ID","CITY","PRICE"\r\n${id},"'=<b>${input}",12.30\r\n`);
-      assert.equal(await saved("JSON Lines"), `{"ID":${id},"CITY":"=<b>${input}","PRICE":12.30}\n`);
+      assert.equal(await saved("CSV"), `"id","city","price"\r\n${id},"'=<b>${input}",12.30\r\n`);
+      assert.equal(await saved("JSON Lines"), `{"id":${id},"city":"=<b>${input}","price":12.30}\n`);
       if (input === "pointer") await checkAccessibility(page);
       await page.close();
     });
@@ -191,6 +191,7 @@ else {
       .fill(
         "WITH large AS (SELECT * FROM totals WHERE total > 500) SELECT city, total AS inEuros FROM large EMIT CHANGES",
       );
+    await page.getByLabel("Dialect").selectOption("ksqlDB");
     await button(page, "Run").click();
     await page.getByText("inEuros", { exact: true }).and(page.locator("th")).waitFor();
     await psql("INSERT INTO orders (city, price) VALUES ('Lund', 600)");

@@ -15,6 +15,8 @@ export interface SqlCompletionNames {
   readonly sources: readonly SqlSource[];
   readonly functions: readonly string[];
   readonly keywords: readonly string[];
+  /** Whether the server has the dialect `postgresql`. */
+  readonly hasPostgresql?: boolean;
 }
 
 export interface PersistentQuerySummary {
@@ -50,6 +52,8 @@ export type SqlOutput =
 export interface SqlRunOptions {
   /** Whether push queries and new persistent queries start with the oldest record. */
   readonly fromBeginning: boolean;
+  /** The value of `samsa.sql.dialect`; `auto` by default. */
+  readonly dialect?: string | undefined;
   /** Refuses statements that change something. */
   readonly isReadOnly: boolean;
   readonly signal: AbortSignal;

@@ -57,8 +57,12 @@ class RowLimit {
 
 export const runSql = defineLiveFeed({
   // The statements decide whether it writes.
-  input: Type.Object({ statements: Type.String(), fromBeginning: Type.Boolean() }),
-  async run(context, { statements, fromBeginning }, push: (state: SqlRunState) => void, signal) {
+  input: Type.Object({
+    statements: Type.String(),
+    fromBeginning: Type.Boolean(),
+    dialect: Type.Optional(Type.String({ pattern: "^(auto|postgresql)$" })),
+  }),
+  async run(context, { statements, fromBeginning, dialect }, push: (state: SqlRunState) => void, signal) {
     let state: SqlRunState = {
       texts: [],
       warnings: [],
@@ -76,7 +80,7 @@ export const runSql = defineLiveFeed({
     };
     const limit = new RowLimit();
     try {
-      const options = { fromBeginning, isReadOnly: context.isReadOnly, signal };
+      const options = { fromBeginning, dialect, isReadOnly: context.isReadOnly, signal };
       for await (const output of requireSqlServer(context).run(statements, options)) {
         if (output.kind === "columns") update({ columns: output.names, isPush: output.isPush });
         else if (output.kind === "rows") {

@@ -13,6 +13,7 @@ import {
   throwIfQueryStreamError,
 } from "@samsa/commands/sql-service";
 import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
+import { dialectOf, dialectSetting } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { printJson } from "@samsa/values";
@@ -47,8 +48,10 @@ export async function* runSqlStatements(
   const ending = new AbortController();
   const signal = AbortSignal.any([options.signal, ending.signal]);
   let commandSequenceNumber = -1;
+  // A read-only console must parse the text as the server does, whatever the default of that is.
+  const dialect = (await service.hasPostgresqlDialect()) ? (options.dialect ?? "auto") : undefined;
   try {
-    for (const { text, statement, properties, variables } of stepsOf(statements, options)) {
+    for (const { text, statement, properties, variables } of stepsOf(statements, { ...options, dialect })) {
       signal.throwIfAborted();
       const state = { properties, variables, commandSequenceNumber };
       if (statement.type === "set") await service.checkProperty(statement.name.value, signal);
@@ -73,34 +76,38 @@ export async function* runSqlStatements(
   }
 }
 
-function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOptions): Step[] {
-  const reader = new SqlStatementSplitter();
-  const inputs = [...reader.add(`${statements}\n`), ...reader.end()];
-  if (inputs.length > statementsMax)
-    throw new StartError(
-      `The console runs at most ${statementsMax} statements at once. Use samsa sql --file for more.`,
-    );
-  const properties = new Map([["auto.offset.reset", fromBeginning ? "earliest" : "latest"]]);
+function stepsOf(statements: string, { fromBeginning, isReadOnly, dialect }: SqlRunOptions): Step[] {
+  const properties = new Map<string, string>([["auto.offset.reset", fromBeginning ? "earliest" : "latest"]]);
+  if (dialect !== undefined) properties.set(dialectSetting, dialect);
   const variables = new Map<string, string>();
-  return inputs.map(({ margin, text: written }, index) => {
+  const inputs = new SqlStatementSplitter(() => dialectOf(properties) === "postgresql").split(statements);
+  let refusalOfMore: StartError | undefined;
+  return Array.from(inputs, ({ margin, text: written }, index) => {
+    if (index === statementsMax)
+      throw new StartError(
+        `The console runs at most ${statementsMax} statements at once. Use samsa sql --file for more.`,
+      );
+    if (refusalOfMore !== undefined) throw refusalOfMore;
     const lines = margin.split("\n");
     const refusal = (reason: string) =>
       new StartError(`Line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`);
     // ksqlDB requires the semicolon. The line feed ends a comment.
     const text = `${margin}${written}${written.endsWith(";") ? "" : "\n;"}`;
-    const [statement, ...others] = parseStatements(substituteVariables(text, variables));
+    const syntax = { dialect: dialectOf(properties) };
+    const [statement, ...others] = parseStatements(substituteVariables(text, variables, syntax), syntax);
     if (statement === undefined || others.length > 0)
       throw refusal("The value of a variable must not end the statement or add another one.");
     const { type } = statement;
     if (type === "run script" || type === "spool") throw refusal("RUN SCRIPT and SPOOL only work in samsa sql.");
     if (isReadOnly && !readingTypes.has(type) && !changesSession(statement))
       throw refusal("This console is read-only.");
-    if (queryTypes.has(type) && index < inputs.length - 1)
-      throw refusal("SELECT and PRINT must be the last statement. Select a statement to run it alone.");
+    if (queryTypes.has(type))
+      refusalOfMore = refusal("SELECT and PRINT must be the last statement. Select a statement to run it alone.");
     if (type === "set" && statement.scope === "session") properties.set(statement.name.value, statement.value.value);
     if (type === "unset") properties.delete(statement.name.value);
     if (type === "define") variables.set(statement.name.name.toUpperCase(), statement.value.value);
     if (type === "undefine") variables.delete(statement.name.name.toUpperCase());
+    if (dialect !== undefined && dialectOf(properties) === undefined) properties.set(dialectSetting, dialect);
     return { text, statement, properties: new Map(properties), variables: new Map(variables) };
   });
 }

@@ -109,6 +109,7 @@ function sqlServerAt(connection: Parameters<typeof createProblemsClient>, author
         })),
         functions: functions.map(({ name }) => name),
         keywords: sqlKeywords,
+        hasPostgresql: await service.hasPostgresqlDialect(),
       };
     },
     async queries() {

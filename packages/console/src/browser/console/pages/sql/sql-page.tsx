@@ -21,6 +21,7 @@ import "./sql.css";
 
 /** By user name. Statements may contain passwords, so they are neither in the URL nor in the browser's storage. */
 const drafts = new Map<string | null, string>();
+const dialects = new Map<string | null, string>();
 
 export function SqlPage() {
   return (
@@ -58,6 +59,7 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
   const [text, setText] = useState(() =>
     topic === null ? (drafts.get(userName) ?? "") : buildTopicQuery(names, topic),
   );
+  const [dialect, setDialect] = useState(dialects.get(userName) ?? "postgresql");
   const [fromBeginning, setFromBeginning] = useState(true);
   /** The editor's text at the last run. The position of an error is only valid for it. */
   const [textOfRun, setTextOfRun] = useState<string>();
@@ -81,7 +83,7 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
     if (statements.trim() === "" || (isRunning && result.columns === null)) return;
     drafts.set(userName, all);
     setTextOfRun(all);
-    start({ statements, fromBeginning });
+    start({ statements, fromBeginning, dialect });
   };
   const [first] = names.sources;
   return (
@@ -114,6 +116,21 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
         <button type="button" className="button" disabled={!isRunning} onClick={stop}>
           Stop
         </button>
+        {names.hasPostgresql && (
+          <label>
+            Dialect{" "}
+            <select
+              value={dialect}
+              onChange={({ target }) => {
+                setDialect(target.value);
+                dialects.set(userName, target.value);
+              }}
+            >
+              <option value="postgresql">PostgreSQL</option>
+              <option value="auto">ksqlDB</option>
+            </select>
+          </label>
+        )}
         <label>
           <input type="checkbox" checked={fromBeginning} onChange={({ target }) => setFromBeginning(target.checked)} />{" "}
           Start with the oldest record
