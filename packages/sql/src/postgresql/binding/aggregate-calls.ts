@@ -58,6 +58,8 @@ const unsupported: ReadonlyMap<string, string> = new Map([
   ["COUNT_DISTINCT", "count(DISTINCT …)"],
 ]);
 
+export const isUnsupportedAggregate = (name: string): boolean => unsupported.has(name);
+
 export function isAggregateCall({ name: { name } }: FunctionCall, { functions }: PlanContext): boolean {
   const isOwn = [unaryAggregates, listFunctions, orderedSetFunctions].some((names) => names.has(name));
   const kind = functions.find(name)[0]?.kind;

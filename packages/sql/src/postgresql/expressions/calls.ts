@@ -22,7 +22,7 @@ import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
 import { typeName } from "./types.ts";
 import { compileVolatile, isVolatile } from "./volatile.ts";
 
-const standardFunctions = new Map<string, Overload[]>();
+export const standardFunctions: Map<string, Overload[]> = new Map<string, Overload[]>();
 for (const overload of [
   numberFunctions,
   textFunctions,

@@ -20,6 +20,8 @@ export interface Overload {
   readonly names: readonly string[];
   /** Names of types, or `any`. One with `?` is optional, and a last one with `*` repeats. */
   readonly parameters: readonly string[];
+  /** For DESCRIBE FUNCTION. Undefined if it depends on the arguments. */
+  readonly result?: string | undefined;
   readonly compile: (...values: Argument[]) => CompiledExpression;
   /** Set if only the dialect `postgresql` has it. */
   readonly isPostgresql?: true;
@@ -42,9 +44,10 @@ export function simple(
   result: keyof typeof types | number,
   call: Implementation,
 ): Overload {
-  return prepared(names, parameters, (...values) =>
+  const overload = prepared(names, parameters, (...values) =>
     strict(typeof result === "number" ? (values[result] as Argument).type : types[result], values, call),
   );
+  return { ...overload, result: typeof result === "number" ? overload.parameters[result] : result };
 }
 
 /** The implicit conversions, the preferred one first. Counts are bigints, so those also serve as integers. */

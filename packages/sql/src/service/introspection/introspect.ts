@@ -1,5 +1,7 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
 import { findSource } from "../../catalogue/catalogue.ts";
+import { type FunctionList, listPostgresqlFunctions } from "../../postgresql/function-list.ts";
+import { dialectOf } from "../../settings/settings.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "../../statements/describe.ts";
 import type { ShowStatement } from "../../statements/show.ts";
 import type { ExplainStatement, Statement } from "../../statements/statement.ts";
@@ -41,15 +43,19 @@ export async function executeIntrospection(
       return describe(statement, context);
     case "describe other":
       if (statement.kind === "CONNECTOR") return describeConnector(statement, context);
-      return describeFunction(statement.name, context.functions);
+      return describeFunction(statement.name, functionsOf(context));
     case "explain":
       return { "@type": "queryDescription", queryDescription: explainStatement(statement, context) };
   }
 }
 
+function functionsOf({ functions, session }: IntrospectionContext): FunctionList {
+  return dialectOf(session.properties) === "postgresql" ? listPostgresqlFunctions(functions) : functions;
+}
+
 async function show(statement: ShowStatement, context: IntrospectionContext): Promise<KsqlEntityBody> {
   const { isExtended } = statement;
-  const { kafka, state, functions, session } = context;
+  const { kafka, state, session } = context;
   switch (statement.what) {
     case "STREAMS":
       return showSources("STREAM", isExtended, context);
@@ -62,9 +68,9 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
     case "QUERIES":
       return showQueries(isExtended, context);
     case "FUNCTIONS":
-      return showFunctions(functions);
+      return showFunctions(functionsOf(context));
     case "TYPES":
-      return showTypes(state.catalogue.types);
+      return showTypes(state.catalogue.types, dialectOf(session.properties) === "postgresql");
     case "PROPERTIES":
       return showProperties(session.properties);
     case "VARIABLES":

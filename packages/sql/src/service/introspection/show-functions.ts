@@ -1,12 +1,10 @@
-/** SHOW FUNCTIONS, and DESCRIBE FUNCTION with all overloads. */
-import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
-import type { SqlFunction } from "../../functions/sql-function.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
 import type { Identifier } from "../../parser/tree.ts";
+import type { FunctionList, FunctionSignature } from "../../postgresql/function-list.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { FunctionDescription, FunctionNames } from "../entities.ts";
 
-export function showFunctions(functions: FunctionRegistry): FunctionNames {
+export function showFunctions(functions: FunctionList): FunctionNames {
   const kindOf = (name: string): string => functions.find(name)[0]?.kind.toUpperCase() ?? "";
   return {
     "@type": "function_names",
@@ -14,7 +12,7 @@ export function showFunctions(functions: FunctionRegistry): FunctionNames {
   };
 }
 
-export function describeFunction(written: Identifier, functions: FunctionRegistry): FunctionDescription {
+export function describeFunction(written: Identifier, functions: FunctionList): FunctionDescription {
   // Function names are case-insensitive, even in quotes.
   const name = written.name.toUpperCase();
   const forms = functions.find(name);
@@ -33,7 +31,7 @@ export function describeFunction(written: Identifier, functions: FunctionRegistr
   };
 }
 
-function formOf({ parameters, result, description }: SqlFunction): FunctionDescription["functions"][number] {
+function formOf({ parameters, result, description }: FunctionSignature): FunctionDescription["functions"][number] {
   return {
     arguments: parameters.map((parameter) => ({
       name: "",
