@@ -1,46 +1,61 @@
-/** ALTER TYPE … ADD VALUE: a new label of an enum, also for the tables that have that type. */
+/** ALTER TYPE: a new label or name of an enum, also for the tables that have that type. */
 import type { DataType } from "../parser/data-types.ts";
 import type { Identifier } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
-import type { AlterType } from "../statements/custom-types.ts";
+import type { AddedLabel, AlterType } from "../statements/custom-types.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
 import type { DefaultFormats } from "./define-source.ts";
 
 export function alterType(
-  { name, label, isIfNotExists, before, after }: AlterType,
+  { name, change }: AlterType,
   catalogue: Catalogue,
   context: PlanContext,
   formats: DefaultFormats,
 ): StatementOutcome {
-  const type = context.resolveType({ type: "own", name, at: name.at });
-  const { labels } = type;
-  if (labels === undefined) throw new StatementError(name, `${name.token} is not an enum.`);
-  if (labels.includes(label.value)) {
-    const message = `${name.token} already has the label '${label.value}'.`;
-    if (isIfNotExists) return { catalogue, message };
-    throw new StatementError(label, message);
-  }
-  const neighbour = before ?? after;
-  const index = neighbour ? labels.indexOf(neighbour.value) : labels.length;
-  if (index === -1) throw new StatementError(name, `${name.token} has no label '${neighbour?.value}'.`);
-  const types = withMapEntry(catalogue.types, name.name, {
-    ...type,
-    labels: labels.toSpliced(after ? index + 1 : index, 0, label.value),
+  const old = context.resolveType({ type: "own", name, at: name.at });
+  if (old.labels === undefined) throw new StatementError(name, `${name.token} is not an enum.`);
+  const [next, labels] = "label" in change ? [name, withLabel(old.labels, change)] : [change, old.labels];
+  const message = "ALTER TYPE";
+  if (next === name && labels === old.labels) return { catalogue, message };
+  if (next !== name && catalogue.types.has(next.name))
+    throw new StatementError(next, `Type ${next.token} already exists.`);
+  const types = withoutMapEntry(catalogue.types, name.name).set(next.name, {
+    ...old,
+    name: next.written ?? next.name,
+    labels,
   });
   const changed: PlanContext = { ...context, resolveType: (each) => resolveType(each, types) };
+  const renamed = (type: DataType): DataType => {
+    if (type.type === "ARRAY") return { ...type, items: renamed(type.items) };
+    return type.type === "own" && type.name.name === name.name ? { ...type, name: next } : type;
+  };
   const sources = new Map(catalogue.sources);
   for (const source of sourcesDeclaredWith(name, catalogue)) {
     // The state of a view is sorted by the old labels.
     requireUnused(source, catalogue, name);
-    sources.set(source.name, redefineSource(source, source.declaration as CreateSource, name, changed, formats));
+    const declaration = source.declaration as CreateSource;
+    const columns = declaration.columns.map((column) => ({ ...column, dataType: renamed(column.dataType) }));
+    sources.set(source.name, redefineSource(source, { ...declaration, columns }, name, changed, formats));
   }
-  return { catalogue: { ...catalogue, types, sources }, message: "ALTER TYPE" };
+  return { catalogue: { ...catalogue, types, sources }, message };
+}
+
+function withLabel(labels: readonly string[], { label, isIfNotExists, before, after }: AddedLabel): readonly string[] {
+  if (labels.includes(label.value)) {
+    if (isIfNotExists) return labels;
+    throw new StatementError(label, `The enum already has the label '${label.value}'.`);
+  }
+  const neighbour = before ?? after;
+  if (neighbour === undefined) return [...labels, label.value];
+  const index = labels.indexOf(neighbour.value);
+  if (index === -1) throw new StatementError(neighbour, `The enum has no label '${neighbour.value}'.`);
+  return labels.toSpliced(after ? index + 1 : index, 0, label.value);
 }
 
 export function sourcesDeclaredWith({ name }: Identifier, { sources }: Catalogue): DataSource[] {

@@ -189,7 +189,9 @@ function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Ca
   }
   return {
     catalogue: { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) },
-    message: `Registered custom type with name '${name.name}' and SQL type ${formatSqlType(type)}`,
+    message: name.token
+      ? "Type created"
+      : `Registered custom type with name '${name.name}' and SQL type ${formatSqlType(type)}`,
   };
 }
 

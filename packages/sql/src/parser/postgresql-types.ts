@@ -80,6 +80,14 @@ function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
       labels: reader.inParentheses(() => (reader.isSymbol(")") ? [] : reader.list(readText))),
     };
   }
+  // Migrations and dumps quote these like any other name.
+  if (
+    reader.next.kind === "quoted name" &&
+    /^(?:text|bytea|uuid|jsonb?|date|citext|inet|tsvector)$/.test(reader.next.value)
+  ) {
+    const name = reader.readLabel().name.toLowerCase();
+    return opaqueTypeNames.has(name) ? { type: "opaque", name } : { type: "postgresql", name, modifiers: [] };
+  }
   if (opaqueTypeNames.has(reader.wordAhead(0).toLowerCase()))
     return { type: "opaque", name: reader.readLabel().name.toLowerCase() };
   return tryReadBuiltIn(reader) ?? readDataType(reader, readPostgresqlType);

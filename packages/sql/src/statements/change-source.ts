@@ -51,6 +51,8 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const kind = isView ? "TABLE" : readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = readCatalogueName(reader);
+  if (reader.isPostgresql && reader.symbolAhead(0) === ",")
+    reader.refuse("a DROP of several names is not supported. Use one for each");
   // Migrations write CASCADE for foreign keys. Views that read the table still refuse the DROP.
   if (reader.isPostgresql && !reader.takeWord("CASCADE")) reader.takeWord("RESTRICT");
   return {

@@ -49,26 +49,34 @@ export function printDropType({ isIfExists, name }: DropType): string {
   return `DROP TYPE ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}`;
 }
 
-/** `ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']`, in the dialect `postgresql`. */
+/** `ALTER TYPE name RENAME TO name | ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']`, in the dialect `postgresql`. */
 export interface AlterType extends SyntaxNode {
   readonly type: "alter type";
   readonly name: Identifier;
+  readonly change: Identifier | AddedLabel;
+  readonly text: string;
+}
+
+export interface AddedLabel {
   readonly isIfNotExists: boolean;
   readonly label: TextLiteral;
   readonly before: TextLiteral | undefined;
   readonly after: TextLiteral | undefined;
-  readonly text: string;
 }
 
 export function readAlterType(reader: TokenReader): WithoutTextRange<AlterType> {
-  const labelAfter = (word: string) => (reader.takeWord(word) ? readTextLiteral(reader) : undefined);
   const [parts, text] = reader.withText(() => {
     const name = readCatalogueName(reader);
-    refuseUnsupported(reader, ["RENAME", "OWNER"], " in ALTER TYPE");
-    reader.expectWord("ADD", "VALUE");
-    const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
-    const [label, before] = [readTextLiteral(reader), labelAfter("BEFORE")];
-    return { name, isIfNotExists, label, before, after: before ? undefined : labelAfter("AFTER") };
+    refuseUnsupported(reader, ["RENAME VALUE", "OWNER"], " in ALTER TYPE");
+    return { name, change: reader.takeWord("RENAME", "TO") ? readCatalogueName(reader) : readAddedLabel(reader) };
   });
   return { type: "alter type", ...parts, text: `ALTER TYPE ${text}` };
+}
+
+function readAddedLabel(reader: TokenReader): AddedLabel {
+  const labelAfter = (word: string) => (reader.takeWord(word) ? readTextLiteral(reader) : undefined);
+  reader.expectWord("ADD", "VALUE");
+  const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+  const [label, before] = [readTextLiteral(reader), labelAfter("BEFORE")];
+  return { isIfNotExists, label, before, after: before ? undefined : labelAfter("AFTER") };
 }

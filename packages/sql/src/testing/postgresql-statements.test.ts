@@ -78,7 +78,7 @@ test("the statements of migrations run, and each constraint that is not enforced
     ALTER TABLE ONLY "_Likes" ADD CONSTRAINT p PRIMARY KEY ("A", "B");
     ALTER TABLE "Member" DROP COLUMN old, ADD COLUMN "likeCount" int DEFAULT -1, ALTER COLUMN mail SET DATA TYPE text;
     ALTER TABLE "Member" RENAME COLUMN mail TO email;
-    ALTER TYPE role ADD VALUE 'guest' BEFORE 'user';
+    ALTER TYPE role RENAME TO "Role"; ALTER TYPE "Role" ADD VALUE 'guest' BEFORE 'user';
     INSERT INTO "Member" (email, role) VALUES ('a', DEFAULT), ('b' || 1, 'guest'); INSERT INTO "Member" DEFAULT VALUES;
     INSERT INTO "_Likes" VALUES (1, 2), (1, 3), (1, 2) ON CONFLICT DO NOTHING; DELETE FROM "_Likes" WHERE "A" = 1 AND "B" = 3`);
   assert.deepEqual(notices, [
@@ -93,6 +93,16 @@ test("the statements of migrations run, and each constraint that is not enforced
     "id,email,role,likeCount | 1,a,user,-1 | 2,b1,guest,-1 | 3,,user,-1",
   );
   assert.equal(await select('SELECT * FROM "_Likes"'), "A,B | 1,2");
+});
+
+test("defaults and assignments take the forms that migrations write", async () => {
+  const { select } =
+    open(`CREATE TABLE t (id "uuid" DEFAULT uuid_generate_v4(), at timestamptz DEFAULT CURRENT_TIMESTAMP(0), note "text");
+    INSERT INTO t (note) VALUES (5), (true)`);
+  assert.equal(
+    await select("SELECT count(DISTINCT id) AS ids, count(at), min(note), max(note) FROM t"),
+    "ids,count,min,max | 2,2,5,true",
+  );
 });
 
 const stock = `CREATE TABLE stock (id int PRIMARY KEY, n int NOT NULL); INSERT INTO stock VALUES (1, 10), (2, 20);

@@ -7,9 +7,11 @@ import { replaceSubexpressions } from "../../parser/visit.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { postgresqlTypes } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
-import { convertTo } from "../expressions/conversions.ts";
+import { cast, convertTo } from "../expressions/conversions.ts";
+import { refusingAt } from "../expressions/evaluation.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
 /** The columns of a row that is laid out as in `ReadStep`. */
@@ -52,5 +54,8 @@ export function compileAssignment(
   fields: readonly (Field | undefined)[],
   context: PlanContext,
 ): CompiledExpression {
-  return convertTo(expression, compileOverRow(expression, fields, context), type);
+  const value = compileOverRow(expression, fields, context);
+  // Any value can be assigned to a text.
+  const isText = type.kind === "VARCHAR" && [undefined, "varchar", "char"].includes(type.variant);
+  return convertTo(expression, isText ? refusingAt(expression, () => cast(value, postgresqlTypes.text)) : value, type);
 }

@@ -55,10 +55,28 @@ function readEscapedText(reader: TokenReader): Expression {
   return { ...text, value };
 }
 
+/** `CURRENT_TIMESTAMP(3)` has that many decimal places. */
+const roundedClockTypes = new Map([
+  ["CURRENT_TIMESTAMP", "timestamptz"],
+  ["LOCALTIMESTAMP", "timestamp"],
+]);
+
 function readCall(reader: TokenReader): Expression {
   const word = reader.wordAhead(0);
-  const name = reader.readLabel();
+  const label = reader.readLabel();
+  const name = reader.isPostgresql && label.name === "UUID_GENERATE_V4" ? { ...label, name: "GEN_RANDOM_UUID" } : label;
   const { start } = name.at;
+  const clockType = reader.isPostgresql ? roundedClockTypes.get(word) : undefined;
+  if (clockType !== undefined) {
+    const modifiers = [reader.inParentheses(() => reader.takeKind("number") ?? reader.fail())];
+    const at = reader.since(start);
+    return {
+      type: "cast",
+      value: { type: "call", name, arguments: [], at },
+      to: { type: "postgresql", name: clockType, modifiers, at },
+      at,
+    };
+  }
   if (word === "EXISTS")
     return { type: "subquery", kind: "exists", values: [], query: readSubquery(reader), at: reader.since(start) };
   if (word === "CAST") return { ...reader.inParentheses(() => readCast(reader, start)), at: reader.since(start) };

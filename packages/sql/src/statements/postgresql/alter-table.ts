@@ -48,9 +48,14 @@ export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable
 function readChange(reader: TokenReader, notices: string[]): TableChange | undefined {
   refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA"]);
   if (reader.takeWord("ADD")) return readAddition(reader, notices);
-  const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO"].find((phrase) => takePhrase(reader, phrase));
+  const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) =>
+    takePhrase(reader, phrase),
+  );
   if (idle !== undefined) {
-    while (reader.isName()) reader.advance();
+    takePhrase(reader, "IF EXISTS");
+    if (reader.isName()) reader.advance();
+    if (takePhrase(reader, "TO")) reader.readLabel();
+    takePhrase(reader, "CASCADE");
     notices.push(`${idle} has no effect.`);
     return undefined;
   }
