@@ -20,7 +20,7 @@ test("a semicolon in a string, a quoted name or a comment does not end a SQL sta
 test("StatementReader reports whether a statement is still incomplete", () => {
   const reader = new SqlStatementSplitter();
   const isInsideAfter = (line: string) => {
-    reader.add(`${line}\n`).toArray();
+    Array.from(reader.add(`${line}\n`));
     return reader.isInside;
   };
   assert.deepEqual(["-- a", "SELECT", "1; -- b", "/* c", "*/"].map(isInsideAfter), [false, true, false, true, false]);
@@ -39,16 +39,25 @@ test("StatementReader pads each statement to its original line and column in the
 });
 
 test("a carriage return ends a comment and a line, and is kept in a string", () => {
-  assert.deepEqual(new SqlStatementSplitter().add("-- orders\rSHOW -- all;\rSTREAMS;\r\n-- b\rSELECT '\r';\r\n").toArray(), [
-    { text: "SHOW -- all;\rSTREAMS;", margin: "\n" },
-    { text: "SELECT '\r';", margin: "\n\n\n\n" },
-  ]);
+  assert.deepEqual(
+    Array.from(new SqlStatementSplitter().add("-- orders\rSHOW -- all;\rSTREAMS;\r\n-- b\rSELECT '\r';\r\n")),
+    [
+      { text: "SHOW -- all;\rSTREAMS;", margin: "\n" },
+      { text: "SELECT '\r';", margin: "\n\n\n\n" },
+    ],
+  );
 });
 
 test("in PostgreSQL's dialect, dollar quotes, escapes and nested comments hide a semicolon, and a backslash command ends with its line", () => {
   const texts = ["DO $a$ x;\n$$; $a$;", "\\d it's", "SELECT E'''\\';', date'\\', a$b$;", "SELECT /* a /* b */\n; */ 1"];
   const reader = new SqlStatementSplitter(() => true);
-  const found = texts.join("\n").split("\n").flatMap((line) => [...reader.add(`${line}\n`)]);
-  assert.deepEqual([...found, ...reader.end()].map(({ text }) => text), texts);
+  const found = texts
+    .join("\n")
+    .split("\n")
+    .flatMap((line) => [...reader.add(`${line}\n`)]);
+  assert.deepEqual(
+    [...found, ...reader.end()].map(({ text }) => text),
+    texts,
+  );
   assert.throws(() => [...reader.split("/* files/*.sql */ SELECT 1;")], /not closed/);
 });

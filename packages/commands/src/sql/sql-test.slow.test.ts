@@ -95,3 +95,16 @@ test("samsa sql test --json prints one JSON value per test", async () => {
   const { output } = await callSqlCommand(["test", file, "--json"]);
   assert.equal((JSON.parse(output) as { readonly name: string }).name, "a row");
 });
+
+test("samsa sql test --dialect postgresql reads statements and assertions in that dialect", async () => {
+  const path = join(directory, "postgresql.txt");
+  writeFileSync(
+    path,
+    `--@test: prices
+CREATE TABLE "Item" ("unitPrice" numeric(4,2), id int PRIMARY KEY);
+INSERT INTO "Item" VALUES (1.5, 1); DELETE FROM "Item" WHERE id = 1;
+ASSERT VALUES "Item" ("unitPrice", "id") VALUES ('1.50'::numeric, 1);
+ASSERT NULL VALUES "Item" (id) KEY (1);`,
+  );
+  assert.equal((await callSqlCommand(["test", path, "--dialect", "postgresql"])).output, "✔ prices\n1 passed\n");
+});
