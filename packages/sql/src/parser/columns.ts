@@ -27,7 +27,10 @@ export interface WrittenExpression {
 export type ColumnRole = "KEY" | "PRIMARY KEY" | "HEADERS" | "COMPUTED" | { readonly header: string };
 
 /** Returns an empty array without parentheses: the schema comes from elsewhere then. */
-export function readColumnDefinitions(reader: TokenReader, read = readColumnDefinition): ColumnDefinition[] {
+export function readColumnDefinitions(
+  reader: TokenReader,
+  read: typeof readColumnDefinition = readColumnDefinition,
+): ColumnDefinition[] {
   return reader.isSymbol("(") ? reader.inParentheses(() => reader.list(() => read(reader))) : [];
 }
 
