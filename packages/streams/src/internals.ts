@@ -2,6 +2,8 @@
 
 export type { InternalRunOptions } from "./application/options.ts";
 export { runWithStateStorage } from "./application/run.ts";
+export type { StoredInput, WholeSource } from "./application/whole/whole-input.ts";
+export type { WholeTaskContext, WholeTaskProcessor } from "./application/whole/whole-task.ts";
 export { delayJoinUntilTableCatchesUp } from "./dsl/await-table.ts";
 export { addLateRecordListener } from "./dsl/late-records.ts";
 export type { Operator, OperatorContext } from "./operators/operator.ts";

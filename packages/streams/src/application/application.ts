@@ -172,6 +172,7 @@ export class Application implements AsyncDisposable {
       wake,
       callMsMax,
       cachingTaskCount: () => this.#instance.tasks.filter(({ task }) => task.hasCache).length,
+      openWholeTask: settings.openWholeTask,
       stopsAtBadRecord: !handlesBadRecords && topology.deciders.length === 0,
       unfinishedMax: () => this.#pacing.unfinishedMax,
       requestCommit: (urgency) => this.#instance.requestCommit(urgency),

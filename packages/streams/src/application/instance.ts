@@ -5,6 +5,7 @@
  * Invariants: tasks are added or removed, and offsets committed, only between two slices of processing; if any written
  * record is lost, all tasks restart from the last commit.
  */
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   type AssignmentListener,
@@ -26,6 +27,7 @@ import type { UncommittedProgress } from "./start-offsets.ts";
 import { TaskTurn } from "./task-turn.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
 import { WakeupSignal } from "./wakeup.ts";
+import { WholeTask } from "./whole/whole-task.ts";
 
 /** How long records are processed before other work on the event loop may run, such as heartbeats and commits. */
 const sliceMs = 10;
@@ -389,6 +391,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
           const waitedMs = await this.#drainAll([active]);
           if (isExactlyOnce && active.task.hasCache) drainMs += waitedMs;
         }
+      for (const task of tasks) if (task instanceof WholeTask) await task.prepareCommit();
       for (const task of tasks) task.sendChanges();
       offsets = tasks.map((task) => task.offsetsToCommit());
       const renewed = () => tasks.flatMap((task, index) => this.#offsetsToRenew(task, offsets[index] ?? []));

@@ -1,7 +1,9 @@
 /** The options of `run`. */
+
 import { type DeletedRecords, type Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { temporaryNodeFolders } from "@samsa/client/internals";
 import type { OnBadRecord } from "./bad-records.ts";
+import type { WholeTaskOpener } from "./whole/whole-task.ts";
 
 /** The options of `run`. Those of `new Kafka` are included. */
 export interface RunOptions extends KafkaOptions {
@@ -75,6 +77,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly backlogCommitIntervalMs?: number | undefined;
   /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */
   readonly isFromInPast?: boolean;
+  /** Makes the task with the stores a `WholeTask`. The other tasks then read nothing. */
+  readonly openWholeTask?: WholeTaskOpener | undefined;
 }
 
 export const defaultStateDirectory = "samsa-streams";

@@ -38,11 +38,11 @@ export interface ActiveTaskDependencies {
   /** Called when there may be more to process. */
   readonly wake: () => void;
   /** Undefined if the task waits for no table. */
-  readonly barrier: RepartitionedTableBarrierOptions | undefined;
+  readonly barrier?: RepartitionedTableBarrierOptions | undefined;
   /** Undefined if the task never waits for slower ones. */
-  readonly lead: LeadLimit | undefined;
+  readonly lead?: LeadLimit | undefined;
   /** Whether it is processed in the order of time with other tasks; see `TaskTurn`. */
-  readonly sharesTurn: boolean;
+  readonly sharesTurn?: boolean;
 }
 
 export class ActiveTask {

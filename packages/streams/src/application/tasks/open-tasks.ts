@@ -1,4 +1,5 @@
 /** Opens the tasks that the group assigns to an instance. */
+
 import type { Kafka } from "@samsa/client";
 import {
   Deadline,
@@ -25,6 +26,7 @@ import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
 import type { StartOffset, StartOffsets } from "../start-offsets.ts";
 import { LeadLimit } from "../time/lead-limit.ts";
+import { WholeTask, type WholeTaskOpener } from "../whole/whole-task.ts";
 import { ActiveTask } from "./active-task.ts";
 import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
 import { clearRebuiltStores } from "./rebuilt-stores.ts";
@@ -54,6 +56,7 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly unfinishedMax: () => number;
   readonly cachingTaskCount: () => number;
   readonly stopsAtBadRecord: boolean;
+  readonly openWholeTask?: WholeTaskOpener | undefined;
 }
 
 export interface RestoreProgress {
@@ -85,7 +88,7 @@ export class TaskOpener {
 
   /** Resolves when the task can continue where its last owner stopped. `kept` has its stores if they are still open. */
   async openActive(assigned: AssignedTask, signal: AbortSignal, kept?: TaskState): Promise<ActiveTask> {
-    const { logger, storage, reader, startOffsets, wake } = this.#options;
+    const { logger, storage, reader, startOffsets, wake, openWholeTask } = this.#options;
     const { partition } = assigned;
     const name = formatTaskId(assigned);
     const steps = this.#stepsOf(assigned);
@@ -94,21 +97,23 @@ export class TaskOpener {
     try {
       const output = new TaskRecordCollector(this.#options.output, stores, this.#options);
       const task = this.#newTask(assigned, steps, state, output);
+      const parts = { name, partition, task, state, output, reader, logger, wake };
+      if (openWholeTask !== undefined && stores.length === 0) return new ActiveTask(parts, []);
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
       const from = await startOffsets.of(task.topics, partition, signal);
       await clearRebuiltStores(this.#options, steps, state, signal);
       const copy = await this.#beginRestore(state, stores, partition, signal);
       await this.#finishRestore(copy, assigned, signal);
-      if (stores.some((store) => (state.positionOf(store.name) ?? 0) > 0)) this.#warnOfMissingOffsets(name, from);
+      if (!openWholeTask && stores.some((store) => (state.positionOf(store.name) ?? 0) > 0))
+        this.#warnOfMissingOffsets(name, from);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
+      if (openWholeTask !== undefined)
+        return await WholeTask.open(parts, this.#options, from[0] as StartOffset, signal);
       const barrier = this.#barrierOf(task.topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
       const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
-      return new ActiveTask(
-        { lead, sharesTurn, name, partition, task, state, output, reader, logger, wake, barrier },
-        from,
-      );
+      return new ActiveTask({ lead, sharesTurn, ...parts, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;

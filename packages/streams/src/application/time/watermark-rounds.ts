@@ -25,7 +25,7 @@ import { inputWatermarkOf, outputWatermarkOf } from "./committed-times.ts";
 const pauseMs = { busy: 200, quiet: 1000, perPartition: 10 };
 const roundTimeoutMs = 30_000;
 /** A longer round suggests an outage, in which producers could not write either. */
-const outageMsMin = 5000;
+export const outageMsMin = 5000;
 
 export interface WatermarkRoundsOptions {
   readonly kafka: Kafka;

@@ -1,0 +1,155 @@
+/**
+ * A task that reads all partitions of its sources, and whose processor decides how far.
+ *
+ * Its sub-topology has the stores and an anchor topic with one partition, so the group assigns it once. Each of its
+ * transactions commits the anchor's offset, which fences a former owner. The sources are in a second sub-topology whose
+ * tasks do nothing, so that the group is subscribed to them.
+ */
+import { formatTopicPartition, type OffsetWithTopicId } from "@samsa/client/internals";
+import type { OutgoingRecord } from "../../records/topic-record.ts";
+import type { StreamsProducer } from "../output/output.ts";
+import type { StartOffset } from "../start-offsets.ts";
+import { ActiveTask, type ActiveTaskDependencies } from "../tasks/active-task.ts";
+import type { TaskOpenerOptions } from "../tasks/open-tasks.ts";
+import { WholeInputs } from "./whole-inputs.ts";
+
+export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wake" | "requestCommit"> {
+  /** Aborts when the task is revoked. */
+  readonly signal: AbortSignal;
+  readonly inputs: WholeInputs;
+  readonly store: <Store>(name: string) => Store;
+  readonly send: (record: OutgoingRecord) => void;
+  /** Returns undefined if there is memory for more records, and otherwise a promise that resolves when there is. */
+  readonly outputRoom: () => Promise<void> | undefined;
+  /** Resolves when the sent records are acknowledged or lost. A loss fails the commit. */
+  readonly flush: () => Promise<void>;
+  /**
+   * Appends a record to the anchor topic, and returns its offset; undefined if it is lost. The group has a lag until a
+   * record `isFinal`.
+   */
+  readonly announce: (key: string, value: string, isFinal: boolean) => Promise<number | undefined>;
+}
+
+export interface WholeTaskProcessor {
+  readonly hasWork: boolean;
+  /** Does a little work. Returns false if there was none. */
+  process(): boolean;
+  /** Writes everything that the records so far have changed. */
+  prepareCommit(): Promise<void>;
+  committed(): void;
+  close(): void;
+}
+
+export type WholeTaskOpener = (context: WholeTaskContext) => Promise<WholeTaskProcessor>;
+
+export class WholeTask extends ActiveTask {
+  readonly #inputs: WholeInputs;
+  readonly #producer: StreamsProducer;
+  readonly #collector: ActiveTaskDependencies["output"];
+  readonly #lastCommits = new Map<string, OffsetWithTopicId>();
+  #anchor: OffsetWithTopicId;
+  #processor: WholeTaskProcessor | undefined;
+
+  private constructor(parts: ActiveTaskDependencies, options: TaskOpenerOptions, anchor: StartOffset) {
+    super(parts, []);
+    this.#inputs = new WholeInputs({ ...options, lateRecords: parts.task.lateRecords });
+    this.#producer = options.output;
+    this.#collector = parts.output;
+    this.#anchor = { topic: anchor.topic, topicId: anchor.topicId, partition: 0, offset: anchor.offset };
+  }
+
+  static async open(
+    parts: ActiveTaskDependencies,
+    options: TaskOpenerOptions,
+    anchor: StartOffset,
+    signal: AbortSignal,
+  ): Promise<WholeTask> {
+    const { kafka, wake, requestCommit, output } = options;
+    const task = new WholeTask(parts, options, anchor);
+    const close = (): void => task.#inputs.close();
+    signal.throwIfAborted();
+    signal.addEventListener("abort", close);
+    try {
+      task.#processor = await options.openWholeTask?.({
+        kafka,
+        wake,
+        requestCommit,
+        signal,
+        inputs: task.#inputs,
+        store: <Store>(name: string) => parts.task.store(name) as Store,
+        send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
+        outputRoom: parts.output.room,
+        flush: () => output.flush(),
+        announce: (key, value, isFinal) => task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs()),
+      });
+      return task;
+    } catch (error) {
+      close();
+      throw error;
+    }
+  }
+
+  override get lag(): number {
+    return this.#inputs.lag;
+  }
+
+  override get position(): number {
+    return this.#inputs.position;
+  }
+
+  override get hasWork(): boolean {
+    this.#inputs.throwIfFailed();
+    return this.#processor?.hasWork === true;
+  }
+
+  override processNext(): boolean {
+    return this.#processor?.process() === true;
+  }
+
+  async prepareCommit(): Promise<void> {
+    try {
+      this.#collector.bufferChanges();
+      await this.#processor?.prepareCommit();
+    } catch (error) {
+      // The processor cannot continue in the middle, so the task restarts from its last commit.
+      await this.#producer.abort();
+      throw error;
+    }
+  }
+
+  override offsetsToCommit(): OffsetWithTopicId[] {
+    return [this.#anchor, ...this.#inputs.savedOffsets.filter((offset) => !this.#isCommitted(offset))];
+  }
+
+  override unchangedOffsets(): OffsetWithTopicId[] {
+    return this.#inputs.savedOffsets.filter((offset) => this.#isCommitted(offset));
+  }
+
+  override async committed(offsets: readonly OffsetWithTopicId[]): Promise<void> {
+    for (const offset of offsets) this.#lastCommits.set(formatTopicPartition(offset), offset);
+    this.#processor?.committed();
+    await super.committed([]);
+  }
+
+  override stop(): ReturnType<ActiveTask["stop"]> {
+    this.#processor?.close();
+    this.#inputs.close();
+    return super.stop();
+  }
+
+  #isCommitted(given: OffsetWithTopicId): boolean {
+    const { offset, metadata, topicId } = this.#lastCommits.get(formatTopicPartition(given)) ?? {};
+    return offset === given.offset && metadata === given.metadata && topicId === given.topicId;
+  }
+
+  async #announce(key: string, value: string, isFinal: boolean, nowMs: number): Promise<number | undefined> {
+    const record = { key: Buffer.from(key), value: Buffer.from(value), timestamp: Math.floor(nowMs), headers: [] };
+    const sending = this.#producer.send({ topic: this.#anchor.topic, partition: 0, ...record });
+    this.#collector.sendChanges();
+    await this.#producer.flush();
+    const sent = await sending.catch(() => undefined);
+    // The transaction's marker has the next offset.
+    if (sent !== undefined && isFinal) this.#anchor = { ...this.#anchor, offset: sent.offset + 2 };
+    return sent?.offset;
+  }
+}
