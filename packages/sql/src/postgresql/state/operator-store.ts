@@ -11,6 +11,10 @@ import { afterAllKeys, hashKey } from "./sort-keys.ts";
 
 export type StoreEntry = readonly [key: string, value: Row];
 
+export interface PageStorage extends Pick<StoreContext, "writeChange"> {
+  readonly rows: Pick<StoreContext["rows"], "get" | "set" | "between" | "lastBetween">;
+}
+
 export const groupLengthMax = 200;
 /** It is no key of a page. */
 const sizeKey = keyBytes("\xff");
@@ -42,7 +46,7 @@ export function keyBytes(key: string): Buffer {
 export class OperatorStore {
   /** The timestamp of further writes. */
   timestamp = 0;
-  readonly #context: Pick<StoreContext, "rows" | "writeChange">;
+  readonly #context: PageStorage;
   /** In the order of their keys. */
   #pages: Page[] = [];
   #cachedBytes = 0;
@@ -52,7 +56,7 @@ export class OperatorStore {
   #pageIndex = 0;
   #index = 0;
 
-  constructor(context: Pick<StoreContext, "rows" | "writeChange">) {
+  constructor(context: PageStorage) {
     this.#context = context;
   }
 

@@ -41,7 +41,7 @@ export class Page {
   }
 
   /** Returns the page of the key, which is an empty one between stored pages. */
-  static read(rows: StoreRows, key: string): Page {
+  static read(rows: Pick<StoreRows, "between" | "lastBetween">, key: string): Page {
     const [next] = rows.between(storeKeyOf(key), lastStoreKey, 1);
     const reader = next && new ValueReader(next[1].value);
     const after = reader === undefined ? afterAllKeys : readKey(reader);

@@ -1,0 +1,137 @@
+/**
+ * The rows of a consistent view. A step changes them in place, and its undo log has their old entries. So the log hides
+ * the step from readers, and at its end names the rows to publish. It moves from memory to the store if the step takes
+ * several transactions. The first step needs none, because nothing was published before it.
+ */
+
+import type { Row } from "../../values/sql-value.ts";
+import { estimateBytes } from "../../values/value-bytes.ts";
+import { OperatorStore, type PageStorage } from "../state/operator-store.ts";
+import { compareKeys } from "../state/sort-keys.ts";
+import { type ResultChange, ResultSnapshot, type SnapshotMemory } from "./result-snapshot.ts";
+
+/** The undo log of a step in memory. */
+const changesBytesMax = 8 * 1024 * 1024;
+/** The undo logs of earlier steps, by which a SELECT can go back to the epoch of a slower view. */
+const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
+const changeOverheadBytes = 100;
+
+export class ResultStore extends OperatorStore {
+  readonly #storage: { readonly rows: PageStorage; readonly undo: PageStorage };
+  /** Its values have one item, which is null for a new row. */
+  readonly #undo: OperatorStore;
+  readonly #snapshots = new Set<ResultSnapshot>();
+  /** The last step that is committed. */
+  #step: number;
+  /** The step that the stored undo log belongs to; undefined if that is empty. */
+  #undoStep: number | undefined;
+  #changes = new Map<string, ResultChange>();
+  #changesBytes = 0;
+  /** The newest comes first. */
+  #history: { readonly changes: ReadonlyMap<string, ResultChange>; readonly bytes: number }[] = [];
+
+  constructor(rows: PageStorage, undo: PageStorage, step: number, isInStep: boolean) {
+    super(rows);
+    this.#storage = { rows, undo };
+    this.#undo = new OperatorStore(undo);
+    this.#step = step;
+    if (this.#undo.size > 0) this.#undoStep = isInStep ? step + 1 : step;
+  }
+
+  /** The next step must wait until `clearUndoLog` has ended. */
+  get needsClearing(): boolean {
+    return this.#undoStep === this.#step;
+  }
+
+  /** Whether `changes` comes from the store, and so can continue in another transaction. */
+  get areChangesStored(): boolean {
+    return this.#step === 0 || this.#undoStep !== undefined;
+  }
+
+  override put(key: string, entry: Row | undefined): void {
+    if (this.#step > 0) {
+      const known = this.#changes.get(key);
+      const before = known === undefined ? this.get(key) : known.before;
+      this.#changes.set(key, { before, after: entry });
+      this.#changesBytes +=
+        changeOverheadBytes + key.length + estimateBytes(before ?? null) + estimateBytes(entry ?? null);
+    }
+    super.put(key, entry);
+    if (this.#changesBytes > changesBytesMax) this.storeUndoLog();
+  }
+
+  /** Must be called before a commit within a step. */
+  storeUndoLog(): void {
+    if (this.#changes.size === 0) return;
+    this.#undo.timestamp = this.timestamp;
+    for (const [key, { before }] of [...this.#changes].sort(([one], [other]) => compareKeys(one, other)))
+      if (this.#undo.get(key) === undefined) this.#undo.put(key, [before ?? null]);
+    this.#undo.save();
+    this.#undoStep = this.#step + 1;
+    this.#changes = new Map();
+    this.#changesBytes = 0;
+  }
+
+  /** Yields what the step has changed. Stored changes begin after this key. */
+  *changes(afterKey: string): Generator<readonly [string, ResultChange], void, undefined> {
+    if (!this.areChangesStored) return yield* this.#changes;
+    this.storeUndoLog();
+    if (this.#step === 0)
+      for (const [key, after] of this.scan(`${afterKey}\0`, "")) yield [key, { before: undefined, after }];
+    else
+      for (const [key, [before]] of this.#undo.scan(`${afterKey}\0`, ""))
+        yield [key, { before: (before as Row | null) ?? undefined, after: this.get(key) }];
+  }
+
+  /** Called when the step's last transaction is committed. */
+  published(): void {
+    for (const snapshot of this.#snapshots)
+      for (const [key, { before }] of this.#changes) snapshot.preserve(key, before);
+    const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
+    let bytes = 0;
+    this.#history = all.slice(0, history.stepsMax).filter((each) => {
+      bytes += each.bytes;
+      return bytes <= history.bytesMax;
+    });
+    this.#step++;
+    this.#changes = new Map();
+    this.#changesBytes = 0;
+  }
+
+  /** Removes that many entries at most. */
+  *clearUndoLog(countMax: number): Generator<void, void, undefined> {
+    let left = countMax;
+    this.#undo.timestamp = this.timestamp;
+    for (const [key, [before]] of this.#undo.scan("\0", "")) {
+      for (const snapshot of this.#snapshots)
+        if (snapshot.step < this.#step) snapshot.preserve(key, (before as Row | null) ?? undefined);
+      yield this.#undo.put(key, undefined);
+      if (--left === 0) break;
+    }
+    this.#undo.save();
+    if (left > 0) this.#undoStep = undefined;
+  }
+
+  /** Returns undefined if the rows of that step are not known here. The caller must close the snapshot. */
+  snapshot(step: number, memory: SnapshotMemory): ResultSnapshot | undefined {
+    const age = this.#step - step;
+    if (age < 0 || age > this.#history.length) return undefined;
+    const snapshot: ResultSnapshot = new ResultSnapshot(step, memory, {
+      // The saved pages suffice, because the undo log has every key whose page is not saved.
+      layers: () => ({
+        undo: (this.#undoStep ?? step) > step ? new OperatorStore(this.#storage.undo) : undefined,
+        changes: this.#changes,
+        rows: new OperatorStore(this.#storage.rows),
+      }),
+      closed: () => this.#snapshots.delete(snapshot),
+    });
+    this.#snapshots.add(snapshot);
+    for (const { changes } of this.#history.slice(0, age).reverse())
+      for (const [key, { before }] of changes) snapshot.preserve(key, before);
+    return snapshot;
+  }
+
+  close(reason: Error): void {
+    for (const snapshot of this.#snapshots) snapshot.fail(reason);
+  }
+}
