@@ -9,10 +9,10 @@ import type { Row } from "../../values/sql-value.ts";
 import { Circuit } from "../dataflow/circuit.ts";
 import type { DataflowStep } from "../dataflow/steps.ts";
 import type { Emit, Work } from "../operators/operator.ts";
-import { batchingOperator, receiveBatch, rowBytesMax } from "./change-batches.ts";
+import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { createSourceFeeder, type FedRecord, type SourceFeeder, scansBySource } from "./source-feeder.ts";
 import { inletsOf, type Stage } from "./stages.ts";
-import type { ViewRecordFormat } from "./view-records.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
 import type { ViewStore } from "./view-store.ts";
 
 export interface ViewParts {
@@ -143,17 +143,9 @@ export class StageOperator implements Operator {
   }
 
   #write(sink: string, row: Row, weight: number): void {
-    const { format, log } = this.#parts;
-    const key = format.keyOf(row);
-    let value = weight < 0 ? null : format.valueOf(row);
-    if (key.length + (value?.length ?? 0) > rowBytesMax) {
-      log({
-        doing: "writing a row",
-        reason: `The row is left out of the topic, because it has more than ${rowBytesMax} bytes.`,
-      });
-      if (key.length > rowBytesMax) return;
-      value = null;
-    }
-    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers: format.headersOf(row) });
+    const record = encodeViewRecord(this.#parts.format, row, weight, this.#parts.log);
+    if (record === undefined) return;
+    const { key, value, headers } = record;
+    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers });
   }
 }

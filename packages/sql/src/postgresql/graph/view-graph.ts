@@ -62,7 +62,7 @@ export function buildViewTopology(
           ({ value }) => (value as ChangeBatch).partition,
         );
   }
-  const rows = storedBy && materializedRows(target, storedBy, parts);
+  const rows = storedBy && materializedRows(target, storedBy, [...parts.storeNames.values()].at(-1) as string, format);
   return { builder, rows, hashedTopics: new Map(), firstOffsets: new Map(), partitionSamples: new Map() };
 }
 
@@ -101,10 +101,11 @@ function addSourceTopic(
   }
 }
 
-function materializedRows(
+export function materializedRows(
   { columns }: DataSource,
   storedBy: ResultKey,
-  { storeNames: names, format }: ViewParts,
+  store: string,
+  format: ViewParts["format"],
 ): MaterializedRows {
   const indexesOf = (role: "key" | "value"): number[] =>
     [...columns.keys()].filter((index) => columns[index]?.role === role);
@@ -117,7 +118,7 @@ function materializedRows(
       ),
     );
   return {
-    view: { store: [...names.values()].at(-1) as string },
+    view: { store },
     hasOwnKeys: true,
     keyOf: columns.at(-1)?.name === generatedKeyName ? undefined : storeKeyOf,
     rowOf(_key, { value: row, timestamp }) {

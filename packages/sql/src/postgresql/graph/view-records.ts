@@ -1,4 +1,5 @@
 /** The records of a view's topic, in JSON. The value has all fields, also those of the key. */
+
 import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
 import { ByteWriter } from "../../formats/byte-writer.ts";
 import {
@@ -9,12 +10,14 @@ import {
   writeNaturalNumber,
 } from "../../formats/json-byte-writers.ts";
 import { structTypeOfColumns } from "../../formats/typed/sql-types.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { RecordHeader } from "../../records/row-reader.ts";
 import { columnsAsWritten } from "../../sources/field-names.ts";
 import { type DataSource, generatedKeyName } from "../../sources/source.ts";
 import type { StructField } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { pickColumns } from "../operators/operator.ts";
+import { rowBytesMax } from "./change-batches.ts";
 
 export interface ViewRecordFormat {
   /** The values of the view's key columns. */
@@ -57,6 +60,24 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
     valueOf: encoder(jsonFieldsByteWriter(values, [...values.keys()])),
     headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
   };
+}
+
+/** A row that is too large becomes a deletion. Returns undefined if even its key is. */
+export function encodeViewRecord(
+  format: ViewRecordFormat,
+  row: Row,
+  weight: number,
+  log: ProcessingLog,
+): { readonly key: Buffer; readonly value: Buffer | null; readonly headers: readonly RecordHeader[] } | undefined {
+  const key = format.keyOf(row);
+  const value = weight < 0 ? null : format.valueOf(row);
+  const headers = format.headersOf(row);
+  if (key.length + (value?.length ?? 0) <= rowBytesMax) return { key, value, headers };
+  log({
+    doing: "writing a row",
+    reason: `The row is left out of the topic, because it has more than ${rowBytesMax} bytes.`,
+  });
+  return key.length > rowBytesMax ? undefined : { key, value: null, headers };
 }
 
 function encoder(write: JsonByteWriter<Row>): (row: Row) => Buffer {

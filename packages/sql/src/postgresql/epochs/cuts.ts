@@ -1,0 +1,82 @@
+/**
+ * A cut is what a reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
+ *
+ *     epoch        7    8    9   10   11   12
+ *     view a       ●────●─────────●─────────●      ● a step's end. An idle view's last step fits later epochs too.
+ *     view b            ●────●──────────────●
+ *     a JOIN b          ●───────────────────●
+ */
+import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+
+export interface Epoch {
+  readonly number: number;
+  readonly timeMs: number;
+  /** It lacks a table whose first snapshot is not complete. */
+  readonly ends: TopicEnds;
+  /** Replaces `timeMs` for the tables of a database. */
+  readonly completeMs: ReadonlyMap<string, number>;
+}
+
+export interface PublishedView {
+  readonly topic: string;
+  /** The oldest comes first. */
+  readonly steps: readonly ViewProgress[];
+}
+
+export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views">;
+
+/** Returns undefined if the epoch lacks one of the topics, or a view has no step for it. */
+export function cutAt(epoch: Epoch, topics: readonly string[], views: readonly PublishedView[]): Cut | undefined {
+  const steps = topics.every((topic) => epoch.ends.has(topic)) ? stepsAt(epoch, views) : undefined;
+  if (steps === undefined) return undefined;
+  const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
+  return {
+    epoch: epoch.number,
+    completeMs: Math.min(...all.map((topic) => epoch.completeMs.get(topic) ?? epoch.timeMs)),
+    sources: new Map(all.map((topic) => [topic, epoch.ends.get(topic) ?? []])),
+    views: new Map(steps.flatMap((step, index) => viewEndsOf(views[index] as PublishedView, step))),
+  };
+}
+
+/**
+ * Returns the step of each view. A watermark can give a view several steps in one epoch, and the views that read it must
+ * agree on one. So these readers choose first.
+ */
+export function stepsAt(epoch: Epoch, views: readonly PublishedView[]): ViewProgress[] | undefined {
+  const depthOf = ({ steps }: PublishedView): number => steps.at(-1)?.views.size ?? 0;
+  const agreed = new Map<string, readonly number[]>();
+  const found: ViewProgress[] = [];
+  for (const view of views.toSorted((one, other) => depthOf(other) - depthOf(one))) {
+    const step = view.steps.findLast(
+      (each) =>
+        isPartOf(each.sources, epoch.ends) &&
+        viewEndsOf(view, each).every(([topic, ends]) => areSameEnds(ends, agreed.get(topic) ?? ends)),
+    );
+    if (step === undefined) return undefined;
+    for (const [topic, ends] of viewEndsOf(view, step)) agreed.set(topic, ends);
+    found[views.indexOf(view)] = step;
+  }
+  return found;
+}
+
+export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {
+  for (const [topic, ends] of some) if (!areSameEnds(ends, all.get(topic))) return false;
+  return true;
+}
+
+export function isSameCut(one: Cut, other: Cut): boolean {
+  return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
+}
+
+export function endsOf({ sources, views }: Cut): TopicEnds {
+  return new Map([...sources, ...views]);
+}
+
+/** The highest power of two that divides the number. Views that skip epochs prefer a high one, and so they meet. */
+export function rankOf(epoch: number): number {
+  return Math.min(2 ** 14, Math.abs(epoch & -epoch) || Number.POSITIVE_INFINITY);
+}
+
+function viewEndsOf({ topic }: PublishedView, { views, ends }: ViewProgress): (readonly [string, readonly number[]])[] {
+  return [...views, [topic, ends]];
+}

@@ -1,0 +1,261 @@
+/**
+ * Takes a consistent view from one epoch to a later one. A small step is one transaction. A large one can commit in any
+ * phase, and continues there after a crash:
+ *
+ *     published ─▶ reading: up to a cut ─▶ publishing: the changed rows, then the progress ─▶ published
+ */
+import { KafkaError } from "@samsa/client";
+import {
+  Deadline,
+  decodeViewProgress,
+  encodeViewProgress,
+  fetchHighWatermarks,
+  progressKeys,
+  type TopicEnds,
+  type ViewProgress,
+} from "@samsa/client/internals";
+import type { WatermarkOptions } from "@samsa/streams";
+import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { Row } from "../../values/sql-value.ts";
+import { OperatorStore } from "../state/operator-store.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { type Cut, endsOf, isSameCut, rankOf } from "./cuts.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
+
+/** What the server knows of the epochs, and of the views that this one reads. */
+export interface CutSource {
+  /** The oldest comes first. */
+  cutsFrom(epoch: number): Cut[];
+  /** False if a source has lost records of the cut. */
+  isReachable(cut: Cut): boolean;
+  /** Called when a source has new records. */
+  requestEpoch(): void;
+  /** Called for each committed step, with the offset of its progress. */
+  published(progress: ViewProgress, offset: number): void;
+  closed(task: ViewTask): void;
+}
+
+export interface ViewTaskOptions extends ViewDefinition {
+  readonly cuts: CutSource;
+  readonly watermarks: WatermarkOptions;
+  /** The least time from the start of a step to that of the next. */
+  readonly stepIntervalMs: number;
+  /** It includes all that was committed when the task was opened. */
+  readonly firstEpoch: number;
+}
+
+type Phase =
+  | { readonly name: "published" }
+  /** It has no cut after a restart, or when the inputs were read beyond the last one. */
+  | { readonly name: "reading"; readonly cut: Cut | undefined }
+  | { readonly name: "publishing"; readonly cut: Cut; readonly afterKey: string };
+
+/** `cut` is a progress without the view's ends. */
+type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
+
+/** No name of a partition has this character. */
+const phaseKey = "!";
+const endsTimeoutMs = 30_000;
+
+export class ViewTask implements WholeTaskProcessor {
+  readonly circuit: WholeCircuit;
+  readonly #options: ViewTaskOptions;
+  readonly #context: WholeTaskContext;
+  readonly #positions: OperatorStore;
+  #phase: Phase;
+  #step: number;
+  #epoch: number;
+  #nextStepMs = 0;
+  #endsSum = 0;
+  /** The step that has its record `pending`. */
+  #announcedStep = 0;
+  /** Undefined until this task has published. So each start publishes ends that are valid, also in a restored topic. */
+  #last: { readonly progress: ViewProgress; readonly writtenBytes: number } | undefined;
+  /** Set while the last transaction of a step is committed. */
+  #committing: { readonly offset: number; readonly ended: PromiseWithResolvers<void> } | undefined;
+
+  private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#positions = new OperatorStore(openSection(context.store<StoreContext>(sharedStoreName), sections.positions));
+    const [step, watermarkMs, name, cut, afterKey] = (this.#positions.get(phaseKey) ?? [
+      0,
+      -1,
+      "published",
+      "",
+      "",
+    ]) as StoredPhase;
+    this.#step = step;
+    this.#epoch = options.firstEpoch;
+    this.#phase =
+      name === "publishing" ? { name, cut: decodeViewProgress(cut) as Cut, afterKey } : { name, cut: undefined };
+    this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
+  }
+
+  static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
+    const task = new ViewTask(options, context);
+    const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
+    await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
+    return task;
+  }
+
+  /** Whether it has records to read, and waits neither for an epoch nor for another view. */
+  get isReading(): boolean {
+    return this.#phase.name === "reading" && this.#phase.cut !== undefined;
+  }
+
+  /** The group's offsets can show a step before this server has the response to its commit. */
+  get commitEnded(): Promise<void> | undefined {
+    return this.#committing?.ended.promise;
+  }
+
+  get hasWork(): boolean {
+    const { inputs } = this.#context;
+    if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
+    this.#endsSum = inputs.endsSum;
+    this.#chooseCut();
+    return this.#needsCommit || inputs.hasRecord;
+  }
+
+  /** Called for new epochs and steps, and with the ends of each sample of the sources. */
+  notify(sampled?: TopicEnds): void {
+    if (sampled !== undefined) this.#context.inputs.confirm(sampled);
+    this.#context.wake();
+  }
+
+  process(): boolean {
+    const { inputs, requestCommit } = this.#context;
+    if (!this.#needsCommit) return inputs.processSome(this.circuit.isFull);
+    requestCommit();
+    return false;
+  }
+
+  async prepareCommit(): Promise<void> {
+    const { circuit } = this;
+    const { inputs, announce } = this.#context;
+    if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
+    if (this.#phase.name === "reading") {
+      const { cut } = this.#phase;
+      const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
+      if (isComplete) this.#enter({ name: "publishing", cut, afterKey: "" });
+      await circuit.flush();
+    }
+    if (this.#phase.name === "publishing") {
+      const { cut } = this.#phase;
+      const afterKey = await circuit.run(circuit.publish(this.#phase.afterKey));
+      if (afterKey === undefined) return this.#endStep(cut);
+      this.#enter({ name: "publishing", cut, afterKey });
+    }
+    circuit.result?.storeUndoLog();
+    this.#save();
+    if (this.#phase.name === "published" || this.#announcedStep > this.#step) return;
+    this.#announcedStep = this.#step + 1;
+    await announce(progressKeys.pending, String(this.#announcedStep), false);
+  }
+
+  committed(): void {
+    if (this.#committing === undefined || this.#last === undefined) return;
+    this.circuit.result?.published();
+    this.#options.cuts.published(this.#last.progress, this.#committing.offset);
+    this.#committing.ended.resolve();
+    this.#committing = undefined;
+  }
+
+  close(): void {
+    const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
+    this.circuit.result?.close(new KafkaError("REBALANCE_IN_PROGRESS", message, { retriable: true }));
+    this.#options.cuts.closed(this);
+    this.#committing?.ended.resolve();
+  }
+
+  get #needsCommit(): boolean {
+    const { name } = this.#phase;
+    if (name === "published") return this.circuit.result?.needsClearing === true;
+    return name === "publishing" || this.circuit.isFull() || this.#context.inputs.isAtEnd;
+  }
+
+  #enter(phase: Phase): void {
+    this.#phase = phase;
+    const cut = phase.name === "reading" ? phase.cut : undefined;
+    this.#epoch = Math.max(this.#epoch, cut?.epoch ?? 0);
+    this.#context.inputs.readUpTo(cut && endsOf(cut));
+  }
+
+  #chooseCut(): void {
+    const { inputs, kafka } = this.#context;
+    const { cuts, stepIntervalMs } = this.#options;
+    const phase = this.#phase;
+    const nowMs = kafka.cluster.world.clock.monotonicMs();
+    if (phase.name === "reading") {
+      if (phase.cut && cuts.isReachable(phase.cut) && (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.cut)))) return;
+      this.#enter({ name: "reading", cut: this.#possibleCuts().at(-1) });
+    } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
+      const cut = this.#nextCut();
+      if (cut === undefined) return;
+      this.#nextStepMs = nowMs + stepIntervalMs;
+      this.#enter({ name: "reading", cut });
+    }
+  }
+
+  #possibleCuts(): Cut[] {
+    const { cuts } = this.#options;
+    return cuts
+      .cutsFrom(this.#epoch)
+      .filter((cut) => cuts.isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
+  }
+
+  #nextCut(): Cut | undefined {
+    const possible = this.#possibleCuts();
+    const last = this.#last?.progress;
+    if (last === undefined) return possible.at(-1);
+    const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
+    this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
+    const later = possible.slice(sameIndex + 1);
+    // The records of a longer interval must not wait for a second one.
+    if (this.#options.stepIntervalMs === 0) later.sort((one, other) => rankOf(one.epoch) - rankOf(other.epoch));
+    const { inputs } = this.#context;
+    const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
+    return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);
+  }
+
+  async #endStep({ epoch, completeMs, sources, views }: Cut): Promise<void> {
+    const { writtenBytes } = this.circuit;
+    this.#step++;
+    this.#enter({ name: "published" });
+    this.#save();
+    const { topicId, ends } =
+      this.#last?.writtenBytes === writtenBytes ? this.#last.progress : await this.#fetchOwnEnds();
+    const progress = { step: this.#step, epoch, completeMs, topicId, ends, sources, views };
+    const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
+    this.#last = { progress, writtenBytes };
+    if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
+  }
+
+  async #fetchOwnEnds(): Promise<Pick<ViewProgress, "topicId" | "ends">> {
+    const {
+      kafka: { cluster },
+      flush,
+    } = this.#context;
+    const { topic } = this.#options.target;
+    await flush();
+    const deadline = new Deadline(cluster.world.clock, endsTimeoutMs);
+    const ends = await fetchHighWatermarks(cluster, [topic], deadline);
+    return { topicId: (await cluster.topic(topic, deadline)).id, ends: ends.get(topic) ?? [] };
+  }
+
+  #save(): void {
+    const [positions, phase] = [this.#positions, this.#phase];
+    const write = (key: string, row: Row): void => {
+      if (!isIdentical(positions.get(key) ?? null, row)) positions.write(key, row);
+    };
+    const [cut, afterKey] =
+      phase.name === "publishing"
+        ? [encodeViewProgress({ ...phase.cut, step: 0, topicId: "", ends: [] }), phase.afterKey]
+        : ["", ""];
+    positions.timestamp = this.circuit.timestamp;
+    write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, cut, afterKey] satisfies StoredPhase);
+    this.#context.inputs.save(write);
+    positions.save();
+  }
+}

@@ -1,0 +1,209 @@
+/** All operators of a consistent view, from the records of its sources to those of its topic. */
+import { foregroundSliceMs, messageOf, TimeSlice } from "@samsa/env";
+import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
+import type { PlannedView } from "../../catalogue/persistent-query.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { loadRecordSchemas } from "../../records/row-reader.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { Row } from "../../values/sql-value.ts";
+import type { ViewDataflow } from "../dataflow/build-dataflow.ts";
+import { Circuit } from "../dataflow/circuit.ts";
+import { storeNames } from "../dataflow/steps.ts";
+import {
+  createSourceFeeder,
+  createTimeExtractor,
+  type FedOrigin,
+  type FedRecord,
+  type ScanInlet,
+  scansBySource,
+} from "../graph/source-feeder.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "../graph/view-records.ts";
+import type { Work } from "../operators/operator.ts";
+import { currentResult } from "../operators/result-rows.ts";
+import { OperatorStore } from "../state/operator-store.ts";
+import { isIdentical } from "../state/row-map.ts";
+import { ResultStore } from "./result-store.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+
+export interface ViewDefinition {
+  readonly plan: PlannedView;
+  readonly dataflow: ViewDataflow;
+  readonly target: DataSource;
+  readonly format: ViewRecordFormat;
+  readonly log: ProcessingLog;
+}
+
+export interface CircuitStart {
+  readonly step: number;
+  readonly isInStep: boolean;
+  readonly watermarkMs: number;
+}
+
+/** A task that has buffered this much commits. */
+const bufferBytesMax = 16 * 1024 * 1024;
+/** What one transaction publishes of a large step. */
+const publishing = { rowsMax: 50_000, bytesMax: 16 * 1024 * 1024 };
+/** Steps of work between two looks at the clock. */
+const stepsPerCheck = 64;
+
+export class WholeCircuit {
+  /** Undefined if the rows never change. They are written to the topic at once then. */
+  readonly result: ResultStore | undefined;
+  readonly stores: Map<string, OperatorStore> = new Map();
+  /** That of the last flush. */
+  watermarkMs: number;
+  /** The bytes that were sent to the view's topic. */
+  writtenBytes = 0;
+  readonly #view: ViewDefinition;
+  readonly #context: WholeTaskContext;
+  readonly #circuit: Circuit;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
+
+  constructor(view: ViewDefinition, context: WholeTaskContext, { step, isInStep, watermarkMs }: CircuitStart) {
+    const { root, storedBy } = view.dataflow;
+    const shared = context.store<StoreContext>(sharedStoreName);
+    const names = storeNames(root);
+    this.#view = view;
+    this.#context = context;
+    this.watermarkMs = watermarkMs;
+    for (const [index, name] of [...names.values()].entries()) {
+      const section = openSection(shared, sections.firstOperator + index);
+      if (storedBy !== undefined && index === names.size - 1)
+        this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
+      this.stores.set(name, this.result ?? new OperatorStore(section));
+    }
+    this.#circuit = new Circuit({
+      isWhole: true,
+      bufferBytesMax: () => bufferBytesMax,
+      openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.inputs.reportLate(
+          view.target.name,
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
+    });
+    this.#circuit.add(
+      root,
+      storedBy === undefined ? (row, weight) => this.#write(row, weight, this.timestamp) : () => {},
+    );
+  }
+
+  readonly isFull = (): boolean => this.#circuit.isFull;
+
+  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  get timestamp(): number {
+    const {
+      inputs: { streamTimeMs },
+      kafka,
+    } = this.#context;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
+    return streamTimeMs < 0 ? this.#nowMs : Math.min(streamTimeMs, this.#nowMs);
+  }
+
+  createSources(): WholeSource[] {
+    const byTopic = Map.groupBy(scansBySource(this.#circuit), ([{ topic }]) => topic);
+    return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
+  }
+
+  async flush(): Promise<void> {
+    const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
+    for (const store of this.stores.values()) store.timestamp = this.timestamp;
+    await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
+    this.watermarkMs = watermarkMs;
+    for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
+  }
+
+  /** Sends changed rows. Returns the key after which the next transaction continues; undefined if all are sent. */
+  *publish(afterKey: string): Generator<void, string | undefined, undefined> {
+    const { result } = this;
+    const bytesMax = this.writtenBytes + publishing.bytesMax;
+    let rows = 0;
+    for (const [key, change] of result?.changes(afterKey) ?? []) {
+      const [before, after] = [
+        change.before && currentResult(change.before),
+        change.after && currentResult(change.after),
+      ];
+      if (after === undefined) {
+        if (before !== undefined) this.#write(before.value, -1, this.timestamp);
+      } else if (!isIdentical(before?.value ?? null, after.value)) this.#write(after.value, 1, after.timestamp);
+      if ((++rows >= publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
+      yield;
+    }
+    result?.save();
+    return undefined;
+  }
+
+  *clearUndoLog(): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.clearUndoLog(publishing.rowsMax);
+  }
+
+  /** Lets the event loop run in between, and waits for room in the output. */
+  async run<Result>(work: Generator<void, Result, undefined>): Promise<Result> {
+    const { kafka, outputRoom } = this.#context;
+    const slice = new TimeSlice(kafka.cluster.world.clock, foregroundSliceMs);
+    for (let steps = 1; ; steps++) {
+      const { done, value } = work.next();
+      if (done) return value;
+      const pause =
+        steps % stepsPerCheck > 0 ? undefined : (outputRoom() ?? (slice.isOver ? slice.pause() : undefined));
+      if (pause !== undefined) await pause;
+    }
+  }
+
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.watermarkMs, this.#context.inputs.recordWatermarkMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
+  }
+
+  #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
+    const { plan, log } = this.#view;
+    const feeders = sources.map(([source, scans]) => createSourceFeeder(source, scans, log));
+    const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
+    const time = timed && plan.eventTimes.get(timed);
+    const withSchemas = sources.flatMap(([source]) =>
+      source.keyFormat.schemas || source.valueFormat.schemas ? [source] : [],
+    );
+    return {
+      topic,
+      timeOf:
+        timed &&
+        (time
+          ? createTimeExtractor(
+              timed,
+              scans.map(({ step }) => step),
+              time,
+              log,
+            )
+          : ({ timestamp }) => timestamp),
+      prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as FedRecord),
+      process(record) {
+        try {
+          for (const feed of feeders) feed(record as FedRecord, record as FedOrigin);
+        } catch (error) {
+          log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
+        }
+      },
+    };
+  }
+
+  #write(row: Row, weight: number, timestamp: number): void {
+    const { format, target, log } = this.#view;
+    const record = encodeViewRecord(format, row, weight, log);
+    if (record === undefined) return;
+    const { key, value, headers } = record;
+    this.writtenBytes += key.length + (value?.length ?? 0);
+    this.#context.send({ topic: target.topic, partition: undefined, key, value, timestamp, headers });
+  }
+}
+
+function loadSchemas(sources: readonly DataSource[], record: FedRecord): Promise<unknown> | undefined {
+  const loading = sources.flatMap((source) => {
+    const key = columnsWithRole(source, "key").length > 0 ? record.key : null;
+    return loadRecordSchemas(source, { key, value: record.value as Buffer | null, headers: record.headers }) ?? [];
+  });
+  return loading.length === 0 ? undefined : Promise.all(loading);
+}
