@@ -21,8 +21,9 @@ import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
+import { declaredTasksOf, isTasksProperty } from "./view-tasks.ts";
 
-const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS"];
+const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "TASKS"];
 /** Each has a changelog, and all may be in one task. */
 const storesMax = 100;
 
@@ -44,7 +45,7 @@ export function createView(
       other,
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
-  const properties = readSourceProperties(create.properties);
+  const properties = readSourceProperties(create.properties.filter((property) => !isTasksProperty(property)));
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   if ([...catalogue.sources.values()].some((each) => each.topic === topic))
     throw new StatementError(
@@ -121,7 +122,11 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
     fieldNames.push(generatedKeyName.toLowerCase());
   }
   const format = { name: "JSON", fieldNames } as const;
-  const view = { isAppendOnly: plan.isAppendOnly, isStored: storesResult(plan) };
+  const view = {
+    isAppendOnly: plan.isAppendOnly,
+    isStored: storesResult(plan),
+    hasEpochs: declaredTasksOf(create) === 1,
+  };
   const source: DataSource = {
     name: create.name.name,
     kind: "TABLE",

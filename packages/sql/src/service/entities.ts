@@ -42,6 +42,8 @@ export interface CommandStatusEntity {
     readonly queryId: string | null;
   };
   readonly commandSequenceNumber: number;
+  /** For a new view: what its readers can rely on, as a sentence. */
+  readonly guarantee?: string;
 }
 
 export interface SourcesEntity {

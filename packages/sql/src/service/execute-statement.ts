@@ -8,6 +8,7 @@ import {
   isCatalogueStatement,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
+import { guaranteeOf } from "../catalogue/view-tasks.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
@@ -199,12 +200,17 @@ function succeeded(commandId: string, message: string): CommandStatusEntity {
   };
 }
 
-function statusOf(statement: CatalogueStatement, { message, queryId, number }: ExecutedStatement): CommandStatusEntity {
+function statusOf(
+  statement: CatalogueStatement,
+  { message, queryId, number, catalogue }: ExecutedStatement,
+): CommandStatusEntity {
+  const target = catalogue.sources.get(catalogue.queries.get(queryId ?? "")?.into ?? "");
   return {
     "@type": "currentStatus",
     commandId: commandIdOf(statement),
     commandStatus: { status: "SUCCESS", message, queryId: queryId ?? null },
     commandSequenceNumber: number,
+    ...(statement.type === "create view" && target && { guarantee: guaranteeOf(target, catalogue) }),
   };
 }
 

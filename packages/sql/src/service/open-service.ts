@@ -5,6 +5,7 @@ import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
 import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
+import { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import { ExpiringTables } from "./expiring-tables.ts";
@@ -32,6 +33,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
     const { clusterId } = await kafka.admin().cluster.describe();
     directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
     const registry = new RemoteRegistry(registryOptions, { world, logger });
+    const prefix = `_samsa-sql-${serviceId}query_`;
     const state = new SqlServiceState({
       kafka,
       registry,
@@ -40,14 +42,17 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
       version: compatibility === "0.4" ? 2 : defaultSqlSemanticsVersion,
       keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
       leavesTablesUncompacted: isReleaseUpTo(release ?? world.compatibility, "0.9"),
+      keepsStages: isReleaseUpTo(release ?? world.compatibility, "0.9"),
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {
         kafka: kafkaOptions,
         admin: kafka,
         world,
         logger,
-        prefix: `_samsa-sql-${serviceId}query_`,
         stateDirectory: directory.path,
+        prefix,
+        // A server with ACLs has its permissions for this prefix.
+        epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger),
         endpoint,
         readRules,
       },

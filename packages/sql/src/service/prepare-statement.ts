@@ -30,7 +30,7 @@ export interface PrepareStatementContext {
 export async function prepareStatement(
   { catalogue, queryId, topic: givenTopic, deletedTopic, newTopic, emptyTopic }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
-): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author"> & { readonly viewTasks?: number }> {
+): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author"> & { readonly viewPartitions?: number }> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
@@ -60,9 +60,9 @@ export async function prepareStatement(
   const author = user && (await authorOf(user, use, own, readRules));
   const topicIds = query && (await fetchTopicIds(kafka, use.reads));
   const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
-  const viewTasks = isView ? topic?.properties.partitions : undefined;
+  const viewPartitions = isView ? topic?.properties.partitions : undefined;
   return {
-    ...(viewTasks && { viewTasks }),
+    ...(viewPartitions && { viewPartitions }),
     ...(starts && { starts }),
     ...(topicIds && { topicIds }),
     ...(author && { author }),

@@ -17,6 +17,7 @@ import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
+import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
@@ -43,6 +44,8 @@ export interface SqlServiceStateOptions
   /** The topic of the statement log. */
   readonly topic: string;
   readonly environment: QueryEnvironment;
+  /** Whether a new view without TASKS runs in stages, so that 0.9 can take it over. */
+  readonly keepsStages: boolean;
 }
 
 export interface ExecutedStatement extends StatementOutcome {
@@ -103,6 +106,10 @@ export class SqlServiceState {
     return this.#options.version;
   }
 
+  get epochs(): QueryEnvironment["epochs"] {
+    return this.#options.environment.epochs;
+  }
+
   get catalogue(): Catalogue {
     return this.#catalogue;
   }
@@ -138,11 +145,12 @@ export class SqlServiceState {
    * if the cluster refuses it.
    */
   async change(
-    statement: CatalogueStatement,
+    given: CatalogueStatement,
     properties: ReadonlyMap<string, string>,
     user?: AuthenticatedUser,
   ): Promise<ExecutedStatement> {
     const { kafka, environment, functions, registry } = this.#options;
+    const statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       const before = this.#catalogue;
@@ -152,13 +160,14 @@ export class SqlServiceState {
       checked = result;
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
-      const { viewTasks, ...prepared } = await prepareStatement(checked, {
+      const { viewPartitions, ...prepared } = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
         user,
         before,
         statementTopic: this.#options.topic,
       });
+      const viewTasks = statement.type === "create view" ? (declaredTasksOf(statement) ?? viewPartitions) : undefined;
       return {
         version: versionOfSession(properties, this.version),
         statement: printStatement(statement),
@@ -187,6 +196,7 @@ export class SqlServiceState {
     await this.#log.close();
     this.#ended.close();
     await Promise.all([...this.#endings, ...Array.from(this.#running.values(), (query) => query.close())]);
+    await this.epochs.close();
   }
 
   #replay(

@@ -252,6 +252,7 @@ export class SqlService implements SqlEngine {
       signal: AbortSignal.any([signal, query.ending.signal]),
       log: problems.note,
       queries: state.queries,
+      epochs: this.#parts.state.epochs,
       forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,
     };
     const { rows, ...result } =

@@ -1,25 +1,30 @@
 /** Starts a pull or push query in either dialect. */
+
+import { Deadline } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import { planPullQuery, rowLimitOf } from "../ksqldb/plan/plan-pull.ts";
 import { type PlannedQuery, planSelect } from "../ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import type { ReadStep } from "../planning/steps.ts";
+import type { EpochReadOptions } from "../queries/epochs/common-epoch.ts";
+import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import type { PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { runStandardPull } from "../queries/postgresql/pull.ts";
 import { runStandardPush } from "../queries/postgresql/push.ts";
-import { createScanReader, requireKeyLookups } from "../queries/postgresql/scan-rows.ts";
+import { requireKeyLookups, withScanReader } from "../queries/postgresql/scan-rows.ts";
 import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
-import { createSourceReader, type SourceRowsOptions } from "../queries/pull/source-rows.ts";
+import { createSourceReader } from "../queries/pull/source-rows.ts";
 import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
-import { autoOffsetResetSetting, isTableScanEnabled } from "../settings/settings.ts";
+import { autoOffsetResetSetting, isFreshRead, isTableScanEnabled, waitTimeoutOf } from "../settings/settings.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { QueryResult, ResultRow } from "./engine.ts";
 
-export interface SelectOptions extends SourceRowsOptions {
-  readonly properties: ReadonlyMap<string, string>;
+export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;
 }
 
@@ -40,7 +45,11 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
   if (!isTableScanEnabled(properties)) requireKeyLookup(select, context);
   const source = createSourceReader(select, context, options);
   const read = (step: ReadStep) => withEventLoopYields(source(step), clock);
-  return { ...shapeOf(plan), limit, rows: asResults(runPullQuery(plan, { ...options, read })) };
+  return {
+    ...shapeOf(plan),
+    limit,
+    rows: pullResults(runPullQuery(plan, { ...options, read }), sourcesReadByStep(plan.step), options),
+  };
 }
 
 export function startStandardSelect(plan: PlannedStandardSelect, options: SelectOptions): Started {
@@ -56,7 +65,11 @@ export function startStandardSelect(plan: PlannedStandardSelect, options: Select
   }));
   const rows =
     kind === "pull"
-      ? asResults(runStandardPull(plan, createScanReader(options), options))
+      ? pullResults(
+          withScanReader(plan, options, (read) => runStandardPull(plan, read, options)),
+          plan.sources,
+          options,
+        )
       : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) });
   return { columns, isTable: !isAppendOnly, limit, rows };
 }
@@ -79,6 +92,13 @@ function shapeOf({ kind, columns }: PlannedQuery): Pick<Started, "columns" | "is
   };
 }
 
-async function* asResults(rows: AsyncIterable<Row>): AsyncGenerator<ResultRow> {
+async function* pullResults(
+  rows: AsyncIterable<Row>,
+  sources: readonly DataSource[],
+  options: SelectOptions,
+): AsyncGenerator<ResultRow> {
+  const { properties, clock, signal } = options;
+  if (isFreshRead(properties))
+    await awaitFresh(sources, { ...options, deadline: new Deadline(clock, waitTimeoutOf(properties), signal) });
   for await (const columns of rows) yield { columns };
 }

@@ -44,6 +44,8 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
   [dialectSetting, { default: "auto", ...oneOf("auto", "standard", "postgresql") }],
+  ["samsa.fresh", { default: "off", ...oneOf("on", "off", "true", "false") }],
+  ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
   ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
@@ -165,6 +167,15 @@ export function dialectOf(properties: ReadonlyMap<string, string>): string | und
     .findLast(([name]) => isDialectSetting(name))?.[1]
     .trim()
     .toLowerCase();
+}
+
+export function isFreshRead(properties: ReadonlyMap<string, string>): boolean {
+  return ["on", "true"].includes(settingValueOf(properties, "samsa.fresh") ?? "");
+}
+
+/** How long a SELECT waits for its views. The usual time is below the idle timeouts of load balancers. */
+export function waitTimeoutOf(properties: ReadonlyMap<string, string>, usualMs = 30_000): number {
+  return Number(settingValueOf(properties, "samsa.wait.timeout.ms") ?? usualMs);
 }
 
 /** No setting of a session: the log has it with a view's statement, because its state is partitioned by that number. */

@@ -182,7 +182,7 @@ function countOf(property: WithClauseProperty): number {
   return wholeNumberOf(property, 1);
 }
 
-function wholeNumberOf({ name, value }: WithClauseProperty, least: number): number {
+export function wholeNumberOf({ name, value }: WithClauseProperty, least: number): number {
   const digits = value.type === "number" ? value.digits : value.type === "text" ? value.value.trim() : "";
   const number = /^-?\d+$/.test(digits) ? Number(digits) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= least) return number;

@@ -27,8 +27,8 @@ export interface DataSource {
   readonly timestamp?: TimestampColumn;
   /** Views close the windows of this column once it has advanced `delayMs` beyond them. */
   readonly watermark?: { readonly column: string; readonly delayMs: number };
-  /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. */
-  readonly view?: { readonly isAppendOnly: boolean; readonly isStored: boolean };
+  /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. `hasEpochs`: it is one task, and publishes whole steps. */
+  readonly view?: { readonly isAppendOnly: boolean; readonly isStored: boolean; readonly hasEpochs: boolean };
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
   readonly declaration?: CreateSource;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */

@@ -11,7 +11,7 @@ export function formatKsqlEntity(entity: Entity, room: number): string {
     case "currentStatus": {
       const { status, message } = entity.commandStatus;
       if (status === "ERROR") throw new StartError(message);
-      return `${message}\n`;
+      return entity.guarantee === undefined ? `${message}\n` : `${message}\n${entity.guarantee}\n`;
     }
     case "sourceDescription":
     case "source_descriptions": {

@@ -1,42 +1,73 @@
 /** The current rows for the scans of a pull query: by their keys if conditions name these, and otherwise all. */
+
 import { printIdentifier, printTextLiteral } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import type { ReadStep } from "../../planning/steps.ts";
 import { allSteps, type ScanStep } from "../../postgresql/dataflow/steps.ts";
+import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
+import type { Row } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
+import { type EpochReadOptions, pinCommonEpoch } from "../epochs/common-epoch.ts";
+import { type ViewNeeds, ViewRead } from "../epochs/view-read.ts";
 import { recordPositionColumns } from "../pull/forward-query.ts";
 import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
-import { readSourceRows, type SourceRowsOptions } from "../pull/source-rows.ts";
+import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
 
-export function createScanReader(options: SourceRowsOptions): ScanReader {
-  return (scans) => {
+/** Runs the query with a reader that has all its consistent views at one epoch. */
+export async function* withScanReader(
+  plan: PlannedStandardSelect,
+  options: EpochReadOptions,
+  run: (read: ScanReader) => AsyncIterable<Row>,
+): AsyncGenerator<Row, void, undefined> {
+  const views = new Map<DataSource, ViewRead>();
+  for (const [source, scans] of scansOf(plan)) {
+    const view = source.view && options.epochs.views.get(source.topic);
+    if (view !== undefined) views.set(source, new ViewRead(view, needsOf(source, scans), options));
+  }
+  const rowsOf: ScanReader = (scans) => {
     const [{ source }] = scans;
-    const { columns } = relationOfSource(source, source.name);
-    const needsPosition = scans.some((scan) =>
-      scan.columns.some((index) => recordPositionColumns.has(columns[index]?.name ?? "")),
-    );
     // Such a view has each key once, so its rows need not be collected.
     const step: ReadStep = {
       type: "read",
       source: source.view?.isStored === false ? { ...source, kind: "STREAM" } : source,
     };
-    const rows = readSourceRows(
-      step,
-      { keys: scans.length === 1 ? lookupKeysOf(scans[0]) : undefined, needsPosition },
-      options,
-    );
+    const rows = views.get(source)?.rows() ?? readSourceRows(step, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
+  };
+  try {
+    if (views.size > 0) await pinCommonEpoch([...views.values()], options);
+    yield* run(rowsOf);
+  } catch (error) {
+    if (!options.signal.aborted) throw error;
+  } finally {
+    for (const view of views.values()) view.close();
+  }
+}
+
+function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
+  return Map.groupBy(
+    allSteps(root).filter((step) => step.type === "scan"),
+    ({ source }) => source,
+  );
+}
+
+function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
+  const { columns } = relationOfSource(source, source.name);
+  return {
+    keys: scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined,
+    needsPosition: scans.some((scan) =>
+      scan.columns.some((index) => recordPositionColumns.has(columns[index]?.name ?? "")),
+    ),
   };
 }
 
 /** Throws StatementError if the query reads all rows of a table. */
 export function requireKeyLookups(plan: PlannedStandardSelect): void {
-  const scans = allSteps(plan.root).filter((step) => step.type === "scan");
-  for (const [source, [scan, second]] of Map.groupBy(scans, (each) => each.source))
+  for (const [source, [scan, second]] of scansOf(plan))
     if (source.kind === "TABLE" && (second !== undefined || lookupKeysOf(scan as ScanStep) === undefined))
       throw new StatementError(plan, tableScanRefusal(source.name));
 }

@@ -30,6 +30,13 @@ export function isForwardedRequest(properties: ReadonlyMap<string, string>): boo
   return properties.get(skipForwarding) === "true";
 }
 
+/** The step of a view that all forwarded requests of one query read. */
+const stepProperty = "request.samsa.view.step";
+
+export function forwardedStepOf(properties: ReadonlyMap<string, string>): number | undefined {
+  return properties.has(stepProperty) ? Number(properties.get(stepProperty)) : undefined;
+}
+
 /** Columns that a store does not have. */
 export const recordPositionColumns: ReadonlySet<string> = new Set(["ROWPARTITION", "ROWOFFSET"]);
 
@@ -44,7 +51,7 @@ function errorOfResponse(endpoint: string, line: string): Error {
   return code === unavailableCode ? new TableRestoring(String(message)) : new Error(`${endpoint} responded: ${line}`);
 }
 
-export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal): RemoteKeyLookup {
+export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal, step?: number): RemoteKeyLookup {
   return async (source, endpoint, { condition }) => {
     const { columns } = relationOfSource(source, source.name);
     const selected = columns.filter(({ name }) => !recordPositionColumns.has(name));
@@ -53,7 +60,12 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
     const body = JSON.stringify({
       sql,
-      properties: { [skipForwarding]: "true", [variableSubstitutionSetting]: "false", [dialectSetting]: "auto" },
+      properties: {
+        [skipForwarding]: "true",
+        [variableSubstitutionSetting]: "false",
+        [dialectSetting]: "auto",
+        ...(step !== undefined && { [stepProperty]: String(step), "samsa.fresh": "off" }),
+      },
     });
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
     const rows: Row[] = [];

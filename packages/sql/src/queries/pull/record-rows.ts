@@ -58,7 +58,9 @@ export async function* decodeRecordsToRows(step: ReadStep, records: Batches, opt
   // Only the latest record of each key is decoded.
   const batches =
     source.kind === "TABLE"
-      ? flatMapInBatches(await latestRecords(source, records, options), (packed) => [unpackRecord(packed)])
+      ? flatMapInBatches((await collectLatestRecords(source, records, options)).take(), (packed) => [
+          unpackRecord(packed),
+        ])
       : records;
   for await (const batch of batches) {
     const rows: Row[] = [];
@@ -77,7 +79,7 @@ function changeReader(
   batch: readonly StoredRecord[],
   apply: (change: RowChange, position: PartitionAndTimestamp) => void,
 ) => Promise<void> {
-  // `latestRecords` has checked the keys of a table.
+  // `collectLatestRecords` has checked the keys of a table.
   const changes = new SourceChangeDecoder(step, log, step.source.kind === "TABLE");
   const keys = serializedKeyType(step.source.window);
   return async (batch, apply) => {
@@ -135,12 +137,12 @@ async function latestRows(
   return latest.take();
 }
 
-async function latestRecords(
+export async function collectLatestRecords(
   source: DataSource,
   records: Batches,
   { log, memory, keys: neededKeys }: RecordRowsOptions,
-): Promise<Iterable<PackedRecord>> {
-  const latest = new LatestByKey(source.name, memory, packedBytes);
+  latest: LatestByKey<PackedRecord> = new LatestByKey(source.name, memory, packedBytes),
+): Promise<LatestByKey<PackedRecord>> {
   const isNeeded = keyFilterOf(source, neededKeys);
   // Equal keys get the same bytes, however they were serialized.
   const [keys, normalize] = [serializedKeyType(source.window), createKeyNormalizer(source)];
@@ -154,7 +156,7 @@ async function latestRecords(
     for (const record of batch)
       if (record.key !== null) update(record, record.key);
       else if (record.value !== null) report(keylessRowWarning);
-  return latest.take();
+  return latest;
 }
 
 const latin1 = (bytes: string | Uint8Array): string => toBufferView(bytes as Uint8Array).toString("latin1");

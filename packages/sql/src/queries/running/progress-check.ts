@@ -12,8 +12,8 @@ export class ProgressCheck {
   /** What waits now, each with its position and since when it has that. */
   #waiting = new Map<string, { readonly position: number; readonly sinceMs: number }>();
 
-  /** `application`: undefined while the query has failed. */
-  sample(application: SampledApplication | undefined, nowMs: number): void {
+  /** `application`: undefined while the query has failed. `awaitsEpoch`: its records may not be read yet. */
+  sample(application: SampledApplication | undefined, nowMs: number, awaitsEpoch = false): void {
     const earlier = this.#waiting;
     this.#waiting = new Map();
     const note = (reason: string, position = 0): void => {
@@ -26,7 +26,7 @@ export class ProgressCheck {
     if (application?.state === "starting") note("It has not processed records yet.");
     if (application?.state === "rebalancing") note("It is rebalancing or restoring its state.");
     for (const { name, lag, position } of application?.state === "running" ? application.taskPositions : [])
-      if (lag > 0) note(`Its task ${name} does not process the records that it has.`, position);
+      if (lag > 0 && !awaitsEpoch) note(`Its task ${name} does not process the records that it has.`, position);
   }
 
   reasonsAt(nowMs: number): string[] {

@@ -8,14 +8,14 @@ const viewTransactionTimeoutMs = 60_000;
 /** A view with a backlog is out of date anyway, and catches up sooner with fewer commits. */
 const viewBacklogCommitIntervalMs = 1000;
 
-export function toStreamsRunOptions({
-  plan,
-  properties,
-}: PersistentQuery): Pick<
-  InternalRunOptions,
-  "guarantee" | "commitIntervalMs" | "backlogCommitIntervalMs" | "transactionTimeoutMs"
-> {
-  const commitIntervalMs = Number(settingValueOf(properties, "commit.interval.ms"));
+export function toStreamsRunOptions(
+  { plan, properties }: PersistentQuery,
+  hasEpochs: boolean,
+): Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "backlogCommitIntervalMs" | "transactionTimeoutMs"> {
+  // The end of a step requests its own commit.
+  const commitIntervalMs = hasEpochs
+    ? viewBacklogCommitIntervalMs
+    : Number(settingValueOf(properties, "commit.interval.ms"));
   // A repeated retraction would corrupt the state of a view.
   if ("relation" in plan)
     return {

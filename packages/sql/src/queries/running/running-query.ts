@@ -1,4 +1,5 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
+
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
@@ -11,6 +12,8 @@ import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { TrackedView } from "../epochs/tracked-view.ts";
 import { buildQueryTopology, type QueryTopology } from "../query-graph.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
@@ -33,6 +36,7 @@ export interface QueryEnvironment {
   readonly kafka: KafkaOptions;
   /** A client that all queries share. */
   readonly admin: Kafka;
+  readonly epochs: ServiceEpochs;
   readonly world: World;
   readonly logger: Logger;
   /** The prefix of application ids. */
@@ -64,6 +68,8 @@ export class RunningQuery {
   /** The stream or table that the query writes to. */
   readonly target: DataSource;
   readonly graph: QueryTopology;
+  /** Set for a consistent view. */
+  readonly view: TrackedView | undefined;
   readonly problems: QueryErrorLog;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
@@ -84,9 +90,12 @@ export class RunningQuery {
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
-    this.graph = buildQueryTopology(query, target, this.problems.note, {
-      onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
-    });
+    this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs) : undefined;
+    this.graph =
+      this.view?.graph ??
+      buildQueryTopology(query, target, this.problems.note, {
+        onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
+      });
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
@@ -110,7 +119,8 @@ export class RunningQuery {
 
   /** The tasks on this server. */
   get tasks(): readonly TaskStatus[] {
-    return this.#application?.tasks ?? [];
+    // The tasks of a consistent view's sources do nothing.
+    return this.#application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
   }
 
   /** Why the query is not running. */
@@ -154,6 +164,7 @@ export class RunningQuery {
   /** Resolves when the application has stopped, even if that failed. */
   async close(): Promise<void> {
     this.#closing.abort();
+    this.view?.close();
     this.#restart?.cancel();
     this.#sampling?.cancel();
     await this.#work;
@@ -172,7 +183,7 @@ export class RunningQuery {
   #sampleProgress(): void {
     const { clock } = this.#environment.world;
     const starting = this.state === "STARTING" ? ({ state: "starting", taskPositions: [] } as const) : undefined;
-    this.#progress.sample(starting ?? this.#application, clock.monotonicMs());
+    this.#progress.sample(starting ?? this.#application, clock.monotonicMs(), this.view?.task?.isReading === false);
     this.#sampling = clock.setTimer(progressSampleIntervalMs, () => this.#sampleProgress(), { background: true });
   }
 
@@ -233,7 +244,8 @@ export class RunningQuery {
     try {
       for (const error of await lateStartErrors(admin, { applicationId: group, query: this.#query }, options))
         this.problems.note(error);
-      if (!this.expectsOffsets) return;
+      // A consistent view has its positions in its state.
+      if (!this.expectsOffsets || this.view !== undefined) return;
       const committed = await admin.admin().groups.offsets(group, options);
       const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
       for (const { topic } of sourcesReadByPlan(this.#query.plan)) {
@@ -267,6 +279,7 @@ export class RunningQuery {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
+      await this.view?.createProgressTopic();
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -275,6 +288,7 @@ export class RunningQuery {
       const application = await runWithStateStorage(this.graph.builder, {
         ...options,
         isFromInPast: true,
+        openWholeTask: this.view?.openTask,
         topicIds: this.#query.topicIds,
         onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
         onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
@@ -320,7 +334,7 @@ export class RunningQuery {
     const { kafka, stateDirectory, endpoint } = this.#environment;
     return {
       ...kafka,
-      ...toStreamsRunOptions(this.#query),
+      ...toStreamsRunOptions(this.#query, this.view !== undefined),
       applicationId: this.applicationId,
       stateDirectory,
       startTimeoutMs,

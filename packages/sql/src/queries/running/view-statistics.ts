@@ -1,8 +1,10 @@
 /** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
+
 import type { Kafka } from "@samsa/client";
 import { eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { storeNames } from "../../postgresql/dataflow/steps.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import { partitionRangesOf } from "../topic-records.ts";
 import type { RunningQuery } from "./running-query.ts";
@@ -47,7 +49,15 @@ async function progressLines({ query, applicationId, graph }: RunningQuery, kafk
   return lines;
 }
 
-async function sizeLines({ application, graph }: RunningQuery): Promise<string[]> {
+async function sizeLines({ application, graph, view }: RunningQuery): Promise<string[]> {
+  const rowsText = (count: number | undefined): string =>
+    count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`;
+  if (view !== undefined)
+    return Array.from(
+      storeNames(view.graph.view.dataflow.root).values(),
+      (store) =>
+        `${store}: ${rowsText(view.task?.circuit.stores.get(store)?.size)}${view.task ? "" : " on this server"}`,
+    );
   const lines: string[] = [];
   for (const store of graph.builder.topology.stores.keys()) {
     const count = await application
@@ -55,7 +65,7 @@ async function sizeLines({ application, graph }: RunningQuery): Promise<string[]
       .approximateCount()
       .catch(() => undefined);
     const part = application?.hasRows({ store }) ? "" : " on this server";
-    lines.push(`${store}: ${count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`}${part}`);
+    lines.push(`${store}: ${rowsText(count)}${part}`);
   }
   return lines;
 }

@@ -1,6 +1,8 @@
 /** DESCRIBE for streams and tables. With EXTENDED it also has metrics from the brokers and the state of the queries. */
+
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import { dialectOf } from "../../settings/settings.ts";
@@ -28,7 +30,11 @@ export async function describeSources(
       const ofView = await context.state.queries.get(writer?.id ?? "")?.describeView?.();
       return ofView === undefined
         ? description
-        : { ...description, statistics: `${description.statistics}\n${ofView}`.trim() };
+        : {
+            ...description,
+            statistics:
+              `${description.statistics}\n${guaranteeOf(sources[index] as DataSource, context.state.catalogue)}\n${ofView}`.trim(),
+          };
     }),
   );
 }

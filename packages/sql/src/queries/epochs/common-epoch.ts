@@ -1,0 +1,121 @@
+/** Brings all views that a SELECT reads to one epoch. */
+import { KafkaError } from "@samsa/client";
+import { Deadline, fetchAvailableEnds, type ViewProgress } from "@samsa/client/internals";
+import { isPartOf } from "../../postgresql/epochs/cuts.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
+import { forwardedStepOf } from "../pull/forward-query.ts";
+import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
+import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import { explainWait } from "./fresh-reads.ts";
+import { isLoaded } from "./log-tails.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
+import type { TrackedView } from "./tracked-view.ts";
+import type { ViewRead } from "./view-read.ts";
+
+export interface EpochReadOptions extends SourceRowsOptions {
+  readonly epochs: ServiceEpochs;
+  readonly properties: ReadonlyMap<string, string>;
+}
+
+/** By view; undefined for one that has published nothing. */
+type Steps = readonly (ViewProgress | undefined)[];
+
+/** The wait for something that is on its way, and that the query can do without. */
+const briefMs = 1000;
+const firstReadTimeoutMs = 300_000;
+
+export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
+  const { epochs, properties, signal, isForwarded } = options;
+  const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
+  const views = reads.map(({ view }) => view);
+  const loading = within(restoreWaitMsMax);
+  if (!(await epochs.until(() => views.every(({ tail }) => isLoaded(tail)) || undefined, loading)))
+    throw timeoutError(
+      loading,
+      explainWait(views, epochs, ({ tail }) => !isLoaded(tail)),
+    );
+  await learnLastSteps(views, epochs, within(briefMs));
+  const choose =
+    forwardedStepOf(properties) === undefined
+      ? await chooserOf(views, options, within)
+      : () => views.map((view) => forwardedStep(view, properties));
+  const fitting = (): Steps | undefined => {
+    const steps = choose();
+    return steps?.every((step, index) => reads[index]?.fits(step)) ? steps : undefined;
+  };
+  const pin = (steps: Steps | undefined): Steps | undefined =>
+    steps && reads.map((read, index) => read.pin(steps[index])).every(Boolean) ? steps : undefined;
+  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ; ) {
+    // A store that has moved on is quicker to wait for than its topic is to read.
+    let steps = await epochs.until(() => pin(fitting()), within(briefMs));
+    if (steps === undefined) {
+      const deadline = within(waitTimeoutOf(properties));
+      steps = await epochs.until(fitting, deadline);
+      if (steps === undefined) throw timeoutError(deadline, explainLag(views, epochs));
+      pin(steps);
+    }
+    let restore: Error | undefined;
+    for (const read of reads) restore ??= await read.load();
+    if (restore === undefined && steps.every((step, index) => reads[index]?.fits(step))) return;
+    if (restore !== undefined && restoring.isOver) throw restore;
+    await restoring.sleep(restore === undefined ? 0 : restorePollIntervalMs);
+  }
+}
+
+/** A program that has seen a step in the topic, in the group or on another server must see it here too. */
+async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpochs, deadline: Deadline): Promise<void> {
+  for (const { task } of views) if (task?.commitEnded !== undefined) await deadline.wait(task.commitEnded);
+  const tails = views.flatMap(({ task, tail }) => (task === undefined ? [tail] : []));
+  if (tails.length === 0) return;
+  const topics = tails.map(({ topic }) => topic);
+  const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline }).catch(
+    () => undefined,
+  );
+  const areRead = (): boolean =>
+    tails.every(({ topic, state }) => (state?.fetchOffset ?? 0) >= (ends?.get(topic)?.[0] ?? 0));
+  await epochs.until(() => areRead() || undefined, deadline);
+}
+
+/** The dialect `postgresql` waits for a common epoch. The others warn, and take the newest step of each view. */
+async function chooserOf(
+  views: readonly TrackedView[],
+  { epochs, properties, log }: EpochReadOptions,
+  within: (timeoutMs: number) => Deadline,
+): Promise<() => Steps | undefined> {
+  const common = (): Steps | undefined => epochs.commonSteps(views);
+  const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
+  if (isPostgresql({ version: versionOfSession(properties) })) {
+    const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
+    await epochs.until(() => arePublished() || views.some(isStopped) || undefined, deadline);
+    if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
+    return common;
+  }
+  if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
+  const effect = arePublished()
+    ? "The views are read at different epochs."
+    : "A view has no rows before its first step.";
+  log({ doing: "reading a view", reason: `${effect} ${explainLag(views, epochs)}` });
+  return () => views.map(({ steps }) => steps.at(-1));
+}
+
+function isStopped({ running, inputViews }: TrackedView): boolean {
+  return running.failure !== undefined || running.query.isPaused || inputViews.some(isStopped);
+}
+
+function forwardedStep({ steps }: TrackedView, properties: ReadonlyMap<string, string>): ViewProgress {
+  const found = steps.findLast(({ step }) => step === forwardedStepOf(properties));
+  if (found === undefined) throw new Error("This server does not have the requested step of the view.");
+  return found;
+}
+
+function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {
+  const newest = epochs.log.recent.at(-1)?.ends ?? new Map();
+  const lastEpochOf = ({ steps }: TrackedView): number => steps.at(-1)?.epoch ?? -1;
+  const sorted = views.toSorted((one, other) => lastEpochOf(one) - lastEpochOf(other));
+  return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some(({ sources }) => isPartOf(sources, newest)));
+}
+
+function timeoutError(deadline: Deadline, reason: string): KafkaError {
+  return deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+}

@@ -1,0 +1,144 @@
+/**
+ * The epochs of a service, in a topic that any of its servers appends to. There is no leader: a record names the offset
+ * that its writer has expected, and is valid only there. So each epoch was sampled after the one before it was written.
+ */
+import type { Kafka, Producer } from "@samsa/client";
+import {
+  createTopic,
+  Deadline,
+  fetchAvailableEnds,
+  type SourceBoundaries,
+  type SourceBoundary,
+  type TopicEnds,
+  topicEndsOf,
+} from "@samsa/client/internals";
+import { type Epoch, isPartOf, rankOf } from "../../postgresql/epochs/cuts.ts";
+import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
+import type { LogTail, LogTails } from "./log-tails.ts";
+
+/** The sources as this server last saw them. It lacks those that were unavailable. */
+export interface SourceSample {
+  readonly timeMs: number;
+  readonly ends: TopicEnds;
+  readonly boundaries: ReadonlyMap<string, SourceBoundary>;
+}
+
+const version = 1;
+const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", ...smallSegments };
+/** An epoch is remembered for this many times its rank, so that slow views still meet. */
+const keptPerRank = 16;
+const sampleTimeoutMs = 3000;
+
+export class EpochLog {
+  /** The oldest comes first. */
+  recent: readonly Epoch[] = [];
+  sample: SourceSample | undefined;
+  /** When the newest epoch arrived, by the monotonic clock. */
+  arrivedMs: number = Number.NEGATIVE_INFINITY;
+  readonly tail: LogTail;
+  readonly #kafka: Kafka;
+  readonly #boundaries: SourceBoundaries;
+  readonly #producer: Producer<string, string>;
+  /** The offset after the last record that was taken. */
+  #nextOffset = 0;
+
+  constructor(kafka: Kafka, topic: string, tails: LogTails, boundaries: SourceBoundaries) {
+    this.#kafka = kafka;
+    this.#boundaries = boundaries;
+    this.#producer = kafka.producer({ lingerMs: 0 });
+    this.tail = tails.follow(topic, {
+      prepare: async () => {
+        this.#nextOffset = 0;
+        await ensureInternalTopic(kafka, topic, configs);
+      },
+      take: ({ value, offset }) => {
+        this.#take(String(value), offset);
+        // Without a recent epoch, this server writes one.
+        return true;
+      },
+    });
+  }
+
+  /** Appends an epoch if one of the topics has changed. Returns false if another server's record came first. */
+  async update(topics: readonly string[], signal: AbortSignal): Promise<boolean> {
+    const { cluster } = this.#kafka;
+    const { clock } = cluster.world;
+    const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
+    const newest = this.recent.at(-1);
+    const timeMs = Math.floor(clock.nowMs());
+    const deadline = new Deadline(clock, sampleTimeoutMs, signal);
+    const available = await fetchAvailableEnds(cluster, topics, { isReadCommitted: true, deadline });
+    const ends = new Map<string, readonly number[]>(available);
+    const completeMs = new Map<string, number>();
+    for (const topic of topics) {
+      const last = newest?.ends.get(topic);
+      if (newest === undefined || last === undefined || ends.has(topic)) continue;
+      ends.set(topic, last);
+      completeMs.set(topic, newest.completeMs.get(topic) ?? newest.timeMs);
+    }
+    const boundaries = await this.#boundaries.latest(new Map(ends));
+    for (const [topic, boundary] of boundaries) {
+      if (boundary.ends === undefined) ends.delete(topic);
+      else ends.set(topic, boundary.ends);
+      completeMs.set(topic, Math.max(0, Math.floor(boundary.completeMs)));
+    }
+    this.sample = { timeMs, boundaries, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
+    if (newest !== undefined && isPartOf(ends, newest.ends)) return true;
+    if (offset < this.#nextOffset) return false;
+    const number = newest === undefined ? offset : newest.number + 1;
+    const value = JSON.stringify({
+      version,
+      offset,
+      number,
+      timeMs,
+      ends: Object.fromEntries(ends),
+      completeMs: Object.fromEntries(completeMs),
+    });
+    const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
+    const sent = await new Deadline(clock, 10 * sampleTimeoutMs, signal).within(sending, "an epoch was not stored");
+    if (sent.offset === offset) this.#take(value, offset);
+    return sent.offset === offset;
+  }
+
+  /** An unsent epoch does not matter. */
+  async close(): Promise<void> {
+    await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  #take(value: string, offset: number): void {
+    if (offset < this.#nextOffset) return;
+    this.#nextOffset = offset + 1;
+    const epoch = decodeEpoch(value, offset);
+    if (epoch === undefined) return;
+    // The numbers ascend also if the topic was created again.
+    const number = Math.max(epoch.number, (this.recent.at(-1)?.number ?? -1) + 1);
+    const kept = this.recent.filter((each) => number - each.number < keptPerRank * rankOf(each.number));
+    this.recent = [...kept, { ...epoch, number }];
+    this.arrivedMs = this.#kafka.cluster.world.clock.monotonicMs();
+  }
+}
+
+/** The user of an existing topic needs no permission to create it. */
+export async function ensureInternalTopic(
+  kafka: Kafka,
+  name: string,
+  settings: Readonly<Record<string, string>>,
+): Promise<void> {
+  const [found] = await kafka.admin().topics.describe([name]);
+  if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
+}
+
+function decodeEpoch(value: string, offset: number): Epoch | undefined {
+  try {
+    const json = JSON.parse(value);
+    const completeMs = new Map<string, number>(Object.entries(json.completeMs));
+    const { number, timeMs } = json;
+    const isValid =
+      json.version === version &&
+      json.offset === offset &&
+      [number, timeMs, ...completeMs.values()].every((each) => Number.isSafeInteger(each) && each >= 0);
+    return isValid ? { number, timeMs, completeMs, ends: topicEndsOf(json.ends) } : undefined;
+  } catch {
+    return undefined;
+  }
+}

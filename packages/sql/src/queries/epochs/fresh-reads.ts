@@ -1,0 +1,91 @@
+/** `samsa.fresh`: waits until a SELECT's sources have everything that was committed before it began. */
+import { KafkaError } from "@samsa/client";
+import {
+  coversEnds,
+  type Deadline,
+  fetchAvailableEnds,
+  fetchHighWatermarks,
+  type TopicEnds,
+  type ViewProgress,
+} from "@samsa/client/internals";
+import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
+import type { TrackedView } from "./tracked-view.ts";
+
+export interface FreshContext {
+  readonly epochs: ServiceEpochs;
+  readonly queries: ReadonlyMap<string, RunningQuery>;
+  readonly deadline: Deadline;
+}
+
+const pollMs = { min: 2, max: 100 };
+
+/** `path` has the queries that wait for these sources. A query can write to a topic that it reads. */
+export async function awaitFresh(
+  sources: readonly DataSource[],
+  context: FreshContext,
+  path: readonly RunningQuery[] = [],
+): Promise<void> {
+  const { epochs, queries, deadline } = context;
+  const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
+  const topics = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
+  if (topics.length === 0) return;
+  const writers = [...queries.values()].filter((query) => topics.includes(query.target.topic) && !path.includes(query));
+  await Promise.all(
+    writers.map(async (writer) => {
+      await awaitFresh(sourcesReadByPlan(writer.query.plan), context, [...path, writer]);
+      await epochs.kafka.admin().groups.caughtUp(writer.applicationId, deadline.remaining);
+    }),
+  );
+  const [written, bounded] = await Promise.all([
+    fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
+    epochs.boundaries.fresh(topics, deadline),
+  ]);
+  const needed: TopicEnds = new Map([...written, ...bounded]);
+  const isFresh = (step: ViewProgress | undefined): boolean =>
+    step !== undefined && [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
+  const areFresh = (): true | undefined => epochs.commonSteps(views)?.every(isFresh) || undefined;
+  if (views.length === sources.length && areFresh()) return;
+  await awaitStable(needed, context);
+  epochs.request(0);
+  if (await epochs.until(areFresh, deadline)) return;
+  const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
+  throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
+}
+
+/** Names the first view on the way from the sources that is behind. */
+export function explainWait(
+  views: readonly TrackedView[],
+  epochs: ServiceEpochs,
+  isBehind: (view: TrackedView) => boolean,
+): string {
+  const view = views.find(isBehind);
+  if (view === undefined)
+    return `The views ${views.map(({ running }) => running.target.name).join(", ")} have no epoch in common.`;
+  if (view.inputViews.some(isBehind)) return explainWait(view.inputViews, epochs, isBehind);
+  const { target, failure, query } = view.running;
+  const subject = `The view ${target.name}`;
+  const problem = failure?.reason ?? view.tail.problem ?? epochs.problem;
+  if (problem !== undefined) return `${subject} cannot advance: ${problem}`;
+  if (query.isPaused) return `${subject} is paused.`;
+  for (const topic of view.sourceTopics) {
+    const boundary = epochs.log.sample?.boundaries.get(topic);
+    if (boundary !== undefined && boundary.ends === undefined)
+      return `${subject} waits for the snapshot of ${topic} by the connector ${boundary.connector}.`;
+  }
+  return `${subject} ${view.steps.length === 0 ? "has not finished its first read" : "is behind its sources"}. DESCRIBE shows its progress.`;
+}
+
+/** A committed record can be behind another producer's open transaction. */
+async function awaitStable(needed: TopicEnds, { epochs, deadline }: FreshContext): Promise<void> {
+  const topics = [...needed.keys()];
+  for (let waitMs = pollMs.min; ; waitMs = Math.min(pollMs.max, 2 * waitMs)) {
+    const stable = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: true, deadline });
+    const open = topics.find((topic) => !coversEnds(stable.get(topic), needed.get(topic)));
+    if (open === undefined) return;
+    await deadline.sleep(waitMs);
+    deadline.throwIfEnded("The fresh read", new KafkaError("TIMED_OUT", `The topic ${open} has an open transaction.`));
+  }
+}

@@ -1,0 +1,155 @@
+/** The consistent views of a service as one server sees them, and when it samples their sources. */
+import type { Kafka } from "@samsa/client";
+import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
+import { stepsAt } from "../../postgresql/epochs/cuts.ts";
+import { EpochLog } from "./epoch-log.ts";
+import { isLoaded, LogTails } from "./log-tails.ts";
+import type { TrackedView } from "./tracked-view.ts";
+
+/** The least time between two epochs, unless a reader waits for one. */
+export const epochIntervalMs = 100;
+/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
+const quietIntervalMs = 1000;
+const sampleIntervalMsMin = 20;
+
+export class ServiceEpochs {
+  /** By their topics. */
+  readonly views: Map<string, TrackedView> = new Map();
+  readonly kafka: Kafka;
+  readonly tails: LogTails;
+  readonly boundaries: SourceBoundaries;
+  readonly #topic: string;
+  readonly #logger: Logger;
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  readonly #waiters = new Set<() => void>();
+  #log: EpochLog | undefined;
+  /** The shortest interval that was requested since the last sample began. */
+  #requestedMs = Number.POSITIVE_INFINITY;
+  #begunCount = 0;
+  /** The number of the last sample that the newest epoch includes. */
+  #confirmedCount = 0;
+  #problem: string | undefined;
+
+  constructor(kafka: Kafka, topic: string, logger: Logger) {
+    this.kafka = kafka;
+    this.#topic = topic;
+    this.#logger = logger;
+    this.#clock = kafka.cluster.world.clock;
+    this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
+    this.boundaries = new SourceBoundaries(kafka, { logger, changed: () => this.request(epochIntervalMs) });
+  }
+
+  /** It is opened for the first view, so a service without one has no such topic. */
+  get log(): EpochLog {
+    if (this.#log === undefined) {
+      this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries);
+      void this.#run(this.#log);
+    }
+    return this.#log;
+  }
+
+  /** Why there are no new epochs. */
+  get problem(): string | undefined {
+    return this.#log?.tail.problem ?? this.#problem;
+  }
+
+  /** Samples the sources once the newest epoch has this age. */
+  request(intervalMs: number): void {
+    if (intervalMs >= this.#requestedMs) return;
+    this.#requestedMs = intervalMs;
+    this.#wakeWaiters();
+  }
+
+  /** Returns the number of an epoch that has all stable records and boundaries from before the call. */
+  async sampleNow(deadline: Deadline): Promise<number> {
+    const { log } = this;
+    const needed = this.#begunCount + 1;
+    this.request(0);
+    const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
+    if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
+    return epoch.number;
+  }
+
+  /** Returns the steps of the newest epoch that all views have published. */
+  commonSteps(views: readonly TrackedView[]): readonly ViewProgress[] | undefined {
+    if (views.some(({ steps }) => steps.length === 0)) return undefined;
+    if (views.length <= 1) return views.flatMap(({ steps }) => steps.slice(-1));
+    for (const epoch of this.log.recent.toReversed()) {
+      const steps = stepsAt(epoch, views);
+      if (steps !== undefined) return steps;
+    }
+    return undefined;
+  }
+
+  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. */
+  async until<Result>(find: () => Result | undefined, deadline: Deadline): Promise<Result | undefined> {
+    for (;;) {
+      const found = find();
+      if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
+      await this.#nextChange(deadline);
+    }
+  }
+
+  notify(sampled?: TopicEnds): void {
+    for (const view of this.views.values()) view.notify(sampled);
+    this.#wakeWaiters();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.boundaries.close();
+    this.#wakeWaiters();
+    await this.#log?.close();
+  }
+
+  #wakeWaiters(): void {
+    for (const wake of this.#waiters) wake();
+  }
+
+  async #nextChange(deadline: Deadline): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#waiters.add(resolve);
+    await deadline.wait(promise);
+    this.#waiters.delete(resolve);
+  }
+
+  async #run(log: EpochLog): Promise<void> {
+    const clock = this.#clock;
+    for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
+      const requestedAtMs =
+        this.#requestedMs === 0 ? 0 : Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
+      const dueMs = Math.max(retryAtMs, Math.min(requestedAtMs, lastMs + quietIntervalMs));
+      const waitMs = isLoaded(log.tail) && this.views.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
+      if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
+      else {
+        lastMs = clock.monotonicMs();
+        const backoffMs = await this.#sample(log);
+        retryAtMs = clock.monotonicMs() + backoffMs;
+      }
+    }
+  }
+
+  /** Returns the least time until the next one. */
+  async #sample(log: EpochLog): Promise<number> {
+    const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
+    const topics = new Set([...this.views.values()].flatMap(({ sourceTopics }) => sourceTopics));
+    this.#requestedMs = Number.POSITIVE_INFINITY;
+    try {
+      const isCurrent = await log.update([...topics], this.#closing.signal);
+      this.#problem = undefined;
+      if (isCurrent) this.#confirmedCount = number;
+      else this.request(Math.min(requestedMs, epochIntervalMs));
+      this.notify(log.sample?.ends);
+      // Two servers that retry in step would invalidate each other's records again.
+      return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);
+    } catch (error) {
+      if (this.#problem === undefined && !this.#closing.signal.aborted)
+        this.#logger.warn(`Views cannot advance: ${messageOf(error)}`);
+      this.#problem = messageOf(error);
+      if (this.kafka.cluster.metadata.errors.has(this.#topic)) this.tails.restart(log.tail);
+      return quietIntervalMs;
+    }
+  }
+}

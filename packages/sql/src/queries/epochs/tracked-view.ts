@@ -1,0 +1,160 @@
+/** A consistent view on one server: its published steps, and its task if that runs here. */
+import {
+  coversEnds,
+  Deadline,
+  decodeViewProgress,
+  progressTopicSuffix,
+  type TopicEnds,
+  type ViewProgress,
+} from "@samsa/client/internals";
+import type { WholeTaskContext } from "@samsa/streams/internals";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { type Cut, cutAt, isPartOf } from "../../postgresql/epochs/cuts.ts";
+import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
+import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
+import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
+import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import { ensureInternalTopic } from "./epoch-log.ts";
+import { isLoaded, type LogTail } from "./log-tails.ts";
+import { epochIntervalMs, type ServiceEpochs } from "./service-epochs.ts";
+
+/** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
+const keptSteps = { recent: 32, max: 256 };
+const openTimeoutMs = 10_000;
+
+export class TrackedView implements CutSource {
+  readonly running: RunningQuery;
+  readonly topic: string;
+  readonly graph: ReturnType<typeof buildWholeTopology>;
+  readonly tail: LogTail;
+  /** The topics that it reads directly, without those of consistent views. */
+  readonly sourceTopics: readonly string[];
+  /** In the order of their offsets. */
+  steps: (ViewProgress & { readonly offset: number })[] = [];
+  task: ViewTask | undefined;
+  /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
+  completeMs: number | undefined;
+  readonly #epochs: ServiceEpochs;
+  readonly #viewTopics: readonly string[];
+  readonly #intervalMs: number;
+  #topicId: string | undefined;
+
+  constructor(running: RunningQuery, query: PersistentQuery, epochs: ServiceEpochs) {
+    const { target, applicationId, problems } = running;
+    const progressTopic = applicationId + progressTopicSuffix(target.topic);
+    this.running = running;
+    this.topic = target.topic;
+    this.graph = buildWholeTopology(query, target, progressTopic, problems.note);
+    const { sources } = this.graph.view.plan;
+    this.sourceTopics = sources.flatMap(({ topic, view }) => (view?.hasEpochs ? [] : [topic]));
+    this.#viewTopics = sources.flatMap(({ topic, view }) => (view?.hasEpochs ? [topic] : []));
+    this.#intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
+    this.#epochs = epochs;
+    this.tail = epochs.tails.follow(progressTopic, {
+      prepare: async () => {
+        await this.createProgressTopic();
+        this.#topicId = (await epochs.kafka.admin().topics.describe([this.topic]))[0]?.id;
+        this.steps = [];
+      },
+      take: ({ value, offset }) => {
+        const progress = decodeViewProgress(value);
+        // The offsets in a restored backup are those of the original.
+        if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
+          this.#add(progress, offset);
+        return progress !== undefined;
+      },
+    });
+    epochs.views.set(this.topic, this);
+  }
+
+  /** The consistent views that it reads directly. */
+  get inputViews(): TrackedView[] {
+    return this.#viewTopics.flatMap((topic) => this.#epochs.views.get(topic) ?? []);
+  }
+
+  /** Also those of the views that it reads. */
+  get allSourceTopics(): string[] {
+    return [...new Set([...this.sourceTopics, ...this.inputViews.flatMap((view) => view.allSourceTopics)])];
+  }
+
+  createProgressTopic(): Promise<void> {
+    return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
+  }
+
+  readonly openTask = async (context: WholeTaskContext): Promise<ViewTask> => {
+    const firstEpoch = await this.#epochs.sampleNow(
+      new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal),
+    );
+    const watermarks = watermarkOptionsOf(this.running.query.properties);
+    const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
+    this.task = await ViewTask.open(
+      { ...this.graph.view, cuts: this, watermarks, stepIntervalMs, firstEpoch },
+      context,
+    );
+    return this.task;
+  };
+
+  cutsFrom(first: number): Cut[] {
+    const { inputViews } = this;
+    if (inputViews.length < this.#viewTopics.length) return [];
+    return this.#epochs.log.recent.flatMap((epoch) =>
+      epoch.number < first ? [] : (cutAt(epoch, this.sourceTopics, inputViews) ?? []),
+    );
+  }
+
+  isReachable({ sources, views }: Cut): boolean {
+    const newest = this.#epochs.log.recent.at(-1)?.ends;
+    const has = (current: readonly number[] | undefined, ends: readonly number[] = []): boolean =>
+      current === undefined || (current.length >= ends.length && coversEnds(current, ends));
+    return (
+      this.sourceTopics.every((topic) => has(newest?.get(topic), sources.get(topic))) &&
+      this.inputViews.every(({ topic, steps }) => has(steps.at(-1)?.ends, views.get(topic)))
+    );
+  }
+
+  requestEpoch(): void {
+    if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.#intervalMs, epochIntervalMs));
+  }
+
+  published(progress: ViewProgress, offset: number): void {
+    this.#add(progress, offset);
+    this.#epochs.notify();
+  }
+
+  closed(task: ViewTask): void {
+    if (this.task === task) this.task = undefined;
+  }
+
+  notify(sampled: TopicEnds | undefined): void {
+    this.task?.notify(sampled);
+    const { sample } = this.#epochs.log;
+    const step = this.steps.at(-1);
+    if (step === undefined) return;
+    const times = Array.from(step.sources, ([topic, ends]) =>
+      sample?.ends.has(topic) && coversEnds(ends, sample.ends.get(topic))
+        ? (sample.boundaries.get(topic)?.completeMs ?? sample.timeMs)
+        : step.completeMs,
+    );
+    this.completeMs = Math.max(this.completeMs ?? 0, step.completeMs, Math.min(...times));
+  }
+
+  close(): void {
+    this.#epochs.tails.remove(this.tail);
+    if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
+  }
+
+  /** A step of this server's task arrives twice. */
+  #add(progress: ViewProgress, offset: number): void {
+    if (progress.topicId !== this.#topicId) this.steps = [];
+    this.#topicId = progress.topicId;
+    const { steps } = this;
+    const before = steps.findLastIndex((step) => step.offset <= offset);
+    if (steps[before]?.offset !== offset) steps.splice(before + 1, 0, { ...progress, offset });
+    if (steps.length <= keptSteps.max) return;
+    const needed = new Set(
+      this.#epochs.log.recent.map(({ ends }) => steps.findLast(({ sources }) => isPartOf(sources, ends))),
+    );
+    this.steps = steps.filter((step, index) => needed.has(step) || index >= steps.length - keptSteps.recent);
+  }
+}

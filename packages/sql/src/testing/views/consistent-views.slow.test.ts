@@ -1,0 +1,145 @@
+/** Views with epochs, on a node. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { json } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
+import { countTopicOffsets } from "../../queries/topic-records.ts";
+import { openSqlService } from "../../service/open-service.ts";
+import type { SqlService } from "../../service/sql-service.ts";
+
+after(() => service[Symbol.asyncDispose]());
+const { brokers, kafka, directory } = await startTestNodeFixture();
+const open = (name: string, release?: "0.9") =>
+  openSqlService({ brokers, stateDirectory: `${directory}/${name}`, logger: silentLogger }, release);
+let service = await open("first");
+const sessionOf = (settings: object) => ({ properties: new Map(Object.entries(settings)), variables: new Map() });
+const run = async (text: string, on = service) => JSON.stringify(await on.execute(text, sessionOf({})));
+const fresh = { "samsa.fresh": "on", "samsa.wait.timeout.ms": "120000" };
+const postgresql = { "samsa.sql.dialect": "postgresql" };
+const waiting = { timeout: 120_000, interval: 5 };
+const producer = kafka.producer({ value: json() });
+const runningOf = (name: string) =>
+  [...service.runningQueries.values()].find(({ target }) => target.topic === name) ?? assert.fail(name);
+
+async function select(text: string, settings: object = fresh, on: SqlService = service): Promise<string> {
+  const result = await on.query(`${text};`, sessionOf(settings), { signal: new AbortController().signal });
+  assert(result.type === "rows");
+  const rows: string[] = [];
+  for await (const { columns } of result.rows) rows.push(columns.join());
+  return [...rows, result.problems?.summary ?? []].flat().join(" ");
+}
+
+await run(`CREATE STREAM transfers (payer INT, payee INT, cents INT) WITH (KAFKA_TOPIC = 'transfers', FORMAT = 'JSON', PARTITIONS = 3);
+  CREATE STREAM numbers (n INT) WITH (KAFKA_TOPIC = 'numbers', FORMAT = 'JSON', PARTITIONS = 2);
+  INSERT INTO transfers VALUES (1, 2, 5);`);
+
+test("a view on views and a SELECT from two views never show a wrong total, on either server", async () => {
+  const total =
+    "SELECT sum(coalesce(c.cents, 0) - coalesce(d.cents, 0)) AS total, sum(n) AS seen FROM credits c FULL JOIN debits d USING (id)";
+  const created = await run(`
+    CREATE MATERIALIZED VIEW credits AS SELECT payee AS id, sum(cents) AS cents, count(*) AS n FROM transfers GROUP BY 1;
+    CREATE MATERIALIZED VIEW debits AS SELECT payer AS id, sum(cents) AS cents FROM transfers GROUP BY 1;
+    CREATE MATERIALIZED VIEW balance AS ${total};`);
+  assert.match(created, /The view is consistent/);
+  assert.equal(await select("SELECT * FROM balance", postgresql), "0,1");
+  await using second = await open("second");
+  for (let count = 2; count <= 40; count++) {
+    await producer.send("transfers", {
+      partition: count % 3,
+      value: { payer: count % 5, payee: count % 7, cents: count },
+    });
+    const on = count % 2 === 0 ? service : second;
+    assert.match(await select(total, postgresql, on), /^0,/);
+    if (count % 5 === 0) assert.equal(await select("SELECT * FROM balance", fresh, on), `0,${count}`);
+  }
+  await using totals = await kafka.table("balance", {
+    value: json<{ total: number }>(),
+    by: ({ total: each }) => String(each),
+    initial: () => 0,
+    evolve: (count) => count + 1,
+  });
+  assert.deepEqual([...totals.rows.keys()], ["0"]);
+});
+
+test("a quiet view is current, and writes no progress while other views change", async (t) => {
+  await run("CREATE MATERIALIZED VIEW quiet AS SELECT count(*) FROM numbers;");
+  assert.equal(await select("SELECT * FROM quiet"), "0");
+  const { view } = runningOf("quiet");
+  const [steps, beforeMs] = [view?.steps.length, kafka.cluster.world.clock.nowMs()];
+  await run("INSERT INTO transfers VALUES (1, 2, 5);");
+  assert.equal(await select("SELECT count, seen FROM quiet, balance"), "0,41");
+  await t.waitFor(() => assert((view?.completeMs ?? 0) > beforeMs), waiting);
+  assert.equal(view?.steps.length, steps);
+});
+
+test("a timeout names the paused view, and a SELECT before the first step warns in the older dialects", async () => {
+  const { id } = runningOf("debits").query;
+  await run(
+    `PAUSE ${id}; INSERT INTO transfers VALUES (1, 2, 5); CREATE MATERIALIZED VIEW late AS SELECT count(*) FROM debits;`,
+  );
+  const impatient = { "samsa.wait.timeout.ms": "1500" };
+  await assert.rejects(select("SELECT * FROM late", { ...fresh, ...impatient }), /The view DEBITS is paused/);
+  await assert.rejects(select("SELECT * FROM late", { ...postgresql, ...impatient }), /The view DEBITS is paused/);
+  assert.match(await select("SELECT * FROM late", {}), /no rows before its first step/);
+  assert.equal(await select("SELECT * FROM balance", {}), "0,41");
+  await run(`RESUME ${id};`);
+  assert.equal(await select("SELECT count, seen FROM late, balance"), "5,42");
+});
+
+test("a step of several transactions stays hidden, continues on another server, and publishes each row once", async (t) => {
+  await run(
+    "CREATE MATERIALIZED VIEW wide AS SELECT i, sum(n) AS total FROM numbers, generate_series(1, 60000) i GROUP BY i;",
+  );
+  const summary = "SELECT count(*), min(total), max(total) FROM wide";
+  assert.equal(await select(summary), "0,,");
+  await producer.send("numbers", { value: { n: 1 } });
+  await t.waitFor(async () => assert((await countTopicOffsets(kafka, "wide")) > 0), waiting);
+  await service[Symbol.asyncDispose]();
+  service = await open("third");
+  assert.match(await select(summary, postgresql), /^(0,,|60000,1,1)$/);
+  await producer.send("numbers", { value: { n: 2 } });
+  const caughtUp = kafka.admin().groups.caughtUp(runningOf("wide").applicationId, { timeoutMs: waiting.timeout });
+  assert.match(await select(summary, postgresql), /^(0,,|60000,(\d),\2)$/);
+  await caughtUp;
+  assert.equal(await select(summary, {}), "60000,3,3");
+  await run("CREATE STREAM wide_records (total INT) WITH (KAFKA_TOPIC = 'wide', FORMAT = 'JSON');");
+  assert.equal(await select("SELECT count(*) FROM wide_records"), "120000");
+  await run("DROP STREAM wide_records; DROP MATERIALIZED VIEW wide;");
+});
+
+test("PARTITIONS, TASKS and the compatibility with 0.9 decide whether a view has stages, and a fresh read waits for them", async () => {
+  const create = (name: string, properties: string, from = "numbers", on = service) =>
+    run(
+      `CREATE MATERIALIZED VIEW ${name} ${properties && `WITH (${properties})`} AS SELECT sum(n)::int AS n FROM ${from};`,
+      on,
+    );
+  assert.match(await create("a", "PARTITIONS = 3"), /eventually consistent, because it runs in stages/);
+  assert.match(await create("b", "PARTITIONS = 3, TASKS = 1"), /The view is consistent/);
+  assert.match(await create("c", "TASKS = 2", "b"), /runs in stages/);
+  assert.match(await create("d", "", "c"), /it reads C, which runs in stages/);
+  await assert.rejects(create("e", "TASKS = 0"), /at least 1/);
+  await run("INSERT INTO numbers VALUES (4);");
+  assert.equal(await select("SELECT * FROM a, d"), "7,7");
+  assert.match(await run("DESCRIBE d;"), /it reads C/);
+  await using older = await open("older", "0.9");
+  assert.match(await create("e", "", "numbers", older), /runs in stages/);
+  await run(["e", "d", "c", "b", "a"].map((name) => `DROP MATERIALIZED VIEW ${name};`).join(""), older);
+});
+
+test("a view counts each record once after its group's offsets were deleted, and follows a recreated source", async (t) => {
+  const { applicationId } = runningOf("quiet");
+  assert.equal(await select("SELECT * FROM quiet"), "3");
+  await service[Symbol.asyncDispose]();
+  assert.equal((await kafka.admin().groups.delete([applicationId]))[0]?.error, undefined);
+  service = await open("third");
+  await run("INSERT INTO numbers VALUES (5);");
+  assert.equal(await select("SELECT * FROM quiet"), "4");
+  await kafka.admin().topics.delete(["numbers"]);
+  await kafka.admin().topics.create([{ name: "numbers", partitions: 1 }]);
+  await kafka.producer().send("numbers", { value: '{"n":1}' });
+  await t.waitFor(async () => assert.match(await select("SELECT * FROM quiet", {}), /^5/), {
+    ...waiting,
+    interval: 50,
+  });
+});
