@@ -8,6 +8,7 @@ export { type JsonKind, type JsonNumberMode, JsonScanner } from "./json/json-sca
 export * from "./json/parse-json.ts";
 export { printDiagnosticJson, printJson, printUnquotedJson } from "./json/print-json.ts";
 export * from "./records/envelope.ts";
+export { sqlTypeOfColumn, withSqlType, withSqlTypes } from "./records/sql-types.ts";
 export * from "./records/types-header.ts";
 export * from "./records/unchanged.ts";
 export * from "./scalars/bytes.ts";

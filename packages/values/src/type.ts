@@ -5,20 +5,33 @@ export type NestedType = ListType | MapType | StructType | UnionType;
 
 export type IntegerKind = "int8" | "int16" | "int32" | "int64" | "uint32" | "uint64";
 
-export interface SimpleType {
+/** The type of a column in a database, such as `interval` for a string. */
+export interface ColumnSqlType {
+  /** In PostgreSQL's words, without the brackets of an array. */
+  readonly name: string;
+  /** Those of an enum, in their order. Empty if they are unknown. */
+  readonly labels?: readonly string[] | undefined;
+}
+
+interface OfColumn {
+  /** Conversions ignore it, and `printType` omits it. */
+  readonly sqlType?: ColumnSqlType | undefined;
+}
+
+export interface SimpleType extends OfColumn {
   readonly kind: "boolean" | IntegerKind | "float32" | "float64" | "string" | "uuid";
   /** `wrapper`: `{ value }`, as in Protobuf's `StringValue`. `bytes`: the 16 bytes of a UUID. */
   readonly encoding?: "wrapper" | "bytes" | undefined;
 }
 
-export interface BytesType {
+export interface BytesType extends OfColumn {
   readonly kind: "bytes";
   /** By default a Uint8Array, or base64 in JSON. */
   readonly encoding?: "hex" | "base64" | "base64url" | "wrapper" | undefined;
 }
 
 /** JSON text. It also stands for what has no type here, such as a recursive type from its repetition on. */
-export interface JsonType {
+export interface JsonType extends OfColumn {
   readonly kind: "json";
   /** By default a string that contains JSON. `inline`: any value, which is printed as JSON. */
   readonly encoding?: "inline" | undefined;
@@ -29,7 +42,7 @@ export interface JsonType {
 /** `bytes`: the unscaled two's complement. `message`: `{ value: bytes, scale }`, as Confluent and Debezium write it. */
 export type DecimalEncoding = "text" | "number" | "bytes" | "message";
 
-export interface DecimalType {
+export interface DecimalType extends OfColumn {
   readonly kind: "decimal";
   readonly precision: number;
   /** At least 0, except as the source of a conversion. */
@@ -43,7 +56,7 @@ export interface DecimalType {
 }
 
 /** A decimal without a declared scale: each value has its own. */
-export interface NumericType {
+export interface NumericType extends OfColumn {
   readonly kind: "numeric";
   /** By default `text`. `ambiguous`: only a number, because texts have several encodings. */
   readonly encoding?: Exclude<DecimalEncoding, "bytes"> | "ambiguous" | undefined;
@@ -55,7 +68,7 @@ export interface NumericType {
  */
 export type TimeEncoding = "debezium" | "text" | "message" | "ambiguous";
 
-export interface DateType {
+export interface DateType extends OfColumn {
   readonly kind: "date";
   readonly encoding?: TimeEncoding | undefined;
 }
@@ -63,7 +76,7 @@ export interface DateType {
 /** Digits of a second: milliseconds, microseconds or nanoseconds. */
 export type FractionalSecondDigits = 3 | 6 | 9;
 
-export interface TimeType {
+export interface TimeType extends OfColumn {
   readonly kind: "time" | "timestamp" | "timestamptz";
   readonly digits: FractionalSecondDigits;
   readonly encoding?: TimeEncoding | undefined;

@@ -11,6 +11,7 @@ import {
   type StructType,
   type Type,
   UnconvertibleValue,
+  type ValueDecoder,
 } from "@samsa/values";
 import { createLossyConversionCheck, createTimeTruncationCheck } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
@@ -22,7 +23,7 @@ import { createValueShapeCheck, isNumericValue } from "./value-forms.ts";
 export class UnconvertibleCellValue {
   /** For `kafka_unfit`. */
   readonly original: unknown;
-  /** A struct keeps the fields that fit, and a time its microseconds. */
+  /** A struct keeps the fields that fit, a time its microseconds, and a view's numeric its first places. */
   readonly cell: Cell;
 
   constructor(original: unknown, cell: Cell = null) {
@@ -89,6 +90,7 @@ function wholeConverter(
   const accepts = createValueShapeCheck(source, target);
   const isChanged = source && createLossyConversionCheck(source, target);
   const isCut = createTimeTruncationCheck(source ?? anyJson, target);
+  const shortened = source?.kind === "decimal" && source.sqlType ? placesCutter(source.scale, decode) : undefined;
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof RawJsonText) return value.text;
@@ -99,9 +101,21 @@ function wholeConverter(
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
     if (cell instanceof UnconvertibleValue)
-      return new UnconvertibleCellValue(source === undefined || isNestedType(source) ? value : cell.original);
+      return new UnconvertibleCellValue(
+        source === undefined || isNestedType(source) ? value : cell.original,
+        shortened?.(plain),
+      );
     if (!isStorable(cell) || isChanged?.(plain) === true) return new UnconvertibleCellValue(value);
     return isCut?.(plain) === true ? new UnconvertibleCellValue(value, cell) : cell;
+  };
+}
+
+/** A quotient of a view can have more places than any column. */
+function placesCutter(scale: number, decode: ValueDecoder): (plain: unknown) => Cell {
+  const surplus = new RegExp(`(?<=\\.\\d{${scale}})\\d+$`);
+  return (plain) => {
+    const cell = decode(printJson(plain).replace(surplus, ""));
+    return cell instanceof UnconvertibleValue ? null : cell;
   };
 }
 

@@ -1,5 +1,5 @@
 /** Maps the types of values to those of Iceberg's columns, and back. */
-import { isNestedType, type NestedType, type Type } from "@samsa/values";
+import { isNestedType, type NestedType, sqlTypeOfColumn, type Type } from "@samsa/values";
 import { type ColumnType, type PrimitiveType, parseDecimalType } from "./column.ts";
 
 const precisionMax = 38;
@@ -35,14 +35,20 @@ export function toIcebergPrimitiveType(type: Type): PrimitiveType {
 
 /** The fewest whole digits with which a decimal column is more useful than text. */
 const wholeDigitsMin = 12;
+/** The places of most quotients and averages in a view. */
+const quotientScale = 20;
 
 /** Returns the row's type with decimals that Iceberg has. A value with more whole digits does not fit its column. */
 export function withIcebergPrecision(row: Type | undefined): Type | undefined {
   if (row?.kind !== "struct") return row;
-  const narrowed = (type: Type): Type =>
-    type.kind === "decimal" && type.scale <= precisionMax - wholeDigitsMin
+  const narrowed = (type: Type): Type => {
+    if (type.kind === "list" && sqlTypeOfColumn(type) !== undefined) return { ...type, items: narrowed(type.items) };
+    if (type.kind === "numeric")
+      return { ...type, kind: "decimal", precision: precisionMax, scale: quotientScale, encoding: "number" };
+    return type.kind === "decimal" && type.scale <= precisionMax - wholeDigitsMin
       ? { ...type, precision: Math.min(type.precision, precisionMax) }
       : type;
+  };
   return { ...row, fields: row.fields.map((field) => ({ ...field, type: narrowed(field.type) })) };
 }
 

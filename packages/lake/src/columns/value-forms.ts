@@ -17,7 +17,8 @@ const isText: ValuePredicate = (value) => typeof value === "string";
 
 /** `declared` is undefined for a value with one of JSON's own types. Returns undefined if each form is accepted. */
 export function createValueShapeCheck(declared: Type | undefined, target: Type): ValuePredicate | undefined {
-  const source = declared?.kind === "json" && declared.encoding === "inline" ? undefined : declared;
+  const source =
+    declared?.kind === "json" && declared.encoding === "inline" && !declared.sqlType ? undefined : declared;
   if (isNestedType(target)) return nestedFormTest(source, target);
   const { kind } = target;
   if (kind === "date" || kind.startsWith("time")) {

@@ -70,7 +70,7 @@ export function resolveFieldTypes(
   const fields = struct?.fields ?? (row === undefined ? [] : namedFieldsOf(row, [...listed.keys()]));
   for (const { name, type: own } of [...(key?.fields ?? []), ...fields]) {
     const type = expandedForColumn(own, listed.get(name), isJson);
-    const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
+    const isUntyped = isJson && type.kind === "json" && type.encoding === "inline" && !type.sqlType;
     if (!isUntyped) types.set(name, type);
   }
   for (const [name, type] of listed) {

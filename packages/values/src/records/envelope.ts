@@ -41,15 +41,18 @@ export function debeziumEnvelopeType(row: Type): StructType {
  * `2024` to the front. That name is `_2024` in Avro and Protobuf.
  */
 export function rowTypeOfSourceColumns(envelope: PlainObject): StructType | undefined {
+  const fields = sourceColumnsOf(envelope)?.map(([name, sqlType]): Field => ({ name, type: columnType(sqlType) }));
+  return fields && { kind: "struct", fields };
+}
+
+/** The name and the SQL type of each column, if `source.columns` matches the row. */
+export function sourceColumnsOf(envelope: PlainObject): (readonly [name: string, sqlType: string])[] | undefined {
   const columns = isPlainObject(envelope.source) ? envelope.source.columns : undefined;
   const row = envelope.after ?? envelope.before;
   if (typeof columns !== "string" || !isPlainObject(row)) return undefined;
   const [names, types] = [Object.keys(row), columns.split("|")];
   if (names.length !== types.length || names.some((name) => /^_?\d+$/.test(name))) return undefined;
-  return {
-    kind: "struct",
-    fields: names.map((name, index): Field => ({ name, type: columnType(types[index] ?? "") })),
-  };
+  return names.map((name, index) => [name, types[index] ?? ""]);
 }
 
 /** Whether the text of a number is valid base64 too: in JsonConverter's form, "1234" is -26588.24 with the scale 2. */

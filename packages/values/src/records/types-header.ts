@@ -4,6 +4,7 @@ import { toBufferView } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
 import { type Field, isNestedType, type Type } from "../type.ts";
 import { parseType, printType } from "../types/type-text.ts";
+import { type ColumnSqlTypes, sqlTypesOfJson, sqlTypesToJson, withSqlTypes } from "./sql-types.ts";
 
 export const typesHeaderName = "samsa.types";
 
@@ -25,12 +26,27 @@ export interface RecordTypes {
   readonly placeholder?: string | undefined;
   /** `computed`: the precision of a decimal column is the worst case of an expression, which hardly a value needs. */
   readonly precision?: "computed" | undefined;
+  /**
+   * It is printed from the `sqlType` of each column in `key` and `value`. Only those of SQL's results get it back when
+   * they are parsed, so that the targets of connectors keep the columns of earlier releases.
+   */
+  readonly sqlTypes?: ColumnSqlTypes | undefined;
 }
 
 export function printTypesHeader(types: RecordTypes): string {
   const { topic, envelope, key, keyFormat, window, value, placeholder, precision } = types;
   const [keyText, valueText] = [key && printType(key), value && printType(value)];
-  return JSON.stringify({ topic, envelope, key: keyText, keyFormat, window, value: valueText, placeholder, precision });
+  return JSON.stringify({
+    topic,
+    envelope,
+    key: keyText,
+    keyFormat,
+    window,
+    value: valueText,
+    placeholder,
+    precision,
+    sqlTypes: sqlTypesToJson(key, value),
+  });
 }
 
 /** PostgreSQL's widest table, 1,600 columns with names of 63 bytes, needs 150 KB. */
@@ -42,7 +58,11 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
   try {
     const json: unknown = JSON.parse(toBufferView(header).toString());
     if (!isPlainObject(json) || typeof json.topic !== "string") return undefined;
-    const typeOf = (text: unknown): Type | undefined => (typeof text === "string" ? parseType(text) : undefined);
+    const sqlTypes = isPlainObject(json.sqlTypes) ? sqlTypesOfJson(json.sqlTypes) : undefined;
+    const typeOf = (text: unknown): Type | undefined =>
+      typeof text === "string"
+        ? withSqlTypes(parseType(text), json.precision === "computed" ? sqlTypes : undefined)
+        : undefined;
     return {
       topic: json.topic,
       envelope: json.envelope === "debezium" ? "debezium" : undefined,
@@ -52,6 +72,7 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
       value: typeOf(json.value),
       placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
       ...(json.precision === "computed" && { precision: "computed" }),
+      ...(sqlTypes && { sqlTypes }),
     };
   } catch {
     return undefined;

@@ -10,6 +10,8 @@ import {
   isDebeziumEnvelope,
   isPlainObject,
   type PlainObject,
+  printJson,
+  sqlTypeOfColumn,
   type Type,
   withoutProtobufWrapper,
 } from "@samsa/values";
@@ -214,7 +216,18 @@ function typesByName(type: Type): ReadonlyMap<string, Type> {
   return new Map(fields.flatMap(({ name, type }) => (isUntyped(type) ? [] : [[name, type] as const])));
 }
 
-const isUntyped = (type: Type): boolean => type.kind === "json" && type.encoding === "inline";
+const isUntyped = (type: Type): boolean => type.kind === "json" && type.encoding === "inline" && !type.sqlType;
+
+const jsonText: Type = { kind: "json" };
+
+/** A column of a view gets the form that it has in a database's changes, where a document is its text. */
+function columnOfView(value: unknown, type: Type | undefined): TypedColumnValue | undefined {
+  const { name, labels } = (type && sqlTypeOfColumn(type)) ?? {};
+  if (type === undefined || !name) return undefined;
+  const sourceType = (labels === undefined ? name : `"${name}"`) + (type.kind === "list" ? "[]" : "");
+  if (type.kind !== "json") return { value, schema: undefined, type, sourceType };
+  return { value: value === null ? null : printJson(value), schema: undefined, type: jsonText, sourceType };
+}
 
 function rowOf(
   fields: PlainObject,
@@ -227,7 +240,7 @@ function rowOf(
   return new Map(
     Object.entries(fields).map(([name, value], index) => [
       name,
-      {
+      (schema === undefined && columnOfView(value, types?.get(name))) || {
         value,
         schema: durationSchemaOf(sourceTypes?.[index], value) ?? fieldSchema(schema, name),
         type: withoutAssumedUnit(types?.get(name), value),

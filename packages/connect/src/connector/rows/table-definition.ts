@@ -6,6 +6,7 @@
  * skip such records.
  */
 
+import type { ColumnSqlType } from "@samsa/values";
 import type { OpenSink } from "../connector.ts";
 import type { SourceOffset } from "../records.ts";
 import type { SourceTable } from "./source-table.ts";
@@ -18,6 +19,8 @@ export interface ColumnDefinition {
   readonly type: string;
   /** In PostgreSQL's words, for all databases. */
   readonly sqlType: string;
+  /** The type of the column or its items in the source, if it says more: `sqlType` is `text` for an enum. */
+  readonly ownType?: ColumnSqlType | undefined;
 }
 
 export interface TableDefinition {

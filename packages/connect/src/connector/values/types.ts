@@ -1,6 +1,7 @@
 /** The types of Connect's values, in the model of the package `values`. */
 import { BoundedMap } from "@samsa/env";
 import {
+  type ColumnSqlType,
   type DecimalEncoding,
   isDebeziumEnvelope,
   isNestedType,
@@ -9,6 +10,7 @@ import {
   rowTypeOfSourceColumns,
   type Type,
   typeOfConnectLogicalName,
+  withSqlType,
 } from "@samsa/values";
 import { memoize } from "../memoize.ts";
 import type { SinkRecord } from "../records.ts";
@@ -57,10 +59,10 @@ export const valueTypeOfConnectData = ({ schema, logical }: Data): Type | undefi
   schema ? valueTypeOfConnectSchema(schema) : logical;
 
 /** The schema of a database's column, with `logical` for itself or for its items. */
-export function withLogicalColumnType(schema: Schema): Schema {
-  if (schema.items !== undefined) return { ...schema, items: withLogicalColumnType(schema.items) };
+export function withLogicalColumnType(schema: Schema, sqlType?: ColumnSqlType): Schema {
+  if (schema.items !== undefined) return { ...schema, items: withLogicalColumnType(schema.items, sqlType) };
   const logical = valueTypeOfConnectSchema(schema);
-  return isNestedType(logical) ? schema : { ...schema, logical };
+  return isNestedType(logical) ? schema : { ...schema, logical: withSqlType(logical, sqlType) };
 }
 
 export interface SinkRecordTypes {

@@ -1,6 +1,6 @@
 /** Keeps the definitions of a source's tables, and finds the changes after which targets need a snapshot. */
 import { sanitizeName } from "@samsa/registry/types";
-import { printType } from "@samsa/values";
+import { printType, sqlTypeOfColumn } from "@samsa/values";
 import type { Schema, SourceBatch, SourceContext } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import {
@@ -123,7 +123,8 @@ export class PublishedDefinitions {
     const columns = fields.map((schema): ColumnDefinition => {
       const [type, sourceType] = [valueTypeOfConnectSchema(schema), sourceTypes[names.indexOf(schema.field)]];
       const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
-      return { name: schema.field, type: printType(type), sqlType };
+      const ownType = sqlTypeOfColumn(type);
+      return { name: schema.field, type: printType(type), sqlType, ...(ownType && { ownType }) };
     });
     return { columns, key };
   }

@@ -60,7 +60,9 @@ export function toPostgresValue(given: GivenValue, column: ColumnType, path: str
   switch (column.name) {
     case "json":
     case "jsonb":
-      return jsonDocument(value);
+      return type?.kind === "json" && type.encoding === "inline" && type.sqlType
+        ? printJson(value)
+        : jsonDocument(value);
     case "bytea": {
       const bytes = bytesOf(given, path);
       return bytes === undefined ? hexText(value) : `\\x${bytes.toString("hex")}`;

@@ -27,10 +27,16 @@ export class SurveyedDefinitions {
     if (!this.#published.isCurrent(formatTableName(shape), shape)) this.#announced.push(shape);
   }
 
-  async survey(table: DiscoveredTable, { columns }: CurrentTableDefinition): Promise<Outdated> {
+  async survey(table: DiscoveredTable, { columns, typeVersions }: CurrentTableDefinition): Promise<Outdated> {
     if (!this.#published.isEnabled) return undefined;
     const name = formatTableName(table);
-    const state = JSON.stringify([columns, table.published?.columns]);
+    const labels = columns.map(({ typeId }) =>
+      typeVersions
+        .get(typeId)
+        ?.labels?.map(([label]) => label)
+        .sort(),
+    );
+    const state = JSON.stringify([columns, labels, table.published?.columns]);
     const found: Outdated[] = [];
     if (this.#surveyed.get(name) !== state)
       found.push(

@@ -1,4 +1,6 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
+
+import type { ColumnSqlType } from "@samsa/values";
 import type { Schema, SchemaField } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { withLogicalColumnType } from "../../../connector/values/types.ts";
@@ -102,7 +104,7 @@ export function buildPostgresTableMapping(
     if (codec === undefined) return { ...column, codec, isKey, isRequired: false, valueWhenUnknown: undefined };
     // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
     const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
-    const field = fieldOf(column, codec, isRequired, isRequired || hasDefaultInDebezium(type, codec));
+    const field = fieldOf(column, type, codec, isRequired);
     fields.push(field);
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
@@ -140,12 +142,27 @@ const typesWithDefault: ReadonlySet<string | undefined> = new Set([
 const hasDefaultInDebezium = (type: PostgresType | undefined, { schema }: PostgresCodec): boolean =>
   type?.labels !== undefined || (typesWithDefault.has(type?.name) && schema.type !== "struct");
 
-function fieldOf(column: RowColumn, codec: PostgresCodec, isRequired: boolean, hasDefault: boolean): SchemaField {
+/** The types of their values, with `source.columns`, tell readers how to compare these. */
+const evidentTypes =
+  /^(?:bool|int[248]|float[48]|numeric|text|varchar|bpchar|char|name|bytea|uuid|jsonb?|date|time|timestamp(?:tz)?)$/;
+
+function sqlTypeOf({ name, labels, element }: PostgresType): ColumnSqlType | undefined {
+  if (element !== undefined) return sqlTypeOf(element);
+  return labels === undefined && evidentTypes.test(name) ? undefined : { name, labels };
+}
+
+function fieldOf(
+  column: RowColumn,
+  type: PostgresType | undefined,
+  codec: PostgresCodec,
+  isRequired: boolean,
+): SchemaField {
+  const hasDefault = isRequired || hasDefaultInDebezium(type, codec);
   const { name, typeId, current } = column;
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
   const defaultValue = constant === undefined || !hasDefault ? undefined : readDefault(codec, constant);
   return {
-    ...withLogicalColumnType(codec.schema),
+    ...withLogicalColumnType(codec.schema, type && sqlTypeOf(type)),
     optional: !isRequired,
     ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
     field: name,
