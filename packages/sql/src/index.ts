@@ -28,4 +28,5 @@ export { runSqlTest, type SqlTestOutcome } from "./testing/run-test.ts";
 export { parseSqlTestFile } from "./testing/test-file.ts";
 export type { AclLoader, StatementAuthor, TopicAccess, TopicAccessAuthorizer } from "./users/user.ts";
 export { rowToJson } from "./values/json-text.ts";
+export { plainType } from "./values/plain-types.ts";
 export { formatSqlType, type SqlType } from "./values/sql-type.ts";

@@ -5,7 +5,7 @@
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
-import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
+import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
@@ -21,7 +21,7 @@ import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { alterTable } from "./alter-table.ts";
 import { alterType, sourcesDeclaredWith } from "./alter-type.ts";
-import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import { type Catalogue, findColumnEnum, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { alterSource, dropSource } from "./change-source.ts";
 import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
@@ -114,6 +114,7 @@ export function createPlanContext(
     version,
     source: (name) => findSource(name, catalogue),
     resolveType: (type) => resolveType(type, catalogue.types),
+    findColumnEnum: (name) => (isPostgresql({ version }) ? findColumnEnum(name, catalogue) : undefined),
   };
 }
 

@@ -76,3 +76,12 @@ export function queriesUsingSource(
     writers: all.filter((query) => query.into === name),
   };
 }
+
+/** Undefined if CREATE TYPE has that name. Of several versions of an enum, the newest has the most labels. */
+export function findColumnEnum({ name, written }: Identifier, { sources, types }: Catalogue): SqlType | undefined {
+  if (types.has(name)) return undefined;
+  return [...sources.values()]
+    .flatMap(({ columns }) => columns.map(({ type }) => (type.kind === "ARRAY" ? type.items : type)))
+    .filter((type) => type.variant === "enum" && type.name === written)
+    .sort((one, other) => (other.labels?.length ?? 0) - (one.labels?.length ?? 0))[0];
+}

@@ -20,7 +20,7 @@ import {
   compileIn,
   compileIsDistinct,
 } from "./comparisons.ts";
-import { asPlainOperand, type CompiledExpression, compiledLiteral } from "./compiled.ts";
+import { asPlainOperand, type CompiledExpression, compiledLiteral, reportingTextOrder } from "./compiled.ts";
 import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
@@ -88,7 +88,12 @@ class ScopedCompiler implements ExpressionCompiler {
       case "is distinct":
         return compileIsDistinct(node, this.#operand(node.value), this.#operand(node.from));
       case "between":
-        return compileBetween(node, this.compile(node.value), this.compile(node.low), this.compile(node.high));
+        return compileBetween(
+          node,
+          this.#compileOperand("<", node.value),
+          this.compile(node.low),
+          this.compile(node.high),
+        );
       case "like":
         return compileLike(node, this.compile(node.value), this.compile(node.pattern));
       case "in":
@@ -132,6 +137,12 @@ class ScopedCompiler implements ExpressionCompiler {
     }
   }
 
+  #compileOperand(operator: string, node: Expression): CompiledExpression {
+    const value = this.compileWhole(node);
+    const comparisons = value.type?.variant === "enum" ? /^[<>]=?$/ : /^[<>=]/;
+    return asPlainOperand(comparisons.test(operator) ? reportingTextOrder(value) : value);
+  }
+
   #compileAll(nodes: readonly Expression[]): CompiledExpression[] {
     return nodes.map((node) => this.compile(node));
   }
@@ -156,7 +167,7 @@ class ScopedCompiler implements ExpressionCompiler {
 
   #compileInfix(node: InfixExpression): CompiledExpression {
     const { operator } = node;
-    const [left, right] = [this.compile(node.left), this.compile(node.right)];
+    const [left, right] = [this.#compileOperand(operator, node.left), this.#compileOperand(operator, node.right)];
     switch (operator) {
       case "AND":
         return compileAnd(compileCondition(node.left, left, "AND"), compileCondition(node.right, right, "AND"));

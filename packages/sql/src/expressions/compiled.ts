@@ -1,9 +1,10 @@
 /** A compiled expression: its type, and a function from a row to the value. */
 
-import { plainConversion, plainType } from "../values/plain-types.ts";
-import { hasExactType } from "../values/postgresql-types.ts";
+import { hasOtherOrderThanText, plainConversion, plainType } from "../values/plain-types.ts";
+import { formatPostgresqlType, hasExactType } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { reportValueLoss } from "../values/value-losses.ts";
 
 export interface CompiledExpression {
   /** Null for a bare NULL, which matches any type. */
@@ -50,4 +51,18 @@ export function asPlainOperand(value: CompiledExpression): CompiledExpression {
     const given = evaluate(row);
     return given === null ? null : convert(given);
   });
+}
+
+/** For a value that ksqlDB's dialect compares or sorts. */
+export function reportingTextOrder<Value extends CompiledExpression>(value: Value): Value {
+  const { type, evaluate } = value;
+  if (type === null || !hasOtherOrderThanText(type)) return value;
+  const warning = `The type ${formatPostgresqlType(type)} is compared as text here. Use a view or a SELECT in the dialect postgresql.`;
+  return {
+    ...value,
+    evaluate(row) {
+      reportValueLoss(warning);
+      return evaluate(row);
+    },
+  };
 }

@@ -2,6 +2,7 @@
 
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
+import type { Identifier } from "../parser/tree.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -12,6 +13,8 @@ export interface CompilerContext {
   readonly functions: FunctionRegistry;
   /** Resolves own types from the catalogue. */
   readonly resolveType: (dataType: DataType) => SqlType;
+  /** Finds an enum that only the columns of a database's tables have. */
+  readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
   readonly version?: SqlSemanticsVersion;
 }
 

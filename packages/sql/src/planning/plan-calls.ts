@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { createExpressionCompiler } from "../expressions/compile.ts";
-import type { CompiledExpression } from "../expressions/compiled.ts";
+import { type CompiledExpression, reportingTextOrder } from "../expressions/compiled.ts";
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
@@ -76,7 +76,10 @@ export function planAggregateCall(call: FunctionCall, scope: ColumnScope, contex
     arguments: values,
   } = resolveCall(call, {
     context,
-    compile: (argument) => compileForPlan(argument, scope, context),
+    compile(argument) {
+      const value = compileForPlan(argument, scope, context);
+      return /^(?:MIN|MAX|TOPK.*)$/.test(call.name.name) ? reportingTextOrder(value) : value;
+    },
     withVariables: (variables) => createExpressionCompiler(scope, context).withVariables(variables),
   });
   if (definition.kind !== "aggregate")

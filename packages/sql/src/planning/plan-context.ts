@@ -20,6 +20,8 @@ export interface PlanContext {
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
+  /** Finds an enum that only the columns of a database's tables have. */
+  readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];

@@ -4,6 +4,7 @@ import { createRowFormat, formatHasSchema } from "../formats/create-format.ts";
 import type { FormatReadOptions, FormatSettings } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
+import { haveSameJson } from "../values/postgresql-types.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningConversion } from "../values/widening.ts";
@@ -73,6 +74,7 @@ export function createKeyConverter(
 function areSameBytes(one: KeyFormatAndColumns, other: KeyFormatAndColumns): boolean {
   if (!isSameFormat(one.format, other.format)) return false;
   if (!one.columns.every(({ type }, index) => isSameType(type, other.columns[index]?.type ?? type))) return false;
+  if (!one.columns.every(({ type }, index) => haveSameJson(type, other.columns[index]?.type ?? type))) return false;
   return one.columns.length === 1 || one.columns.every(({ name }, index) => name === other.columns[index]?.name);
 }
 

@@ -39,6 +39,8 @@ export interface QueryResult {
   /** A push query runs until it is closed; a pull query ends by itself. */
   readonly kind: "push" | "pull";
   readonly columns: readonly QueryResultColumn[];
+  /** The types of the columns in the dialect `postgresql`, such as `jsonb`. */
+  readonly postgresqlTypes?: readonly string[] | undefined;
   /** The rows are changes of a table, not events of a stream. */
   readonly isTable: boolean;
   /** The number of rows after which the query ends. */

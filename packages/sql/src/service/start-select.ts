@@ -19,16 +19,17 @@ import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { createSourceReader } from "../queries/pull/source-rows.ts";
 import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
-import { autoOffsetResetSetting, isFreshRead, isTableScanEnabled, waitTimeoutOf } from "../settings/settings.ts";
+import { autoOffsetResetSetting, isFreshRead, isTableScanEnabled, waitTimeoutOf, dialectOf } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { QueryResult, ResultRow } from "./engine.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
 
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;
 }
 
-type Started = Pick<QueryResult, "columns" | "isTable" | "limit" | "rows">;
+type Started = Pick<QueryResult, "columns" | "postgresqlTypes" | "isTable" | "limit" | "rows">;
 
 export function startSelect(select: SelectStatement, context: PlanContext, options: SelectOptions): Started {
   const { properties, clock } = options;
@@ -71,7 +72,14 @@ export function startStandardSelect(plan: PlannedStandardSelect, options: Select
           options,
         )
       : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) });
-  return { columns, isTable: !isAppendOnly, limit, rows };
+  const isTyped = dialectOf(options.properties) === "postgresql";
+  return {
+    columns,
+    ...(isTyped && { postgresqlTypes: columns.map(({ type }) => formatPostgresqlType(type)) }),
+    isTable: !isAppendOnly,
+    limit,
+    rows,
+  };
 }
 
 /** Programs get a row as an object, which would lose the second `count`. It becomes `count_2`. */

@@ -7,10 +7,11 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Statement } from "../statements/statement.ts";
+import type { CreateView } from "../statements/views.ts";
 import { isSameType } from "../values/sql-type.ts";
 import { findExpiringResultWarnings } from "./expiring-results.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
-import { findColumnWarnings, findFieldNumberWarnings } from "./schemas/column-warnings.ts";
+import { findColumnWarnings, findFieldNumberWarnings, findTextComparisonWarnings } from "./schemas/column-warnings.ts";
 import { findTimeUnitWarnings } from "./time-unit-warnings.ts";
 
 /** `before` is the catalogue before the statement, and `queryId` the query that it has created or replaced. */
@@ -34,6 +35,7 @@ export async function findStatementWarnings(
   const { catalogue } = context.state;
   if (statement.type === "show" && statement.what === "QUERIES")
     return problemsOf([...catalogue.queries.values()], context);
+  if (statement.type === "create view") return warningsOfView(statement, context);
   const isDescribed = statement.type === "describe" && typeof statement.what !== "string";
   const isChanged = statement.type === "create source" || statement.type === "alter source";
   const name = isDescribed ? statement.what : isChanged ? statement.name : undefined;
@@ -74,6 +76,23 @@ async function warningsOfColumns(
   );
   const recordsOf = (topic: string) => fetchNewestRecords(kafka, topic);
   return findColumnWarnings(source, registry, recordsOf, { isNew, isResult }).catch(failedComparisonWarnings);
+}
+
+async function warningsOfView(
+  { name, queryText }: CreateView,
+  { kafka, state, session }: IntrospectionContext,
+): Promise<string[]> {
+  const { registry } = state.applyOptions(session.properties).formats;
+  const { queries, sources } = state.catalogue;
+  const reads = [...queries.values()].find(({ into }) => into === name.name)?.reads ?? [];
+  if (registry === undefined) return [];
+  const recordsOf = (topic: string) => fetchNewestRecords(kafka, topic);
+  const found = reads
+    .flatMap((each) => sources.get(each) ?? [])
+    .map((source) =>
+      findTextComparisonWarnings(source, queryText, registry, recordsOf).catch(failedComparisonWarnings),
+    );
+  return (await Promise.all(found)).flat();
 }
 
 const failedComparisonWarnings = (error: unknown): string[] => [

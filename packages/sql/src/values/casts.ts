@@ -83,6 +83,8 @@ export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | un
     return from.kind === "BYTES" ? undefined : (value) => formatSqlValue(value, from);
   }
   if (from.kind === "VARCHAR") return castOfText(to);
+  if (from.isExact && !to.isExact && from.kind === to.kind && to.kind.startsWith("TIME"))
+    return Math.floor as ValueConversion;
   if (from.kind === to.kind && from.kind !== "DECIMAL") return identityConversion;
   if (from.kind === "TIMESTAMP" && to.kind === "DATE") return (value) => Math.floor((value as number) / dayMs);
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") {

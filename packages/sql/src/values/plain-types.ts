@@ -20,3 +20,8 @@ export function plainConversion(type: SqlType): ValueConversion {
   };
   return findCast(type, plainType(type), ofScalar) ?? identityConversion;
 }
+
+/** Whether the older dialects compare the type's values wrongly. */
+export function hasOtherOrderThanText({ variant }: SqlType): boolean {
+  return variant === "enum" || variant === "interval" || variant === "opaque";
+}

@@ -160,3 +160,21 @@ export function formatPostgresqlType(type: SqlType): string {
   if (type.kind === "DECIMAL" && type.isExact && type.variant !== "decimal") return "numeric";
   return type.kind === "ARRAY" ? `${formatPostgresqlType(type.items)}[]` : type.name || printPostgresqlType(type);
 }
+
+/** Whether equal values of two types with the same kinds have the same JSON, and so the same bytes as keys. */
+export function haveSameJson(one: SqlType, other: SqlType): boolean {
+  const ownForms: readonly (Variant | undefined)[] = [
+    "numeric",
+    "json",
+    "jsonb",
+    "date",
+    "time",
+    "local",
+    "timestamptz",
+  ];
+  const formOf = (type: SqlType): string =>
+    printPostgresqlType(
+      mapScalarSqlTypes(type, ({ variant }) => (ownForms.includes(variant) ? opaqueType(`${variant}`) : varcharType)),
+    );
+  return formOf(one) === formOf(other);
+}

@@ -16,6 +16,11 @@ const widthsOfTypes: ReadonlyMap<string, number> = new Map([
   ["DATE", 10],
   ["TIME", 12],
   ["TIMESTAMP", 23],
+  ["time", 15],
+  ["timestamp", 26],
+  ["timestamptz", 27],
+  ["numeric", 32],
+  ["uuid", 36],
 ]);
 const numericTypes: ReadonlySet<string> = new Set(["INT", "BIGINT", "DOUBLE", "DECIMAL"]);
 /** For output that is not a terminal, which is not truncated. */
@@ -83,7 +88,11 @@ class RowsAsText {
     throwIfQueryStreamError(message);
     const schema = getJsonField(getJsonField(message, "header"), "schema");
     if (typeof schema === "string") {
-      this.#columns = parseResultColumns(schema);
+      const types = getJsonField(getJsonField(message, "header"), "postgresqlTypes");
+      this.#columns = parseResultColumns(schema).map((column, index) => {
+        const type = Array.isArray(types) ? String(types[index]).replace(/^(time\w*)\(\d\)$/, "$1") : "";
+        return { ...column, width: widthsOfTypes.get(type) ?? column.width };
+      });
       return this.#isPush && !this.#screen.isJson ? this.#begin() : "";
     }
     const row = parseQueryStreamRow(message);

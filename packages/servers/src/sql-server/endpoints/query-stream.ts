@@ -2,7 +2,7 @@
  * `POST /query-stream`: the columns of a query, then its rows, either one per line or all as one JSON array. This
  * format cannot represent deletions, so they are left out.
  */
-import { formatSqlType, type QueryResult, rowToJson } from "@samsa/sql";
+import { formatSqlType, plainType, type QueryResult, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { toKsqlErrorBody } from "../failure.ts";
@@ -61,8 +61,8 @@ function rowsInArray(result: QueryResult): RowsResponseFormat {
   };
 }
 
-function headerOf({ queryId, columns }: QueryResult): string {
+function headerOf({ queryId, columns, postgresqlTypes }: QueryResult): string {
   const columnNames = columns.map(({ name }) => name);
-  const columnTypes = columns.map(({ type }) => formatSqlType(type));
-  return JSON.stringify({ queryId, columnNames, columnTypes });
+  const columnTypes = columns.map(({ type }) => formatSqlType(plainType(type)));
+  return JSON.stringify({ queryId, columnNames, columnTypes, postgresqlTypes });
 }

@@ -1,5 +1,5 @@
 /** `POST /query`: streams the rows of a query as one JSON array, each item on its own line. */
-import { formatSqlType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
+import { formatSqlType, plainType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { toKsqlErrorBody } from "../failure.ts";
@@ -61,9 +61,11 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFo
 
 function headerOf(result: QueryResult): string {
   const schema = result.columns.map(({ name, type, isKey }) => {
-    return `\`${name.replaceAll("`", "``")}\` ${formatSqlType(type)}${isKey && isLookUp(result) ? " KEY" : ""}`;
+    return `\`${name.replaceAll("`", "``")}\` ${formatSqlType(plainType(type))}${isKey && isLookUp(result) ? " KEY" : ""}`;
   });
-  return JSON.stringify({ header: { queryId: result.queryId, schema: schema.join(", ") } });
+  return JSON.stringify({
+    header: { queryId: result.queryId, schema: schema.join(", "), postgresqlTypes: result.postgresqlTypes },
+  });
 }
 
 function rowWriter({ columns }: QueryResult): (row: ResultRow) => string {

@@ -52,6 +52,9 @@ export function generateSchema(schemaType: SchemaType, type: SqlType, options: S
       }
     }
   };
+  // Avro and Protobuf have times with microseconds. PostgreSQL's other types are strings.
+  const inSchema = (each: SqlType): SqlType =>
+    each.kind.startsWith("TIME") && schemaType !== "JSON" ? each : plainType(withVariantsAsText(each));
   const schema = generateSchemaText(schemaType, typeOf(mapScalarSqlTypes(type, inSchema)), {
     dialect: "ksqldb",
     fullName,
@@ -59,9 +62,5 @@ export function generateSchema(schemaType: SchemaType, type: SqlType, options: S
   });
   return { schemaType, schema, references: [], dependencies: new Map() };
 }
-
-/** Of PostgreSQL's types, all three formats have only the times. */
-const inSchema = (type: SqlType): SqlType =>
-  type.kind.startsWith("TIME") ? type : plainType(withVariantsAsText(type));
 
 const wrappedKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "VARCHAR", "BYTES"];

@@ -1,5 +1,7 @@
 /** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
-import type { Field, StructType, Type } from "@samsa/values";
+import { type Field, isNestedType, type StructType, type Type, withSqlType } from "@samsa/values";
+import { foldName } from "../../parser/names.ts";
+import type { Identifier } from "../../parser/tree.ts";
 import { decimalPrecisionMax } from "../../values/limits.ts";
 import {
   bigintType,
@@ -10,6 +12,7 @@ import {
   type Variant,
   varcharType,
 } from "../../values/sql-type.ts";
+import { databaseTypeOf, postgresqlTypeOfScalar } from "./database-types.ts";
 
 const types = {
   BOOLEAN: { kind: "boolean" },
@@ -56,7 +59,13 @@ export function valueTypeOfSqlType(type: SqlType): Type {
 }
 
 export function structTypeOfColumns(columns: readonly StructField[]): StructType {
-  return { kind: "struct", fields: columns.map(({ name, type }) => ({ name, type: valueTypeOfSqlType(type) })) };
+  return {
+    kind: "struct",
+    fields: columns.map(({ name, type }) => ({
+      name,
+      type: withSqlType(valueTypeOfSqlType(type), databaseTypeOf(type)),
+    })),
+  };
 }
 
 export interface TypeInferenceOptions {
@@ -66,9 +75,17 @@ export interface TypeInferenceOptions {
   readonly isKey?: boolean;
   /** The maps of JSON have only keys of VARCHAR. */
   readonly isJson?: boolean;
+  /** Gives PostgreSQL's types and spelling. It uses the `sqlType` of each value's type: see `withSqlType`. */
+  readonly isPostgresql?: boolean;
 }
 
 export function sqlTypeOfValueType(type: Type, options: TypeInferenceOptions = {}): SqlType {
+  const own = typeOfKind(type, options);
+  const isFinerKey = options.isKey === true && own.kind === "VARCHAR" && "digits" in type && type.digits > 6;
+  return options.isPostgresql && !isNestedType(type) && !isFinerKey ? postgresqlTypeOfScalar(type, own) : own;
+}
+
+function typeOfKind(type: Type, options: TypeInferenceOptions): SqlType {
   switch (type.kind) {
     case "boolean":
       return { kind: "BOOLEAN" };
@@ -120,11 +137,20 @@ export function sqlTypeOfValueType(type: Type, options: TypeInferenceOptions = {
   }
 }
 
+/** In the dialect `postgresql` it has the spelling of its field, and the token that declares it. */
+export type InferredColumn = StructField & Omit<Identifier, "at">;
+
 /** Names that differ only in case keep it. */
-export function columnsOfFields(fields: readonly Field[], options: TypeInferenceOptions = {}): StructField[] {
+export function columnsOfFields(fields: readonly Field[], options: TypeInferenceOptions = {}): InferredColumn[] {
   const byUpperCase = Map.groupBy(fields, ({ name }) => name.toUpperCase());
   return fields.map(({ name, type }) => {
-    const isKept = options.keepsCase === true || byUpperCase.get(name.toUpperCase())?.length !== 1;
+    const isUnique = byUpperCase.get(name.toUpperCase())?.length === 1;
+    if (options.isPostgresql) {
+      const quote = isUnique ? '"' : "`";
+      const token = quote + name.replaceAll(quote, quote + quote) + quote;
+      return { ...foldName(name, token), type: sqlTypeOfValueType(type, options) };
+    }
+    const isKept = options.keepsCase === true || !isUnique;
     return { name: isKept ? name : name.toUpperCase(), type: sqlTypeOfValueType(type, options) };
   });
 }

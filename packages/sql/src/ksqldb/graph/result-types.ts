@@ -6,6 +6,7 @@ import { structTypeOfColumns } from "../../formats/typed/sql-types.ts";
 import type { RecordHeader } from "../../records/row-reader.ts";
 import { columnsAsWritten } from "../../sources/field-names.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { hasExactType } from "../../values/postgresql-types.ts";
 
 const describedKeyFormats: readonly FormatName[] = ["KAFKA", "JSON", "AVRO", "JSON_SR", "PROTOBUF"];
 
@@ -23,6 +24,7 @@ export function buildResultTypesHeader(target: DataSource): RecordHeader | undef
     keyFormat: hasKey && keyFormat.name === "KAFKA" ? "kafka" : undefined,
     window: hasKey && window !== undefined ? (window.type === "SESSION" ? "session" : "time") : undefined,
     value: hasValue ? structTypeOfColumns(values) : undefined,
+    precision: [...keys, ...values].some(({ type }) => hasExactType(type)) ? "computed" : undefined,
   });
   return { key: typesHeaderName, value: Buffer.from(text) };
 }

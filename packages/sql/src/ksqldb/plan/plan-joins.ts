@@ -14,6 +14,7 @@ import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { JoinKind, JoinSide, JoinStep } from "../../planning/steps.ts";
 import { StatementError } from "../../statement-error.ts";
 import { durationToMs } from "../../values/durations.ts";
+import { haveSameJson } from "../../values/postgresql-types.ts";
 import { formatSqlType, isSameType } from "../../values/sql-type.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
 
@@ -49,6 +50,11 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
     throw new StatementError(
       on,
       `Both sides of a join need the same type, but ${leftSide.on.text} is ${formatSqlType(leftSide.on.type)} and ${rightSide.on.text} is ${formatSqlType(rightSide.on.type)}.`,
+    );
+  if (!haveSameJson(leftSide.on.type, rightSide.on.type))
+    throw new StatementError(
+      on,
+      `${leftSide.on.text} and ${rightSide.on.text} have different forms as keys, because of a type of the dialect postgresql. CAST both, or join them in a view.`,
     );
   const kind = kinds[clause.kind];
   const isForeign = leftSide.isTable && !leftSide.isKey;

@@ -1,5 +1,6 @@
 /** Plans a pull query, which also has ORDER BY and LIMIT. */
 
+import { reportingTextOrder } from "../../expressions/compiled.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -31,6 +32,10 @@ export function planPullQuery(select: SelectStatement, given: PlanContext): Plan
   const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {
     ...plan,
+    step: {
+      ...plan.step,
+      columns: plan.step.columns.map((each, at) => (at < items.length ? each : reportingTextOrder(each))),
+    },
     columns: plan.columns.slice(0, items.length),
     shownColumns: items.length,
     orders: orderBy.map(({ isDescending }) => ({ isDescending })),

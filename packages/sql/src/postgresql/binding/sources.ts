@@ -70,7 +70,7 @@ export function spellingOfColumn({ valueFormat, keyFormat }: DataSource, name: s
 export function nestedPaths(type: SqlType): string[] {
   if (type.kind === "ARRAY") return nestedPaths(type.items);
   if (type.kind === "MAP") return nestedPaths(type.values);
-  return (type.kind === "STRUCT" ? type.fields : []).flatMap((field) => {
+  return (type.kind === "STRUCT" && type.variant !== "interval" ? type.fields : []).flatMap((field) => {
     const name = defaultSpelling(field.name);
     return [name, ...nestedPaths(field.type).map((path) => `${name}.${path}`)];
   });

@@ -5,6 +5,7 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { bigintType, doubleType, intType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { withoutModifiers } from "../expressions/conversions.ts";
 import type { Fold } from "../functions/accumulator.ts";
 import { cumulativeDistribution, ntile, percentRank } from "../functions/distributions.ts";
 import { listFold } from "../functions/lists.ts";
@@ -193,7 +194,7 @@ function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: Expr
   if (!Number.isInteger(position) || position < 1)
     throw new StatementError(second, "The position in nth_value must be a whole number from 1 on.");
   const value = binder.bind(first);
-  const column = { name: binder.context.textOf(call), type: value.type };
+  const column = { name: binder.context.textOf(call), type: withoutModifiers(value.type) };
   return overFrame({ column, value: tupleScalar([value]), fold: nthValue(position) }, call, order, binder);
 }
 
@@ -207,7 +208,7 @@ function bindShiftedValue(call: OverCall, binder: ExpressionBinder): WindowCall 
   ]);
   const inputs = scalars.map((scalar) => binder.add(scalar));
   const [value, fallback] = inputs as [Column, Column?];
-  const column = { name: binder.context.textOf(call), type: scalars[0].type };
+  const column = { name: binder.context.textOf(call), type: withoutModifiers(scalars[0].type) };
   return { column, inputs, create: (indexOf) => shiftedValue(offset, indexOf(value), fallback && indexOf(fallback)) };
 }
 
@@ -218,7 +219,7 @@ function bindFrameFunction(call: OverCall, binder: ExpressionBinder): AggregateC
   if (merge === undefined) throw new StatementError(call, `${call.name.name} is not supported as a window function.`);
   const value = binder.bind(argumentsOf(call, 1)[0] as Expression);
   return {
-    column: { name: binder.context.textOf(call), type: value.type },
+    column: { name: binder.context.textOf(call), type: withoutModifiers(value.type) },
     value: tupleScalar([value]),
     accumulator: {
       kind: "fold",

@@ -3,8 +3,9 @@
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { StatementError } from "../../statement-error.ts";
-import { booleanType, timestampType } from "../../values/sql-type.ts";
+import { booleanType, type SqlType, timestampType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { withoutModifiers } from "../expressions/conversions.ts";
 import { timeWindows } from "../functions/time-windows.ts";
 import { sessionBound } from "../functions/window-function.ts";
 import type { WindowTable } from "../parser/query-tree.ts";
@@ -85,8 +86,8 @@ function withWindows(node: WindowTable, intervals: number, binder: ExpressionBin
     throw new StatementError(zone ?? node, messageOf(error));
   }
   const time = timeOf(node, binder);
-  const end: Column = { name: "window_end", type: timestampType };
-  const start: Column = { name: "window_start", type: timestampType, windowEnd: end };
+  const end: Column = { name: "window_end", type: boundTypeOf(time.type) };
+  const start: Column = { name: "window_start", type: boundTypeOf(time.type), windowEnd: end };
   return withFacts({
     type: "expand",
     input: binder.relation,
@@ -114,7 +115,7 @@ function withSessions(node: WindowTable, binder: ExpressionBinder): Relation {
     Number.isFinite(requireTime(values[0])),
   );
   const callOf = (bound: "start" | "end"): WindowCall => ({
-    column: { name: `window_${bound}`, type: timestampType },
+    column: { name: `window_${bound}`, type: boundTypeOf(time.type) },
     inputs: [],
     create: (indexOf) => sessionBound(bound, indexOf(time), gapMs),
   });
@@ -128,3 +129,6 @@ function withSessions(node: WindowTable, binder: ExpressionBinder): Relation {
     session: { time, gapMs, start: start.column, end: end.column },
   });
 }
+
+/** The windows of a timestamp without a zone have none either. */
+const boundTypeOf = (time: SqlType): SqlType => (time.isExact ? withoutModifiers(time) : timestampType);

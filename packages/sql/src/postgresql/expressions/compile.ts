@@ -209,7 +209,10 @@ class StandardCompiler implements ExpressionCompiler {
   #resolveType(type: DataType): SqlType {
     if (type.type === "ARRAY") return { kind: "ARRAY", items: this.#resolveType(type.items) };
     if (type.type === "TIMESTAMP") return types.local;
-    return (type.type === "own" && typesByName.get(type.name.name)) || this.context.resolveType(type);
+    return (
+      (type.type === "own" && (typesByName.get(type.name.name) ?? this.context.findColumnEnum?.(type.name))) ||
+      this.context.resolveType(type)
+    );
   }
 
   #compileCase({ branches, otherwise }: CaseExpression, subject: readonly CompiledExpression[]): CompiledExpression {

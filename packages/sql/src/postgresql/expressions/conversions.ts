@@ -66,6 +66,8 @@ function wider(one: SqlType, other: SqlType): SqlType {
   if (!hasExactType(one) && !hasExactType(other)) return widerKind(one, other);
   if (one.kind === "ARRAY" && other.kind === "ARRAY") return { kind: "ARRAY", items: wider(one.items, other.items) };
   if (one.name !== other.name) return mismatch(one, other);
+  // A table that was declared later can have more labels.
+  if (one.labels && other.labels) return one.labels.length < other.labels.length ? other : one;
   const both = [one, other];
   if (one.kind !== "DECIMAL" && one.variant !== undefined && one.variant === other.variant) return exactType(one);
   if (both.every(isJsonType)) return postgresqlTypes.jsonb;

@@ -1,4 +1,4 @@
-/** PostgreSQL's types as SqlTypes. Stores and formats need not know those that ksqlDB lacks. */
+/** The types of signatures, and of casts in the standard dialect. `exactType` gives those of the dialect `postgresql`. */
 import { decimalPrecisionMax } from "../../values/limits.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
 import { intervalType, isInterval, openScale } from "../../values/postgresql-types.ts";

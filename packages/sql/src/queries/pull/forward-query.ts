@@ -9,6 +9,7 @@ import { printIdentifier } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { dialectSetting, variableSubstitutionSetting } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { hasExactType } from "../../values/postgresql-types.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { LookupKey } from "./key-lookup.ts";
 import { TableRestoring } from "./restoring-table.ts";
@@ -58,12 +59,14 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal,
     const written = (name: string): string => printIdentifier({ name });
     const names = selected.map(({ name }) => written(name)).join(", ");
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
+    // A server of 0.9 knows neither that dialect nor such a source.
+    const dialect = columns.some(({ type }) => hasExactType(type)) ? "postgresql" : "auto";
     const body = JSON.stringify({
       sql,
       properties: {
         [skipForwarding]: "true",
         [variableSubstitutionSetting]: "false",
-        [dialectSetting]: "auto",
+        [dialectSetting]: dialect,
         ...(step !== undefined && { [stepProperty]: String(step), "samsa.fresh": "off" }),
       },
     });

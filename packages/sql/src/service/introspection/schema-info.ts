@@ -1,9 +1,11 @@
 /** Columns and types in the results of statements. */
 import type { SourceColumn } from "../../sources/source.ts";
+import { plainType } from "../../values/plain-types.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { FieldInfo, SchemaInfo } from "../entities.ts";
 
-export function toSchemaInfo(type: SqlType): SchemaInfo {
+export function toSchemaInfo(given: SqlType): SchemaInfo {
+  const type = plainType(given);
   const plain = { type: type.kind, fields: null, memberSchema: null };
   switch (type.kind) {
     case "DECIMAL":

@@ -10,8 +10,10 @@ import {
 } from "../../formats/database-format.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
+import { sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
 import type { SampleRecord } from "../../queries/newest-records.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import { hasOtherOrderThanText } from "../../values/plain-types.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { TopicTypeDetector } from "./topic-types.ts";
@@ -111,6 +113,7 @@ async function valueWarnings(
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
   return [
     ...(cut.length === 0 ? [] : [`Times are cut to milliseconds in ${names(cut)}. A VARCHAR column keeps all digits.`]),
+    ...textComparisonWarnings(source, type),
     ...hidden.map(
       (name) =>
         `${name} is read from the key, but the newest value has another ${name}. List the columns without KEY to read that.`,
@@ -119,6 +122,39 @@ async function valueWarnings(
       ? []
       : [`The newest schema of ${topic} has no field for ${names(missing)}, which is NULL.`]),
   ];
+}
+
+/** Names the columns that are texts here, but have another order in their database. */
+function textComparisonWarnings({ name, columns }: DataSource, row: Type | undefined): string[] {
+  const fields = matchFieldsToColumns(row?.kind === "struct" ? row.fields : [], columns);
+  const itemsOf = (type: SqlType): SqlType => (type.kind === "ARRAY" ? itemsOf(type.items) : type);
+  const texts = columns.flatMap((column, index) => {
+    const [field, own] = [fields[index], itemsOf(column.type)];
+    const type = field && itemsOf(sqlTypeOfValueType(field.type, { isPostgresql: true }));
+    const isText = own.kind === "VARCHAR" && !own.isExact;
+    return isText && type && hasOtherOrderThanText(type) ? [`${column.name} (${type.name || type.variant})`] : [];
+  });
+  if (texts.length === 0) return [];
+  return [
+    `These columns of ${name} are compared and sorted as text, unlike in the database: ${texts.join(", ")}. The dialect postgresql infers their types.`,
+  ];
+}
+
+/** Repeats the warning of a database's table for the columns that a query names. */
+export async function findTextComparisonWarnings(
+  source: DataSource,
+  queryText: string,
+  registry: SchemaRegistry,
+  recordsOf: RecordsOf,
+): Promise<string[]> {
+  const words = new Set(queryText.toUpperCase().split(/[^\p{L}\d_]+/u));
+  const columns = source.columns.filter(({ name, type }) => type.kind === "VARCHAR" && words.has(name.toUpperCase()));
+  if (source.envelope === undefined || source.declaration !== undefined || columns.length === 0) return [];
+  const found = await new TopicTypeDetector(source.topic, await recordsOf(source.topic), registry).of(
+    "value",
+    source.valueFormat,
+  );
+  return textComparisonWarnings({ ...source, columns }, found?.row ?? found?.type);
 }
 
 /** A key column hides the value's field of the same name, which usually repeats it. */
@@ -148,5 +184,7 @@ function isCut(type: Type | undefined, column: SqlType): boolean {
     const fields = matchFieldsToColumns(type.fields, column.fields);
     return column.fields.some((field, index) => isCut(fields[index]?.type, field.type));
   }
-  return "digits" in type && type.digits > 3 && (column.kind === "TIME" || column.kind === "TIMESTAMP");
+  return (
+    "digits" in type && type.digits > 3 && !column.isExact && (column.kind === "TIME" || column.kind === "TIMESTAMP")
+  );
 }

@@ -14,18 +14,19 @@ import {
   operationColumnName,
 } from "../../formats/database-format.ts";
 import type { FormatName } from "../../formats/row-format.ts";
-import { columnsOfFields, sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
+import { columnsOfFields, type InferredColumn, sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
 import { tryDecodePrintableText } from "../../queries/detected-format.ts";
 import type { SampleRecord } from "../../queries/newest-records.ts";
-import type { SqlSemanticsVersion } from "../../settings/statement-version.ts";
+import { isPostgresql, type SqlSemanticsVersion } from "../../settings/statement-version.ts";
 import { type ChangeEnvelopeKind, columnsWithRole } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
 import type { Statement } from "../../statements/statement.ts";
+import { postgresqlDataType } from "../../values/postgresql-types.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import { inferFieldNames } from "./infer-field-names.ts";
@@ -102,10 +103,16 @@ async function completed(
   }
   if (needsKeys && keyFormat === undefined) requireDetectableKeys(topic, context.catalogue);
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
-  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
+  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope, context);
   const keyKinds = create.columns.filter(isKey).map((key) => resolveType(key.dataType, context.catalogue.types).kind);
   const inferKey = () =>
-    keyOf({ ...create, keyKinds }, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
+    keyOf(
+      { ...create, keyKinds, version: context.version },
+      types,
+      { ...given, ...(keyFormat && { keyFormat }) },
+      envelope,
+      all,
+    );
   const skipsKey = needsKeys && isKeyOptional && !(await types.hasPlainKeysOf(keyFormat));
   let key = needsKeys && !skipsKey ? await inferKey() : undefined;
   if (isKeyOptional) {
@@ -134,7 +141,7 @@ async function completed(
     ENVELOPE: given.envelope === undefined ? envelope : undefined,
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
-  const complete = withAdded(create, keys, values, properties);
+  const complete = withAdded(create, keys, values, properties, isPostgresql(context) ? postgresqlDataType : dataTypeOf);
   if (context.version === 2 || context.writesUpperCase === true) return complete;
   const jsonKey = key?.format === "JSON" ? await types.of("key", { name: "JSON" }) : undefined;
   return withAdded(complete, [], [], {
@@ -199,8 +206,13 @@ function valueColumns(
   { format, type, row, plain }: DetectedKeyOrValueType,
   { isWrapped, valueSchemaId }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
-): StructField[] {
-  const options = { keepsCase: valueSchemaId !== undefined, isJson: format.startsWith("JSON") };
+  context: SchemaInferenceContext,
+): InferredColumn[] {
+  const options = {
+    keepsCase: valueSchemaId !== undefined,
+    isPostgresql: isPostgresql(context),
+    isJson: format.startsWith("JSON"),
+  };
   if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOfValueType(type, options) }];
   if (envelope === "DEBEZIUM" && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsErrorText);
   const fields = fieldsOf(envelope === "DEBEZIUM" ? row : type) ?? [];
@@ -211,7 +223,14 @@ function valueColumns(
         : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single column.",
     );
   const operation: Field[] =
-    envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumnName, type: { kind: "string" } }] : [];
+    envelope === "DEBEZIUM" && kind === "STREAM"
+      ? [
+          {
+            name: options.isPostgresql && !fields.some(({ name }) => name === "__op") ? "__op" : operationColumnName,
+            type: { kind: "string" },
+          },
+        ]
+      : [];
   // It comes first, because CREATE OR REPLACE can only add columns at the end. A field `__op` keeps its case.
   return columnsOfFields([...operation, ...fields], options);
 }
@@ -222,7 +241,11 @@ interface InferredKey extends Pick<DetectedKeyOrValueType, "format" | "fullName"
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
-  { kind, keyKinds }: CreateSource & { readonly keyKinds: readonly SqlType["kind"][] },
+  {
+    kind,
+    keyKinds,
+    version,
+  }: CreateSource & Pick<SchemaInferenceContext, "version"> & { readonly keyKinds: readonly SqlType["kind"][] },
   types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
@@ -233,7 +256,7 @@ async function keyOf(
     throw new Error("The keys of the topic are windowed. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
   const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
   if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA") {
-    const columns = columnsOfFields(named, { keepsCase: true });
+    const columns = columnsOfFields(named, { keepsCase: true, isPostgresql: isPostgresql({ version }) });
     const written = columns[0]?.type.kind;
     if (keyKinds.some((each) => each !== written && each !== "BYTES"))
       throw new Error(`The keys are ${written} in the format KAFKA. List that type, or add KEY_FORMAT.`);
@@ -267,7 +290,12 @@ async function keyOf(
   const { format, type, plain } = found;
   if (isGuessed && keyKinds.includes("BYTES") && types.hasNonBase64Keys(found))
     throw new Error(`The keys are text in the format ${format}. List a VARCHAR, or add KEY_FORMAT.`);
-  const options = { isKey: true, keepsCase: schemaId !== undefined, isJson: format.startsWith("JSON") };
+  const options = {
+    isKey: true,
+    isPostgresql: isPostgresql({ version }),
+    keepsCase: schemaId !== undefined,
+    isJson: format.startsWith("JSON"),
+  };
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
@@ -275,21 +303,24 @@ async function keyOf(
   // A row with the fields `id` and `ID` keeps their case, and so must its key.
   const keys = columnsOfFields(fields, options).map((column, index) => {
     const own = fields[index]?.name ?? column.name;
-    return envelope !== undefined && hasColumn(values, own) ? { ...column, name: own } : column;
+    return envelope !== undefined && own !== column.name && hasColumn(values, own)
+      ? { type: column.type, name: own }
+      : column;
   });
   return { format, fullName: found.fullName, columns: keys };
 }
 
 function withAdded(
   create: CreateSource,
-  keys: readonly StructField[],
-  values: readonly StructField[],
+  keys: readonly InferredColumn[],
+  values: readonly InferredColumn[],
   added: Readonly<Record<string, string | undefined>>,
+  declare: typeof dataTypeOf = dataTypeOf,
 ): CreateSource {
   const { at } = create.name;
-  const define = ({ name, type }: StructField, role?: ColumnRole): ColumnDefinition => ({
-    name: { name, at },
-    dataType: dataTypeOf(type, at),
+  const define = ({ type, ...name }: InferredColumn, role?: ColumnRole): ColumnDefinition => ({
+    name: { ...name, at },
+    dataType: declare(type, at),
     ...(role === undefined ? {} : { role }),
     at,
   });

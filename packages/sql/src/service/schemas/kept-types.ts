@@ -3,7 +3,8 @@ import type { SqlType, StructField } from "../../values/sql-type.ts";
 
 /** Gives the inferred fields the types of the old ones. A promoted number keeps its type, so that it is refused. */
 export function withKeptTypes(inferred: readonly StructField[], old: readonly StructField[]): StructField[] {
-  return inferred.map(({ name, type }) => ({
+  return inferred.map(({ name, type, ...spelling }) => ({
+    ...spelling,
     name,
     type: keptType(type, old.find((field) => field.name === name)?.type ?? type),
   }));

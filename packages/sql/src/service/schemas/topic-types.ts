@@ -12,10 +12,12 @@ import {
   type RecordTypes,
   rowTypeOfEnvelope,
   rowTypeOfSourceColumns,
+  sourceColumnsOf,
   type Type,
   TypesHeaderReader,
   typesHeaderName,
   withDeclaredTypes,
+  withSqlTypes,
 } from "@samsa/values";
 import { isRegistryFormat, type RecordPart } from "../../formats/create-format.ts";
 import { createJsonDocumentParser, type DecodedDocument } from "../../formats/documents.ts";
@@ -101,9 +103,21 @@ export class TopicTypeDetector {
   async of(part: RecordPart, given: DeclaredFormat): Promise<DetectedKeyOrValueType | undefined> {
     const { name } = given;
     const ofSchema = name === undefined || isRegistryFormat(name) ? await this.#ofRegistry(part, given) : undefined;
-    if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
+    if (ofSchema !== undefined) return this.#withSqlTypes(this.#withHeader(part, ofSchema));
     if (name === undefined && part === "key" && this.hasBinaryNumberKeys) return undefined;
-    return name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
+    const ofJson = name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
+    return ofJson && this.#withSqlTypes(ofJson);
+  }
+
+  /** Adds the types that the columns have in their database. An envelope also has those of the key. */
+  #withSqlTypes(found: DetectedKeyOrValueType): DetectedKeyOrValueType {
+    const envelope = [found.plain, tryParseJson(this.newest?.value ?? null)?.plain].find(isDebeziumEnvelope);
+    const listed = ((envelope && sourceColumnsOf(envelope)) ?? []).map(
+      ([column, sqlType]) => [column, { name: sqlType.replaceAll("[]", "") }] as const,
+    );
+    const sqlTypes = new Map([...listed, ...(this.header?.sqlTypes ?? [])]);
+    if (sqlTypes.size === 0) return found;
+    return { ...found, type: withSqlTypes(found.type, sqlTypes), row: found.row && withSqlTypes(found.row, sqlTypes) };
   }
 
   /** False if the keys are windowed, or if their subject has a schema of another format. */
@@ -211,7 +225,7 @@ function overlaid(own: Type, declared: Type | undefined): Type {
     : { kind: "struct", fields: own.fields.map(({ name, type }) => ({ name, type: types.get(name) ?? type })) };
 }
 
-/** The first value has the fields, and the others help with their types. Nothing is guessed: nested values are text. */
+/** The first value has the fields, and the others help with their types. Nothing is guessed: nested values stay JSON. */
 function typeOfJson(values: readonly unknown[]): Type {
   const objects = values.filter(isPlainObject);
   const [newest] = objects;
@@ -226,6 +240,8 @@ function typeOfJson(values: readonly unknown[]): Type {
 function scalarType(values: readonly unknown[]): Type {
   const present = values.filter((value) => (value ?? null) !== null);
   if (present.length === 0) return text;
+  if (present.some((value) => Array.isArray(value) || isPlainObject(value)))
+    return { kind: "json", encoding: "inline" };
   if (present.every((value) => typeof value === "boolean")) return { kind: "boolean" };
   if (!present.every((value) => typeof value === "number" || typeof value === "bigint" || isRawJsonNumber(value)))
     return text;

@@ -23,7 +23,11 @@ export const conditionalFunctions: readonly Overload[] = [
     const kept =
       value.type.kind === type.kind || (value.type.kind === "INT" && type.kind === "BIGINT") ? value : values[0];
     return holding([kept], ([held = kept]) =>
-      lenient(kept.type, [held, compare("=", held, other)], ([one = null, isSame]) => (isSame ? null : one)),
+      lenient(
+        kept.type.variant === "varchar" ? types.text : kept.type,
+        [held, compare("=", held, other)],
+        ([one = null, isSame]) => (isSame ? null : one),
+      ),
     );
   }),
   prepared("greatest", "any any*", (...values) => extreme(">", values)),
