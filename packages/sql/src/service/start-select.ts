@@ -19,11 +19,17 @@ import { runPullQuery } from "../queries/pull/pull-query.ts";
 import { createSourceReader } from "../queries/pull/source-rows.ts";
 import { withEventLoopYields } from "../queries/pull/time-slices.ts";
 import { runPushQuery } from "../queries/push-query.ts";
-import { autoOffsetResetSetting, isFreshRead, isTableScanEnabled, waitTimeoutOf, dialectOf } from "../settings/settings.ts";
+import {
+  autoOffsetResetSetting,
+  dialectOf,
+  isFreshRead,
+  isTableScanEnabled,
+  waitTimeoutOf,
+} from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { QueryResult, ResultRow } from "./engine.ts";
-import { formatPostgresqlType } from "../values/postgresql-types.ts";
 
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;

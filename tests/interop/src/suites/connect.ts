@@ -114,6 +114,20 @@ export const connectSuites: readonly Suite[] = [
     [{ name: "view-steps", needs: ["postgres-server"], core: true }],
   ),
   ...covering(
+    ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],
+    [
+      {
+        name: "view-types",
+        needs: ["postgres-server", "tables"],
+        short: {
+          needs: ["postgres-server"],
+          only: /random/,
+          environment: { SAMSA_SEED: "1", SAMSA_QUERIES: "60", SAMSA_VIEWS: "3" },
+        },
+      },
+    ],
+  ),
+  ...covering(
     ["packages/connect/src/connectors/mirror"],
     [{ name: "mirror-handover", needs: ["kafka-connect"], brokers: both }],
   ),
