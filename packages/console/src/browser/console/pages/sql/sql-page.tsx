@@ -120,6 +120,7 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
           <label>
             Dialect{" "}
             <select
+              className="field"
               value={dialect}
               onChange={({ target }) => {
                 setDialect(target.value);
