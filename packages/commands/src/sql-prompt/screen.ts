@@ -4,7 +4,7 @@ import { messageOf } from "@samsa/env";
 import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-/** The width of terminals that do not report it. */
+/** The width of terminals that report none or 0. */
 const defaultColumns = 80;
 
 export class SqlPromptScreen {
@@ -20,7 +20,7 @@ export class SqlPromptScreen {
 
   /** The width of a line; infinite if the output is not a terminal. */
   get width(): number {
-    return this.#terminal.isOutputTty ? (this.#terminal.columns ?? defaultColumns) : Number.POSITIVE_INFINITY;
+    return this.#terminal.isOutputTty ? this.#terminal.columns || defaultColumns : Number.POSITIVE_INFINITY;
   }
 
   write(text: string): void {

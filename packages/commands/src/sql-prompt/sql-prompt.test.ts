@@ -266,3 +266,9 @@ test("SPOOL reports a full disk once, and the session continues", { skip: !exist
   assert.match(stderr, /^The file of SPOOL is incomplete and was closed: ENOSPC.*$/);
   assert.match(output, /ORDERS/);
 });
+
+test("the SQL prompt shows rows on a terminal that reports the width 0", async () => {
+  const prompt = startSqlPrompt([server.address, "--execute", "SELECT * FROM t;"], 0);
+  await prompt.ended;
+  await prompt.until("Oslo");
+});
