@@ -1,3 +1,5 @@
+/** SHOW FUNCTIONS names what the dialect `postgresql` can call. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { queryFinalRows } from "../testing/final-rows.ts";

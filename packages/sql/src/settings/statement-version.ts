@@ -1,3 +1,5 @@
+/** The versions of statements, and the one that a session writes. */
+
 import { dialectOf } from "./settings.ts";
 
 /**

@@ -1,3 +1,5 @@
+/** The names, declarations and writes of the dialect `postgresql`. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { planWrite } from "../queries/postgresql/plan-write.ts";

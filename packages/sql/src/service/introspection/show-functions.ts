@@ -1,3 +1,5 @@
+/** SHOW FUNCTIONS, and DESCRIBE FUNCTION with all overloads. */
+
 import { findClosestName } from "../../parser/nearest-name.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import type { FunctionList, FunctionSignature } from "../../postgresql/function-list.ts";
