@@ -89,8 +89,15 @@ export { partitionerNames, resolvePartitioner } from "./producer/partitioners/pa
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
+export {
+  type Completeness,
+  CompletenessProbe,
+  completenessWaitMs,
+  fetchCompleteness,
+} from "./progress/completeness.ts";
 export { listStableEnds, type SourceBoundary, type TopicEnds } from "./progress/followed-source.ts";
 export { readStep, type StepRecord } from "./progress/read-step.ts";
+export { shareCalls } from "./progress/share-calls.ts";
 export { SourceBoundaries } from "./progress/source-boundaries.ts";
 export {
   parseSourceProgressTopic,
@@ -117,6 +124,7 @@ export {
   type ViewProgress,
 } from "./progress/view-progress.ts";
 export { ViewSteps } from "./progress/view-steps.ts";
+export { waitForSink } from "./progress/wait-for-sink.ts";
 export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export {

@@ -9,8 +9,9 @@ import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { FollowedSource, listStableEnds, type SourceBoundary, type TopicEnds } from "./followed-source.ts";
 import { shareCalls } from "./share-calls.ts";
-import { parseSourceProgressTopic } from "./source-progress.ts";
+import { parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
 
+const missedHeartbeatsMax = 3;
 const discoveryIntervalMs = 5000;
 const discoveryTimeoutMs = 2000;
 
@@ -101,6 +102,14 @@ export class SourceBoundaries {
       );
     }
     return ends;
+  }
+
+  /** The connectors of these topics that have missed their heartbeats, by the last call of `latest`. */
+  silentConnectorsOf(topics: readonly string[]): string[] {
+    const oldestMs = this.#kafka.cluster.world.clock.nowMs() - missedHeartbeatsMax * sourceHeartbeatMs;
+    return this.#writersOf(topics).flatMap(
+      ({ reader }) => (reader.publishedMs < oldestMs && reader.source?.connector) || [],
+    );
   }
 
   close(): void {

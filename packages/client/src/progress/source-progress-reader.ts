@@ -29,6 +29,7 @@ class ReplayedProgress {
   source: SourceProgress | undefined;
   readonly topics = new Map<string, TopicProgress>();
   position = 0;
+  publishedMs = 0;
   readonly #staged = new Map<string, TopicProgress | undefined>();
 
   /** Returns the record's key. */
@@ -37,6 +38,7 @@ class ReplayedProgress {
     const { source, topicPrefix } = sourceProgressKeys;
     if (key.startsWith(topicPrefix)) this.#staged.set(key.slice(topicPrefix.length), parseTopicProgress(record.value));
     if (key !== source) return key;
+    this.publishedMs = record.timestamp;
     this.source = parseSourceProgress(record.value);
     for (const [topic, progress] of this.#staged) {
       if (progress === undefined) this.topics.delete(topic);
@@ -76,6 +78,11 @@ export class SourceProgressReader {
   /** They are valid only with `source`. */
   get topics(): ReadonlyMap<string, TopicProgress> {
     return this.#replayed?.topics ?? new Map();
+  }
+
+  /** The timestamp of `source`. */
+  get publishedMs(): number {
+    return this.#replayed?.publishedMs ?? 0;
   }
 
   /** The offset of the next record; -1 until it is loaded. */

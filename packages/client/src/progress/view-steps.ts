@@ -102,7 +102,7 @@ export class ViewSteps {
 }
 
 /** Returns undefined if the topic is missing or unavailable. */
-async function readLastProgress(
+export async function readLastProgress(
   cluster: Cluster,
   topic: string,
   deadline: Deadline,

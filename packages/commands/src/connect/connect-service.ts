@@ -34,6 +34,7 @@ export interface ConnectorProgress {
 export interface ListedConnector {
   readonly status: ConnectorStatus;
   readonly progress?: ConnectorProgress;
+  readonly complete_ms?: number | null;
 }
 
 export interface PluginSetting {

@@ -56,8 +56,13 @@ export class ConnectorOffsets {
 
   /** Rejects if the lag of the sink is unknown. */
   async behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
-    const resolved = await this.#resolve(config, ["topics", "topics.regex"]);
+    const resolved = await this.subscriptionOf(config);
     return fetchSinkLag(this.#kafka, sinkGroupId(name, resolved), resolved);
+  }
+
+  /** Returns the settings for a sink's group and topics, with their secrets resolved. */
+  subscriptionOf(config: StringMap): Promise<StringMap> {
+    return this.#resolve(config, ["topics", "topics.regex"]);
   }
 
   /** The connector must be stopped. `entries`: undefined resets everything. */

@@ -34,7 +34,7 @@ export async function fetchSinkLag(kafka: Kafka, groupId: string, config: String
   };
 }
 
-async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: string; partition: number }[]> {
+export async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: string; partition: number }[]> {
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
   const names = new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []));

@@ -4,6 +4,7 @@
  * Invariant: every change is a record in a topic first. What runs follows from the records and from the group's
  * assignment.
  */
+
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
 import { canAcknowledge, type OwnedProblem, ownedBy, type Problem, type ProblemFilter } from "@samsa/health/problems";
@@ -39,6 +40,7 @@ import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
 import { Verifications } from "./copies/verifications.ts";
 import { requestSnapshot } from "./request-snapshot.ts";
+import { type QueryLister, SinkCompleteness } from "./sink-completeness.ts";
 import { WorkerLeader } from "./worker-leader.ts";
 import { parseLoggerLevel, WorkerLoggers } from "./worker-loggers.ts";
 
@@ -58,6 +60,7 @@ export interface WorkerOptions {
   readonly access: MachineAccess;
   /** Without it, verifications skip Iceberg tables. */
   readonly openTopicTable?: TopicTableOpener | undefined;
+  readonly listQueries?: QueryLister;
 }
 
 const connectorsMax = 10_000;
@@ -68,6 +71,7 @@ export class Worker {
   readonly plugins: PluginRegistry;
   readonly storage: WorkerStorage;
   readonly offsets: ConnectorOffsets;
+  readonly completeness: SinkCompleteness;
   readonly verifications: Verifications;
   readonly group: WorkerGroup;
   readonly loggers: WorkerLoggers;
@@ -122,6 +126,12 @@ export class Worker {
     };
     this.verifications = new Verifications(this.#setup);
     this.#leading = new WorkerLeader(this.#setup);
+    this.completeness = new SinkCompleteness({
+      kafka: this.#kafka,
+      logger: this.#logger,
+      listQueries: options.listQueries,
+      subscriptionOf: (name) => this.offsets.subscriptionOf(this.connector(name).config),
+    });
     this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));
   }
 
@@ -296,6 +306,7 @@ export class Worker {
   async close(): Promise<void> {
     this.#isOpen = false;
     this.verifications.close();
+    this.completeness.close();
     await Promise.all(Array.from(this.#connectors.values(), (connector) => connector.close()));
     await this.#leading.end();
     // Other workers get the tasks at once.

@@ -88,6 +88,8 @@ export interface ConnectorSummary {
     /** How long the oldest record waits. */
     readonly waitingMs: number | null;
   } | null;
+  /** It has everything that the original sources had committed at this time. */
+  readonly completeMs?: number | undefined;
 }
 
 /** A kind of connector that the worker has. */

@@ -29,6 +29,8 @@ export interface PersistentQuerySummary {
   readonly outputTopics: readonly string[];
   /** The lag of the tasks on this server; null if it has none. */
   readonly lag: number | null;
+  /** It has everything that the original sources had committed at this time. */
+  readonly completeMs?: number | undefined;
   /** Why the query has failed; null while it runs. */
   readonly failure: string | null;
   /** The most recent rows that it could not process, the newest first. */

@@ -291,6 +291,13 @@ export const problemKinds = {
     text: "A query has been starting, rebalancing, or not processing or committing its records for over a minute.",
     remedy: "Check its topics and the brokers, unless it restores a large state.",
   },
+  "source-silent": {
+    since: "0.10",
+    severity: "notice",
+    ends: "cause",
+    text: "It waits for a database source that is stopped or cannot reach its database, so its rows are not current.",
+    remedy: "Resume or repair that connector. samsa connect shows its state.",
+  },
   "row-errors": {
     since: "0.6",
     severity: "notice",

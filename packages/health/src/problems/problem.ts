@@ -54,3 +54,6 @@ export function canAcknowledge(
 ): boolean {
   return problemKinds[problem.code].ends !== "cause" && code === problem.code && subject === problem.subject;
 }
+
+export const silentSourceProblem = (connector: string): Problem =>
+  createProblem("source-silent", connector, `The connector ${connector} publishes no progress.`);

@@ -62,6 +62,7 @@ export async function openServer(
     access,
     registry,
     openTopicTable,
+    listQueries: async (kafka) => (await import("@samsa/sql/query-groups")).fetchSqlQueries(kafka),
   });
   await worker.open().catch(async (error: unknown) => {
     await worker.close().catch(() => {});

@@ -1,9 +1,10 @@
 /** Each worker reports its own tasks. The leader adds the connectors and their problems, so that sums count them once. */
+import { completenessWaitMs } from "@samsa/client/internals";
 import type { Worker } from "@samsa/connect";
 import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
-import { connectorTypeOf } from "./endpoints/connector-responses.ts";
+import { connectorTypeOf, sinkNamesOf } from "./endpoints/connector-responses.ts";
 
-export function workerSamples(worker: Worker): MetricSample[] {
+export async function workerSamples(worker: Worker): Promise<MetricSample[]> {
   const { group, storage, names } = worker;
   const samples = names.flatMap((name) => group.tasksOf(name).flatMap((task) => taskSamples(worker, name, task)));
   if (group.leader !== "self") return samples;
@@ -11,7 +12,11 @@ export function workerSamples(worker: Worker): MetricSample[] {
     const status = storage.statuses.connector(connector)?.state.toLowerCase() ?? "unassigned";
     samples.push(["kafka_connect_connector_status", { connector, status }, 1]);
   }
-  return [...samples, ...problemSamples(worker.problems)];
+  const times = sinkNamesOf(worker).map(async (connector): Promise<MetricSample> => {
+    const completeMs = await worker.completeness.completeMs(connector, completenessWaitMs.list);
+    return ["samsa_connect_sink_complete_timestamp_seconds", { connector }, completeMs && completeMs / 1000];
+  });
+  return [...samples, ...problemSamples(worker.problems), ...(await Promise.all(times))];
 }
 
 function taskSamples(worker: Worker, connector: string, task: number): MetricSample[] {

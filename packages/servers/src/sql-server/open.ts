@@ -1,5 +1,6 @@
 /** Opens the SQL server: joins its service, and runs the queries of its statements. */
 
+import { completenessWaitMs } from "@samsa/client/internals";
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { readProperties } from "@samsa/commands/properties";
@@ -57,10 +58,21 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
         ["samsa_query_lag_records", { query }, tasks.reduce((sum, { lag }) => sum + (lag ?? 0), 0)],
         ["samsa_query_row_errors_total", { query }, problems.count],
       ]),
+      ...(await viewSamples(engine.runningQueries)),
     ],
     async close() {
       await server.close();
       await engine[Symbol.asyncDispose]();
     },
   };
+}
+
+function viewSamples(queries: Awaited<ReturnType<typeof openSqlService>>["runningQueries"]): Promise<MetricSample[]> {
+  const views = [...queries].filter(([, { target }]) => target.view !== undefined);
+  return Promise.all(
+    views.map(async ([query, { target, completeness }]): Promise<MetricSample> => {
+      const completeMs = await completeness.completeMs(completenessWaitMs.list);
+      return ["samsa_view_complete_timestamp_seconds", { query, view: target.name }, completeMs && completeMs / 1000];
+    }),
+  );
 }

@@ -10,6 +10,8 @@ export const serverMetricHelp = {
   kafka_connect_task_error_total_records_skipped: "Records that a task has skipped because of errors",
   samsa_connect_source_lag_records: "Records that a source task has not written yet",
   samsa_connect_source_lag_bytes: "Bytes of a log or of files that a source task has not read yet",
+  samsa_connect_sink_complete_timestamp_seconds: "The time up to which a sink has all commits of its original sources",
+  samsa_view_complete_timestamp_seconds: "The time up to which a view has all commits of its original sources",
   samsa_query_status: "1 for the state of a query",
   samsa_query_lag_records: "Records that the tasks of a query on this server have not processed",
   samsa_query_row_errors_total: "Errors in single rows of a query",

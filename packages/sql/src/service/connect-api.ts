@@ -46,6 +46,12 @@ export class ConnectApi {
     await this.#send("DELETE", pathOf(name));
   }
 
+  /** Kafka Connect and earlier releases lack the route. */
+  async completeMs(name: string): Promise<number | undefined> {
+    const response = await this.#send("GET", `${pathOf(name)}/completeness`).catch(() => undefined);
+    return (response as { readonly complete_ms?: number | null } | undefined)?.complete_ms ?? undefined;
+  }
+
   async describe(name: string): Promise<ExpandedConnector & { readonly topics: readonly string[] }> {
     const [info, status, used] = await Promise.all([
       this.#send("GET", pathOf(name)) as Promise<ConnectorInfo>,

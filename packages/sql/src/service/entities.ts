@@ -160,6 +160,8 @@ export interface DescribedQuery {
   readonly queryErrors?: readonly QueryError[];
   /** The tasks on this server, and the lag of each in records. */
   readonly tasksMetadata?: readonly { readonly taskId: string; readonly lag: number }[];
+  /** A view has everything that the original sources had committed at this time. */
+  readonly completeMs?: number;
 }
 
 export interface QueryError {
@@ -276,6 +278,8 @@ export interface ConnectorPlugins {
 export interface ConnectorDescription {
   readonly "@type": "connector_description";
   readonly connectorClass: string;
+  /** A sink has everything that the original sources had committed at this time. */
+  readonly completeMs?: number;
   readonly status: ConnectorStateInfo;
   /** The streams and tables over the connector's topics. */
   readonly sources: readonly SourceDescription[];

@@ -1,6 +1,6 @@
 /** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
 
-import { canAcknowledge, ownedBy, type Problem, type ProblemSource } from "@samsa/health/problems";
+import { canAcknowledge, ownedBy, type Problem, type ProblemSource, silentSourceProblem } from "@samsa/health/problems";
 import { defaultSpelling } from "../parser/names.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -24,10 +24,13 @@ export function createQueryProblemSource(
   return {
     async list() {
       const state = await visibleState();
-      const ofQueries = [...state.catalogue.queries.keys()].flatMap((name) =>
-        ownedBy({ kind: "query", name }, shown(state, name, state.queries.get(name)?.listProblems())),
-      );
-      return [...ofQueries, ...((await expiringTables?.list(state.catalogue)) ?? [])];
+      const ofQueries = Array.from(state.catalogue.queries.keys(), async (name) => {
+        const running = state.queries.get(name);
+        const silent = running?.target.view === undefined ? [] : await running.completeness.silentConnectors();
+        const problems = [...shown(state, name, running?.listProblems()), ...silent.map(silentSourceProblem)];
+        return ownedBy({ kind: "query", name }, problems);
+      });
+      return [...(await Promise.all(ofQueries)).flat(), ...((await expiringTables?.list(state.catalogue)) ?? [])];
     },
     async acknowledge(name, filter) {
       const state = await visibleState();

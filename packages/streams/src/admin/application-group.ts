@@ -1,6 +1,6 @@
 /** What the brokers know of an application: the topics of its group, and its description if there is one. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { type Deadline, permittedTopics } from "@samsa/client/internals";
+import { Deadline, permittedTopics } from "@samsa/client/internals";
 import { mapConcurrently } from "@samsa/env";
 import { descriptionTagKey } from "@samsa/protocol";
 import { type ApplicationDescription, decodeDescription } from "../description/description.ts";
@@ -21,6 +21,7 @@ export interface ApplicationGroup {
 
 /** Each needs a request. */
 const applicationsMax = 1000;
+const queriesTimeoutMs = 5000;
 const concurrentRequestsMax = 50;
 
 export const isSqlQuery = (applicationId: string): boolean => applicationId.startsWith("_samsa-sql-");
@@ -69,7 +70,30 @@ export async function fetchApplications(
   const all =
     groupIds ??
     (await kafka.admin().groups.list({ types: ["streams"], ...deadline.remaining })).map(({ groupId }) => groupId);
-  const ids = all.filter((id) => !isSqlQuery(id));
+  return fetchPermitted(
+    kafka,
+    all.filter((id) => !isSqlQuery(id)),
+    deadline,
+  );
+}
+
+/** Returns what SQL's queries read and write, as far as the user may describe their groups. */
+export async function fetchSqlQueries(
+  kafka: Kafka,
+): Promise<{ groupId: string; inputs: readonly string[]; outputs: string[] }[]> {
+  const deadline = new Deadline(kafka.cluster.world.clock, queriesTimeoutMs);
+  const groups = await kafka.admin().groups.list(deadline.remaining);
+  const ids = groups.flatMap(({ groupId, type }) =>
+    type.toLowerCase() === "streams" && isSqlQuery(groupId) ? groupId : [],
+  );
+  return (await fetchPermitted(kafka, ids, deadline)).map(({ applicationId, inputs, description }) => ({
+    groupId: applicationId,
+    inputs,
+    outputs: description?.outputs.map(({ topic }) => topic) ?? [],
+  }));
+}
+
+async function fetchPermitted(kafka: Kafka, ids: readonly string[], deadline: Deadline): Promise<ApplicationGroup[]> {
   const found = await mapConcurrently(ids.slice(0, applicationsMax), concurrentRequestsMax, (id) =>
     fetchApplication(kafka, id, deadline).catch((error: unknown) => {
       if (KafkaError.is(error) && /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/.test(error.code)) return [];

@@ -1,7 +1,7 @@
 /** Applications from outside, for the commands and the console. It loads none of the code that runs them. */
 
 export { defaultStateDirectory } from "../application/options.ts";
-export { fetchApplication, fetchApplications } from "./application-group.ts";
+export { fetchApplication, fetchApplications, fetchSqlQueries } from "./application-group.ts";
 export { type ApplicationStatus, fetchApplicationStatus, type InputProgress } from "./application-status.ts";
 export type { ReadableKey } from "./readable-key.ts";
 export { rebuild } from "./rebuild.ts";

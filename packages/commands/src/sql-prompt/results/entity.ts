@@ -1,6 +1,8 @@
 /** Formats the results of statements other than queries for users. */
+
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
+import { formatTimestamp } from "../../terminal/time.ts";
 import { formatQueryDescription, formatSourceDescription } from "./description.ts";
 import { formatKsqlEntityList } from "./lists.ts";
 import { formatResultTable } from "./table.ts";
@@ -58,7 +60,10 @@ function describeFunction({ name, type, description, functions }: FunctionDescri
   return `${name} (${type.toLowerCase()})\n${description}\n${forms.join("")}`;
 }
 
-function describeConnector({ status, connectorClass, sources, topics }: ConnectorDescription, room: number): string {
+function describeConnector(
+  { status, connectorClass, sources, topics, completeMs }: ConnectorDescription,
+  room: number,
+): string {
   const { name, type, connector, tasks } = status;
   const rows = [
     ["connector", connector.state, connector.trace ?? ""],
@@ -66,7 +71,8 @@ function describeConnector({ status, connectorClass, sources, topics }: Connecto
   ];
   const described = sources.map((source) => `\n${formatSourceDescription(source, room)}`).join("");
   const written = topics.length === 0 ? "" : `topics: ${topics.join(", ")}\n`;
-  return `${name} (${type}, ${connectorClass})\n${written}\n${formatResultTable(["", "STATE", "REASON"], rows, room)}${described}`;
+  const complete = completeMs === undefined ? "" : `complete up to: ${formatTimestamp(Number(completeMs))}\n`;
+  return `${name} (${type}, ${connectorClass})\n${written}${complete}\n${formatResultTable(["", "STATE", "REASON"], rows, room)}${described}`;
 }
 
 /** Servers of other versions may omit fields: then the result is shown as JSON. */

@@ -8,6 +8,7 @@ import type { GroupTopicProgress, GroupWithTopics } from "./read-groups.ts";
 export interface DataFlowProcessor extends DataFlowNode {
   readonly inputs: ReadonlyMap<string, GroupTopicProgress>;
   readonly outputs: readonly string[];
+  readonly completeMs?: number | undefined;
   /** The lag of a source connector behind its system, in records. */
   readonly outputLag?: number | null | undefined;
 }
@@ -63,12 +64,18 @@ export function buildDataFlowProcessors({
       const node = { ...nodeOf("connector", name, connectorProblem(connector)), plugin: connector.plugin };
       if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
       const outputs = deadLetterTopic === null ? [] : [deadLetterTopic];
-      return { ...node, inputs: inputsOf(groupId, own, progress?.behindRecords), outputs };
+      return {
+        ...node,
+        inputs: inputsOf(groupId, own, progress?.behindRecords),
+        outputs,
+        completeMs: connector.completeMs,
+      };
     }),
     ...queries.map((query) => ({
       ...nodeOf("query", query.id, queryProblem(query)),
       inputs: inputsOf(query.groupId, query.inputTopics, groupsById.get(query.groupId)?.topics.size ? null : query.lag),
       outputs: query.outputTopics,
+      completeMs: query.completeMs,
     })),
     ...tables.map((table) => ({
       ...nodeOf("table", table.topic, tableProblem(table)),

@@ -37,12 +37,13 @@ export const readClusterDataFlow = cacheRecentResult(async (context): Promise<Cl
   return {
     nodes: [
       ...topics.filter(({ name, nodeId }) => nodeId === flowNodeId("topic", name)).map(topicNode),
-      ...shown.map(({ id, kind, name, problem, plugin }) => ({
+      ...shown.map(({ id, kind, name, problem, plugin, completeMs }) => ({
         id,
         kind,
         name,
         problem: offlineProblem(topicsOfNodes.get(id) ?? []) ?? problem,
         ...(plugin && { plugin }),
+        ...(completeMs !== undefined && { completeAgoMs: Math.max(0, context.clock.nowMs() - completeMs) }),
       })),
     ],
     edges,

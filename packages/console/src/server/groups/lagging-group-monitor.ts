@@ -47,6 +47,8 @@ export interface LaggingGroups {
 }
 
 interface Watched {
+  /** A consistent view rightly stands still during a long step, and reports a stall itself. */
+  readonly hasSteps: boolean;
   readonly lag: GroupLag;
   /** Where the group goes on in its worst partition. */
   readonly next: (TopicPartition & { readonly offset: number }) | undefined;
@@ -138,7 +140,16 @@ export class LaggingGroupMonitor {
     const { topic, partition } = lag.worst ?? {};
     const worst = positions.find((each) => each.topic === topic && each.partition === partition);
     const next = worst === undefined || worst.offset === null ? undefined : { ...worst, offset: worst.offset };
-    this.#watched.set(name, { lag, next, behind: positions.filter((each) => (each.lag ?? 0) > 0), trend, atMs });
+    const hasSteps =
+      name.startsWith("_samsa-sql-") && positions.some((each) => each.topic.startsWith(`${name}-progress-`));
+    this.#watched.set(name, {
+      hasSteps,
+      lag,
+      next,
+      behind: positions.filter((each) => (each.lag ?? 0) > 0),
+      trend,
+      atMs,
+    });
   }
 
   async #late(
@@ -159,13 +170,13 @@ export class LaggingGroupMonitor {
       .toSorted((a, b) => (b.lag.lag ?? 0) - (a.lag.lag ?? 0));
     const requested = behind.slice(0, lateMax * 2);
     const waiting = await this.#waitingMs(requested);
-    const late = requested.flatMap(({ lag: { name, lag, worst }, trend }, index): LaggingGroup[] => {
+    const late = requested.flatMap(({ lag: { name, lag, worst }, trend, hasSteps }, index): LaggingGroup[] => {
       const waitingMs = waiting[index] ?? null;
       const { rates } = trend;
       const isRead = hasMembers.get(name) === true || (rates?.readPerSecond ?? 0) > 0;
       const outlook = isRead ? forecastLag(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
       const isLate = !isRead || (outlook?.kind !== "keeps-up" && (waitingMs ?? 0) >= lateMs);
-      if (worst === null || !isLate) return [];
+      if (worst === null || !isLate || (hasSteps && (outlook === null || outlook.kind === "stands-still"))) return [];
       const isQueue = shared.has(name) && queues.includes(name);
       return [{ name, lag: lag ?? 0, worst, hasMembers: isRead, isQueue, waitingMs, outlook }];
     });

@@ -74,3 +74,9 @@ export async function buildConnectorProgress(worker: Worker, name: string, count
     newest_change_ms: newest.length === 0 ? null : Math.max(...newest),
   };
 }
+
+export function sinkNamesOf(worker: Worker): string[] {
+  return worker.names.filter(
+    (name) => connectorTypeOf(worker, worker.connector(name).config["connector.class"]) === "sink",
+  );
+}

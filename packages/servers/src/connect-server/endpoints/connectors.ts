@@ -1,4 +1,5 @@
 /** `/connectors`: what there is, and its configurations. */
+import { completenessWaitMs } from "@samsa/client/internals";
 import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
 import { type ConnectRouteRegistration, noContentResponse, okResponse } from "../call.ts";
 import {
@@ -6,6 +7,7 @@ import {
   buildConnectorProgress,
   buildConnectorStatus,
   fetchTaskMetricsOfAllWorkers,
+  sinkNamesOf,
 } from "./connector-responses.ts";
 
 const initialStates: Readonly<Record<string, TargetState>> = {
@@ -21,12 +23,16 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
     const expanded = new Set(call.query("expand"));
     if (expanded.size === 0) return okResponse(worker.names.filter(call.isVisible));
     const countsOf = expanded.has("progress") ? await fetchTaskMetricsOfAllWorkers(call) : undefined;
+    const probed = new Set(expanded.has("completeness") ? sinkNamesOf(worker) : []);
     const entries = worker.names.filter(call.isVisible).map(async (name) => [
       name,
       {
         ...(expanded.has("info") ? { info: buildConnectorInfo(worker, name) } : {}),
         ...(expanded.has("status") ? { status: buildConnectorStatus(worker, name) } : {}),
         ...(countsOf === undefined ? {} : { progress: await buildConnectorProgress(worker, name, countsOf(name)) }),
+        ...(probed.has(name) && {
+          complete_ms: (await worker.completeness.completeMs(name, completenessWaitMs.list)) ?? null,
+        }),
         // For other workers, which add up those of all.
         ...(expanded.has("counts") ? { counts: worker.counts(name) } : {}),
       },

@@ -1,4 +1,5 @@
 /** What connectors and tasks do, how to pause, stop and restart them, and requests for snapshots. */
+import { completenessWaitMs } from "@samsa/client/internals";
 import { ConnectError, type TargetState } from "@samsa/connect";
 import { problemsPath } from "@samsa/health/problems";
 import {
@@ -8,13 +9,24 @@ import {
   noContentResponse,
   okResponse,
 } from "../call.ts";
-import { buildConnectorInfo, buildConnectorStatus } from "./connector-responses.ts";
+import { buildConnectorInfo, buildConnectorStatus, sinkNamesOf } from "./connector-responses.ts";
 
 export const serveConnectorStates: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(buildConnectorStatus(worker, name)));
-  route("GET", problemsPath, async ({ worker, isVisible }) =>
-    okResponse(worker.problems.filter(({ owner }) => isVisible(owner.name))),
-  );
+  route("GET", problemsPath, async ({ worker, isVisible }) => {
+    const waiting = await Promise.all(
+      sinkNamesOf(worker)
+        .filter(isVisible)
+        .map((name) => worker.completeness.problems(name)),
+    );
+    return okResponse([...worker.problems.filter(({ owner }) => isVisible(owner.name)), ...waiting.flat()]);
+  });
+  route("GET", "/connectors/:name/completeness", async ({ worker, name }) => {
+    const isSink = buildConnectorStatus(worker, name).type === "sink";
+    return okResponse({
+      complete_ms: (isSink && (await worker.completeness.completeMs(name, completenessWaitMs.single))) || null,
+    });
+  });
 
   route("DELETE", `${problemsPath}/:name`, async (call) => {
     const [[code], [subject]] = [call.query("code"), call.query("subject")];

@@ -118,7 +118,7 @@ function workerAt(
     },
     list: () =>
       permitted("DESCRIBE", async () => {
-        const path = "/connectors?expand=status&expand=info&expand=progress";
+        const path = "/connectors?expand=status&expand=info&expand=progress&expand=completeness";
         // With a login in the URL the worker does not know the user.
         const response = await redactSecretsForViewer(
           permissions,
@@ -226,6 +226,7 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
     groupId: isSink ? (config["consumer.override.group.id"] ?? `connect-${status.name}`) : null,
     isStalled: isSink && state === "RUNNING" && !batchingSinks.test(plugin) && (progress?.behind_ms ?? 0) >= stalledMs,
     state,
+    ...(connector.complete_ms != null && { completeMs: connector.complete_ms }),
     tasks: status.tasks.length,
     workers: Array.from(countTasksByWorker(connector), ([worker, tasks]) => ({ worker, tasks })),
     reasons: connectorFailureReasons(connector),

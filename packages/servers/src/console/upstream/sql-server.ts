@@ -147,6 +147,7 @@ function summaryOf(
     inputTopics: topicsOf(sources),
     outputTopics: topicsOf(sinks),
     lag: lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag),
+    ...(query.completeMs !== undefined && { completeMs: Number(query.completeMs) }),
     failure: state === "ERROR" ? (failure?.errorMessage ?? null) : null,
     rowErrors: queryErrors
       .filter(({ type }) => type === "USER")

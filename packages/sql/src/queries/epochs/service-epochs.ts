@@ -1,8 +1,10 @@
 /** The consistent views of a service as one server sees them, and when it samples their sources. */
+
 import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { stepsAt } from "../../postgresql/epochs/cuts.ts";
+import type { RunningQuery } from "../running/running-query.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 import type { TrackedView } from "./tracked-view.ts";
@@ -16,6 +18,8 @@ const sampleIntervalMsMin = 20;
 export class ServiceEpochs {
   /** By their topics. */
   readonly views: Map<string, TrackedView> = new Map();
+  /** Also those in stages, which can be between a view and its original sources. */
+  readonly queries: Set<RunningQuery> = new Set();
   readonly kafka: Kafka;
   readonly tails: LogTails;
   readonly boundaries: SourceBoundaries;

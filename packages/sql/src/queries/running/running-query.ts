@@ -27,6 +27,7 @@ import {
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
+import { QueryCompleteness } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 import { viewStatistics } from "./view-statistics.ts";
@@ -71,6 +72,7 @@ export class RunningQuery {
   /** Set for a consistent view. */
   readonly view: TrackedView | undefined;
   readonly problems: QueryErrorLog;
+  readonly completeness: QueryCompleteness;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
   readonly #environment: QueryEnvironment;
@@ -96,6 +98,7 @@ export class RunningQuery {
       buildQueryTopology(query, target, this.problems.note, {
         onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
       });
+    this.completeness = new QueryCompleteness(this, environment.epochs, this.#closing.signal);
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());

@@ -1,7 +1,7 @@
 /** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
 
 import type { Kafka } from "@samsa/client";
-import { eventTimeOfOffset } from "@samsa/client/internals";
+import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
@@ -14,7 +14,16 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
   const progress = await progressLines(running, kafka).catch((error: unknown) => [
     `progress unknown: ${messageOf(error)}`,
   ]);
-  return [...progress, ...(await sizeLines(running))].join("\n");
+  return [...progress, ...(await sizeLines(running)), await completenessLine(running)].join("\n");
+}
+
+async function completenessLine({ completeness }: RunningQuery): Promise<string> {
+  const [timeMs, silent] = await Promise.all([
+    completeness.completeMs(completenessWaitMs.single),
+    completeness.silentConnectors(),
+  ]);
+  const waiting = silent.length === 0 ? "" : ` (it waits for the connector ${silent.join(", ")})`;
+  return `complete up to: ${timeMs === undefined ? "not known yet" : `${formatTimestamp(timeMs)}Z`}${waiting}`;
 }
 
 async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {

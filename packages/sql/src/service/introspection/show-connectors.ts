@@ -52,9 +52,11 @@ export async function describeConnector(
   if (!names.includes(name)) throw new StatementError(statement.name, missingConnectorErrorText(name, names));
   const { info, status, topics } = await api.describe(name);
   const sources = [...context.state.catalogue.sources.values()].filter(({ topic }) => topics.includes(topic));
+  const completeMs = info.type === "sink" ? await api.completeMs(name) : undefined;
   return {
     "@type": "connector_description",
     connectorClass: info.config["connector.class"] ?? "",
+    ...(completeMs !== undefined && { completeMs }),
     status,
     sources: await describeSources(sources, { isExtended: false }, context),
     topics,

@@ -1,15 +1,25 @@
 /** SHOW QUERIES: the persistent queries with their state on this server, and its push queries. */
+import { completenessWaitMs } from "@samsa/client/internals";
 import type { QueriesEntity, QueryDescriptions, QueryInfo } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describeQuery, toQueryInfo } from "./query-info.ts";
 
-export function showQueries(isExtended: boolean, context: IntrospectionContext): QueriesEntity | QueryDescriptions {
+export async function showQueries(
+  isExtended: boolean,
+  context: IntrospectionContext,
+): Promise<QueriesEntity | QueryDescriptions> {
   const { state, shown } = context;
   const persistent = [...state.catalogue.queries.values()];
   if (isExtended)
     return {
       "@type": "query_descriptions",
-      queryDescriptions: persistent.map((query) => describeQuery(query, context)),
+      queryDescriptions: await Promise.all(
+        persistent.map(async (query) => {
+          const ofView = "relation" in query.plan ? state.queries.get(query.id)?.completeness : undefined;
+          const completeMs = await ofView?.completeMs(completenessWaitMs.list);
+          return { ...describeQuery(query, context), ...(completeMs !== undefined && { completeMs }) };
+        }),
+      ),
     };
   const push = Array.from(shown.push, ([id, queryString]): QueryInfo => {
     return { id, queryString, sinks: [], sinkKafkaTopics: [], state: "RUNNING", queryType: "PUSH" };

@@ -2,13 +2,15 @@
 import { type RefObject, useEffect, useMemo, useRef, useState } from "react";
 import { Link } from "wouter";
 import type { DataFlowEdge, DataFlowGraph, DataFlowNode } from "../../../../server/data-flow/flow-graph.ts";
-import { formatCount } from "../../../look/format.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
 import { flowNodePath, flowNodeTitle, ProblemBadge } from "../../parts/flow-nodes.tsx";
 import { type DataFlowLayout, flowEdgeKey, flowNodeSize } from "./flow-layout.ts";
 import { createPartLayout, legibleZoom, splitIntoParts } from "./flow-parts.ts";
 
 /** A part that is both long and wide is zoomed out to this, and then scrolls. On a phone it scrolls earlier. */
 const zoomMin = 0.5;
+/** A quiet database confirms that it is quiet every few seconds. */
+const currentMs = 15_000;
 const phoneWidthMax = 800;
 
 interface FlowPictureProps extends DataFlowGraph {
@@ -124,6 +126,11 @@ function FlowPart({ nodes, edges, matches, layout, zoom }: FlowPartProps) {
         >
           <span className="flow-kind">
             {flowNodeTitle(node)} <ProblemBadge node={node} />
+            {node.problem === null && node.completeAgoMs !== undefined && (
+              <span aria-hidden="true">
+                {node.completeAgoMs < currentMs ? "current" : readableAge(node.completeAgoMs)}
+              </span>
+            )}
           </span>{" "}
           <span className="flow-name">{node.name}</span>
         </Link>
@@ -134,6 +141,8 @@ function FlowPart({ nodes, edges, matches, layout, zoom }: FlowPartProps) {
 
 const shortNumbers = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 const formatShort = (count: number): string => (count < 10_000 ? formatCount(count) : shortNumbers.format(count));
+
+const readableAge = (ms: number): string => `${formatDuration(ms).replace(/(?<=sec|min)\w+/, "")} ago`;
 
 function formatRate(perSecond: number): string {
   if (perSecond > 0 && perSecond < 0.1) return "< 0.1";
@@ -152,5 +161,6 @@ function describe(node: DataFlowNode, edges: readonly DataFlowEdge[], byId: Read
           : `, ${mayIncludeMarkers ? "up to " : ""}${formatRate(recordsPerSecond)} records a second`;
       return `To ${kind} ${name}${rate}${lag === null ? "" : `, lag ${formatCount(lag)}`}`;
     });
-  return [node.name, ...(node.problem === null ? [] : [node.problem.reason]), ...arrows].join("\n");
+  const complete = node.completeAgoMs === undefined ? [] : [`Complete up to ${formatDuration(node.completeAgoMs)} ago`];
+  return [node.name, ...(node.problem === null ? [] : [node.problem.reason]), ...arrows, ...complete].join("\n");
 }
