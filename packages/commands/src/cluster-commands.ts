@@ -45,6 +45,10 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "describe streams applications, look up keys in their stores, and rebuild them",
     load: () => import("./streams/streams.ts"),
   },
+  wait: {
+    description: "wait until a view or a sink has everything that was committed before",
+    load: () => import("./sql/wait.ts"),
+  },
   "dead-letters": {
     description: "list dead letters with their errors; send them back to their topic, or discard them",
     load: () => import("./dead-letters/dead-letters.ts"),

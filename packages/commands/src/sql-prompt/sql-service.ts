@@ -71,6 +71,12 @@ export class SqlRestClient {
     return Array.isArray(response) ? response : [response];
   }
 
+  /** Resolves when a view or a sink has everything that was committed before the call. */
+  async wait(name: string, timeoutMs: number): Promise<void> {
+    const signal = AbortSignal.timeout(Math.min(timeoutMs + greetingTimeoutMs, 2 ** 31 - 1));
+    await this.#requestJson("samsa/wait", JSON.stringify({ name, timeoutMs }), signal);
+  }
+
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
   async *query(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.

@@ -13,6 +13,7 @@ const commandsByTask: Readonly<Record<string, readonly string[]>> = {
     "connect",
     "psql",
     "sql",
+    "wait",
     "tables",
   ],
   "Settings and records:": ["configs", "apply", "offsets", "delete-records", "transactions"],

@@ -18,6 +18,7 @@ import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
+import { serveWait } from "./endpoints/wait.ts";
 import { toKsqlErrorBody } from "./failure.ts";
 import { createHttp1And2Server } from "./http1-and-2-server.ts";
 import { defaultSqlServerLimits, type SqlServerLimits } from "./limits.ts";
@@ -47,6 +48,7 @@ const endpoints = [
   serveClusterStatus,
   serveIsValidProperty,
   serveProblems,
+  serveWait,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {

@@ -6,6 +6,7 @@
  * for await (const row of db.query<{ CITY: string }>`SELECT city FROM orders WHERE cents > ${100} EMIT CHANGES`) …
  * ```
  */
+
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import { printTextLiteral } from "../parser/names.ts";
@@ -14,6 +15,7 @@ import type { Entity } from "../service/entities.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlOptions } from "../service/options.ts";
 import type { SqlService } from "../service/sql-service.ts";
+import { waitTimeoutOf } from "../settings/settings.ts";
 import { rowToObject } from "./rows.ts";
 import { type Parameter, parseSqlTemplate } from "./template.ts";
 
@@ -131,6 +133,15 @@ export class Sql implements AsyncDisposable {
   ): Promise<Row | undefined> {
     for await (const row of this.query<Row>(pieces, ...values)) return row;
     return undefined;
+  }
+
+  /**
+   * Resolves when a view or a sink has everything that was committed before the call, in a database or in a topic. The
+   * error of a timeout names the step that is behind. `timeoutMs` is by default `samsa.wait.timeout.ms`, or 30 seconds.
+   */
+  async wait(name: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    const { signal } = this.#options;
+    await this.#service.wait(name, { timeoutMs: timeoutMs ?? waitTimeoutOf(this.#session().properties), signal });
   }
 
   /** Iterates over the records of a topic as lines of text. Their format is detected, and named in the first lines. */

@@ -23,6 +23,11 @@ export interface SqlEngine extends AsyncDisposable {
   execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]>;
   /** Runs one SELECT or PRINT until it ends or `signal` aborts it. Rejects with an SqlError if it is invalid. */
   query(text: string, session: Session, options: { readonly signal: AbortSignal }): Promise<QueryResult | PrintResult>;
+  /** Resolves when a view or a sink has everything that was committed before the call. */
+  wait?(
+    name: string,
+    options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
+  ): Promise<void>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
   /** Those of the persistent queries on this server. */

@@ -1,5 +1,6 @@
 /** A server of a service: executes statements and runs queries. */
 
+import { Deadline, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
@@ -7,6 +8,7 @@ import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import type { Token } from "../parser/lexer.ts";
+import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { printTopic } from "../queries/print-topic.ts";
@@ -169,6 +171,34 @@ export class SqlService implements SqlEngine {
   /** For the metrics. */
   get runningQueries(): SqlServiceState["queries"] {
     return this.#parts.state.queries;
+  }
+
+  async wait(
+    name: string,
+    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
+  ): Promise<void> {
+    const {
+      kafka,
+      world,
+      user,
+      state: { epochs },
+    } = this.#parts;
+    const deadline = new Deadline(world.clock, timeoutMs, signal);
+    const { catalogue, queries } = await this.#state();
+    const awaitTopics = (topics: readonly string[]) =>
+      awaitFresh(
+        topics.map((topic) => ({ topic })),
+        { epochs, queries, deadline },
+      );
+    const [source] = [name, name.toUpperCase()].flatMap((each) => catalogue.sources.get(each) ?? []);
+    if (source !== undefined) {
+      if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
+      await awaitTopics([source.topic]);
+      // A sink often has the name of its view.
+      const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });
+      if (!groups.some(({ groupId, state }) => groupId === `connect-${name}` && state !== "Empty")) return;
+    }
+    await waitForSink(kafka, name, deadline, awaitTopics);
   }
 
   closeQuery(queryId: string): boolean {

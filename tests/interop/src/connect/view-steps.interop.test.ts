@@ -1,4 +1,4 @@
-/** `postgresql-sink` writes each step of a view in one transaction, and programs wait for views and sinks. */
+/** `postgresql-sink` writes each step of a view in one transaction. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { Kafka, silentLogger } from "@samsa/client";

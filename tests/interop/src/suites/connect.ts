@@ -111,7 +111,10 @@ export const connectSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/client/src/progress", "packages/connect/src/connectors/postgresql-sink", "packages/connect/src/tasks"],
-    [{ name: "view-steps", needs: ["postgres-server"], core: true }],
+    [
+      { name: "view-steps", needs: ["postgres-server"], core: true },
+      { name: "view-waits", needs: ["postgres-server"], core: true },
+    ],
   ),
   ...covering(
     ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],

@@ -24,7 +24,7 @@ const pollMs = { min: 2, max: 100 };
 
 /** `path` has the queries that wait for these sources. A query can write to a topic that it reads. */
 export async function awaitFresh(
-  sources: readonly DataSource[],
+  sources: readonly Pick<DataSource, "topic">[],
   context: FreshContext,
   path: readonly RunningQuery[] = [],
 ): Promise<void> {

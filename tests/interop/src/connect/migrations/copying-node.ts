@@ -20,13 +20,14 @@ export async function request(method: string, url: string, body?: object): Promi
 const layoutOf = (table: string): string =>
   `SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = '${table}'::regclass AND attnum > 0 AND NOT attisdropped AND attname <> 'mine' ORDER BY 1`;
 
-export async function startCopyingNode(postgres: PostgresServer) {
+export async function startCopyingNode(postgres: PostgresServer, settings: Record<string, string> = {}) {
   const [connectPort] = await freePorts(1);
   const node = await TableFixture.open({
     "samsa.servers": "connect,tables",
     "samsa.connect.port": String(connectPort),
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "allow.everyone.if.no.acl.found": "true",
+    ...settings,
   });
   const samsa = (...args: string[]) =>
     run(...samsaCommand([...args, "--bootstrap-server", node.setup.bootstrap]), { timeoutMs: 300_000 });
