@@ -77,7 +77,10 @@ export interface InternalRunOptions extends RunOptions {
   readonly backlogCommitIntervalMs?: number | undefined;
   /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */
   readonly isFromInPast?: boolean;
-  /** Makes the task with the stores a `WholeTask`. The other tasks then read nothing. */
+  /**
+   * Makes the task with the stores a `WholeTask`. The other tasks then read nothing.
+   * @internal
+   */
   readonly openWholeTask?: WholeTaskOpener | undefined;
 }
 
