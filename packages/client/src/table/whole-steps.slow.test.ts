@@ -4,11 +4,17 @@ import { after, test } from "node:test";
 import { startNode } from "samsa";
 import { json, Kafka, silentLogger } from "../index.ts";
 import { readStep } from "../progress/read-step.ts";
+import { createWrittenView } from "../progress/testing/written-view.ts";
 import { ViewSteps } from "../progress/view-steps.ts";
 import { alterResponses } from "../testing/altered-responses.ts";
-import { createWrittenView } from "../testing/written-view.ts";
 
-const node = await startNode({ properties: { "log.cleaner.backoff.ms": "50" } });
+const node = await startNode({
+  properties: {
+    "log.cleaner.backoff.ms": "50",
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "allow.everyone.if.no.acl.found": "true",
+  },
+});
 after(() => node.stop());
 
 const connect = (): Kafka => new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
@@ -120,4 +126,25 @@ test("a table lists the topics once if its own has transactions, and otherwise n
   for (let count = 0; count < 3; count++)
     await table.reached(await producer.transaction((each) => each.send("plain", record)));
   assert.equal(listings, 1);
+});
+
+test("a user who may not read the progress gets each record, and is denied no request", async () => {
+  await using kafka = connect();
+  const view = await createWrittenView(kafka, "guarded");
+  await view.commit("pending", [[0, "a", "1"]]);
+  const acl = {
+    resourceType: "TOPIC",
+    resourceName: view.progressTopic,
+    principal: "User:*",
+    operation: "DESCRIBE",
+  } as const;
+  assert.equal((await kafka.admin().acls.create([acl]))[0]?.error, undefined);
+  const codes = new Set<number>();
+  alterResponses(kafka, {
+    Fetch({ responses }) {
+      for (const { errorCode } of responses.flatMap(({ partitions }) => partitions)) codes.add(errorCode);
+    },
+  });
+  assert.equal((await kafka.table("guarded", { value, timeoutMs: 20_000 })).rows.get("a"), 1);
+  assert.deepEqual([...codes], [0]);
 });

@@ -1,8 +1,8 @@
 /** For tests: writes the rows and the progress of a view with two partitions, as its task does. */
-import { Deadline } from "../cluster/deadline.ts";
-import type { Kafka } from "../kafka.ts";
-import { fetchHighWatermarks } from "../progress/topic-ends.ts";
-import { encodeViewProgress, progressTopicSuffix } from "../progress/view-progress.ts";
+import { Deadline } from "../../cluster/deadline.ts";
+import type { Kafka } from "../../kafka.ts";
+import { fetchHighWatermarks } from "../topic-ends.ts";
+import { encodeViewProgress, progressTopicSuffix } from "../view-progress.ts";
 
 type Row = readonly [partition: number, key: string, value: string | null];
 
