@@ -71,9 +71,9 @@ export { OffsetSet } from "./dead-letters/offset-set.ts";
 export {
   type DeadLetterRange,
   encodeResolvedMarker,
-  resolvedTopicOf,
   withResolvedOffsets,
 } from "./dead-letters/resolved-offsets.ts";
+export { resolvedTopicOf } from "./dead-letters/resolved-topic.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";

@@ -131,7 +131,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#context = context;
     this.#types = types;
     this.#options = options;
-    this.#topics = options.topics === undefined ? undefined : new SubscribedTopics(options.topics, context.logger);
+    const deadLetterTopic = typeof options.onBadRecord === "object" ? options.onBadRecord?.deadLetterTopic : undefined;
+    this.#topics =
+      options.topics === undefined ? undefined : new SubscribedTopics(options.topics, context.logger, deadLetterTopic);
     const membershipOptions = { ...context, topics: this.#topics };
     this.#membership = createMembership(membershipOptions, options as unknown as ConsumerOptions<never, never>);
     const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
@@ -605,6 +607,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   #join(): void {
     if (this.#isMember || this.#closing !== undefined) return;
     this.#isMember = true;
+    // With the consumer protocol the broker matches the pattern, and its syntax cannot exclude a name.
+    const toRead = (partitions: readonly TopicPartition[]): TopicPartition[] =>
+      partitions
+        .filter((each) => !this.#topics?.excludes(each.topic) || this.#assigned.named([each]).length > 0)
+        .map(partitionOf);
     this.#membership.start({
       joined: (join) => {
         try {
@@ -613,9 +620,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
           this.#ready.fail(error);
         }
       },
-      assigned: (partitions) => this.#assigned.add(partitions.map(partitionOf)),
-      revoked: (partitions) => this.#assigned.revoke(partitions.map(partitionOf)),
-      lost: (partitions) => this.#assigned.lose(partitions.map(partitionOf)),
+      assigned: (partitions) => this.#assigned.add(toRead(partitions)),
+      revoked: (partitions) => this.#assigned.revoke(toRead(partitions)),
+      lost: (partitions) => this.#assigned.lose(toRead(partitions)),
       failed: (error) => {
         this.#isMember = false;
         this.#ready.fail(error);

@@ -14,7 +14,8 @@ import { deadTopicOf, delayedTopicOf } from "../queue/job-record.ts";
 import type { PartitionRange } from "../queue/offset-ranges.ts";
 import { findQueueNames } from "../queue/queue-state.ts";
 import { parseDeadLetter } from "./dead-letter.ts";
-import { resolvedTopicOf, withResolvedOffsets } from "./resolved-offsets.ts";
+import { withResolvedOffsets } from "./resolved-offsets.ts";
+import { resolvedTopicOf } from "./resolved-topic.ts";
 
 export interface DeadLetterTopic {
   readonly topic: string;

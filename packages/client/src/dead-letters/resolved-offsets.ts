@@ -5,8 +5,7 @@
 import type { Kafka } from "../kafka.ts";
 import { type PartitionRange, readRange, readRanges } from "../queue/offset-ranges.ts";
 import { type OffsetRange, OffsetSet } from "./offset-set.ts";
-
-export const resolvedTopicOf = (topic: string): string => `${topic}.resolved`;
+import { resolvedTopicOf } from "./resolved-topic.ts";
 
 /** A partition of a dead letter topic. */
 export interface DeadLetterRange extends PartitionRange {

@@ -102,3 +102,25 @@ test("a seek while a loop waits for a dead letter drops the record after that", 
     for await (const value of valuesOf(consumer, "records")) values.push(value);
     assert.deepEqual(values, [2]);
   }));
+
+for (const protocol of ["classic", "consumer", undefined] as const)
+  test(`a pattern leaves out the consumer's dead letters and their markers (${protocol ?? "no"} group)`, () =>
+    scene.play(async () => {
+      const topic = `pattern-${protocol}`;
+      await createTopics(topic, ["bad"]);
+      await scene.createTopic(`${topic}-dead.resolved`, 1);
+      await using kafka = scene.connect({ logger: silentLogger });
+      const revoked: string[] = [];
+      const consumer = kafka.consumer({
+        ...(protocol && { group: topic, protocol }),
+        topics: new RegExp(`${topic}.*`),
+        from: "earliest",
+        onBadRecord: { deadLetterTopic: `${topic}-dead` },
+        onRevoked: (partitions) => void revoked.push(...partitions.map((each) => each.topic)),
+      });
+      const running = consumer.run(() => assert.fail("invalid"));
+      while ((await countLetters(topic)) === 0) await scene.sleep(500);
+      assert.deepEqual(consumer.assignment, [{ topic, partition: 0 }]);
+      await Promise.all([consumer.close(), running]);
+      assert.deepEqual([await countLetters(topic), revoked], [1, protocol ? [topic] : []]);
+    }));

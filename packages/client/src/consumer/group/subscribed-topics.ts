@@ -6,6 +6,7 @@ import type { Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { ClusterMetadata } from "../../cluster/cluster-metadata.ts";
 import { Deadline } from "../../cluster/deadline.ts";
+import { resolvedTopicOf } from "../../dead-letters/resolved-topic.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
@@ -17,6 +18,7 @@ const renewalMsMax = 30_000;
 
 export class SubscribedTopics {
   readonly #logger: Logger;
+  readonly #excluded: readonly string[];
   #topics: TopicsOption;
   /** The pattern for which the log already has an explanation. */
   #explained: RegExp | undefined;
@@ -26,7 +28,8 @@ export class SubscribedTopics {
   #matching: readonly string[] | undefined;
   #isRenewing = false;
 
-  constructor(topics: TopicsOption, logger: Logger) {
+  constructor(topics: TopicsOption, logger: Logger, deadLetterTopic?: string) {
+    this.#excluded = deadLetterTopic === undefined ? [] : [deadLetterTopic, resolvedTopicOf(deadLetterTopic)];
     this.#topics = topics;
     this.#logger = logger;
   }
@@ -52,6 +55,11 @@ export class SubscribedTopics {
     return isPattern(this.#topics) ? wholeName(this.#topics) : this.names;
   }
 
+  /** A pattern leaves out the consumer's own dead letters, which would fail again without end. */
+  excludes(topic: string): boolean {
+    return this.pattern !== undefined && this.#excluded.includes(topic);
+  }
+
   /** Returns the errors of named topics that are permanent. */
   refusals({ metadata }: Cluster): KafkaError[] {
     return this.names.flatMap((name) => refusalOf(metadata, name) ?? []);
@@ -72,7 +80,9 @@ export class SubscribedTopics {
     const { pattern } = this;
     if (pattern === undefined) return this.known(cluster) ?? [];
     const { topics } = await cluster.allTopics(deadline);
-    const names = Array.from(topics.values(), ({ name, isInternal }) => (isInternal ? [] : name)).flat();
+    const names = Array.from(topics.values(), ({ name, isInternal }) =>
+      isInternal || this.excludes(name) ? [] : name,
+    ).flat();
     const whole = wholeName(pattern);
     const matching = names.filter((name) => whole.test(name)).toSorted();
     if (matching.length === 0) this.#explain(pattern, names);
