@@ -66,6 +66,7 @@ import { ReceivedRecord } from "./received-record.ts";
 import type { HandlerContext } from "./running/attempt.ts";
 import type { ConsumerRunContext } from "./running/consumer-run.ts";
 import { type ConsumerRunOptions, checkRunOptions } from "./running/retries.ts";
+import { type WritableSink, writeToSink } from "./write-to-sink.ts";
 
 export interface ConsumerContext {
   readonly cluster: Cluster;
@@ -292,6 +293,18 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     checkRecordCount("consumer.batches", "recordsMax", recordsMax);
     checkRecordCount("consumer.batches", "bytesMax", bytesMax);
     return traceRecordLoop(this.#loops.marked(this.#batches(recordsMax, bytesMax)), this.#context.settings.group);
+  }
+
+  /**
+   * Writes each record to a `Writable` of Node until `close()`, and leaves that open. A record is finished when its
+   * write has called back; with Node's `pipeline` it would be finished in the stream's buffer. `toChunk` converts a
+   * record, or leaves it out with undefined, and may be asynchronous.
+   */
+  writeTo(
+    sink: WritableSink,
+    toChunk: (record: ConsumedRecord<Key, Value>) => unknown = (record) => record,
+  ): Promise<void> {
+    return writeToSink(this, sink, toChunk);
   }
 
   async *#records(): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
