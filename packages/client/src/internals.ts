@@ -138,6 +138,7 @@ export {
 export { createTopic } from "./replay/create-topic.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
+export { messageOfThrown, reasonOf, stackOf } from "./stack-of.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";

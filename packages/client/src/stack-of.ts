@@ -5,6 +5,8 @@ import { isObject } from "./check-options.ts";
 const causesMax = 5;
 /** For each error, so that a long message leaves room for its stack and its causes. */
 const partCharactersMax = 1000;
+/** A message can quote a whole record, and must still fit into its dead letter. */
+const reasonCharactersMax = 10_000;
 
 /** Never throws. */
 export function messageOfThrown(thrown: unknown): string {
@@ -18,12 +20,31 @@ export function messageOfThrown(thrown: unknown): string {
   }
 }
 
+/** Returns the message, followed by those of the causes that add something: `fetch failed` alone explains nothing. */
+export function reasonOf(thrown: unknown): string {
+  let reason = "";
+  for (const error of withCauses(thrown)) {
+    const message = messageOfThrown(error) || String(Object(error).code ?? "");
+    if (!reason.includes(message)) reason += reason === "" ? message : `: ${message}`;
+  }
+  return reason.slice(0, reasonCharactersMax);
+}
+
+function withCauses(thrown: unknown): Set<unknown> {
+  const errors = new Set([thrown]);
+  for (const error of errors) {
+    const { cause, errors: inner } = Object(error) as Partial<AggregateError>;
+    for (const each of [cause, ...(Array.isArray(inner) ? inner : [])])
+      if (each !== undefined && each !== null && errors.size <= causesMax) errors.add(each);
+  }
+  return errors;
+}
+
 /** Returns the stack of an error, followed by those of its causes. */
 export function stackOf(thrown: unknown): string {
-  const errors = new Set([thrown]);
   const parts: string[] = [];
-  for (const error of errors) {
-    const { name, stack, cause, errors: inner } = Object(error) as Partial<AggregateError>;
+  for (const error of withCauses(thrown)) {
+    const { name, stack } = Object(error) as Partial<Error>;
     const message = messageOfThrown(error).slice(0, partCharactersMax);
     const lines = typeof stack === "string" ? stack.split("\n") : [];
     // Firefox and Safari write a frame as `name@file:line:column`.
@@ -31,8 +52,6 @@ export function stackOf(thrown: unknown): string {
     parts.push(
       `${typeof name === "string" ? `${name}: ` : ""}${message}\n${frames.slice(0, 2 * partCharactersMax)}`.trimEnd(),
     );
-    for (const each of [cause, ...(Array.isArray(inner) ? inner : [])])
-      if (each !== undefined && each !== null && errors.size <= causesMax) errors.add(each);
   }
   return parts.join("\nCaused by: ");
 }

@@ -1,4 +1,6 @@
 /** An error whose message is a response for users, with its HTTP status. */
+import { messageOfThrown } from "@samsa/client/internals";
+
 export class ConnectError extends Error {
   override readonly name = "ConnectError";
   readonly statusCode: number;
@@ -15,8 +17,14 @@ const causesMax = 5;
 export function messageWithCauses(error: unknown, depth = 0): string {
   // Errors of other realms and of some libraries do not pass `Error.isError`.
   const { message, cause, code } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
-  const own = typeof message === "string" && message !== "" ? message : String(code ?? error);
+  const own = typeof message === "string" && message !== "" ? message : textOf(error, code);
   if (cause === undefined || cause === null || depth === causesMax) return own;
   const why = messageWithCauses(cause, depth + 1);
   return own.includes(why) ? own : `${own}: ${why}`;
+}
+
+function textOf(error: unknown, code: unknown): string {
+  return Error.isError(error)
+    ? String(code ?? (messageOfThrown(error) || error.name))
+    : messageOfThrown(error) || String(code ?? "");
 }

@@ -11,6 +11,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 import type { Producer, RecordToSend } from "../producer/producer.ts";
+import { reasonOf } from "../stack-of.ts";
 import type { BadRecord } from "./consumer-options.ts";
 
 type Bytes = string | Uint8Array | null;
@@ -33,7 +34,7 @@ export class DeadLetterWriter {
       { key: "dead-letter.topic", value: record.topic },
       { key: "dead-letter.partition", value: String(record.partition) },
       { key: "dead-letter.offset", value: String(record.offset) },
-      { key: "dead-letter.error", value: KafkaError.is(error) ? error.message : String(error) },
+      { key: "dead-letter.error", value: errorTextOf(error) },
       ...(group === undefined ? [] : [{ key: "dead-letter.group", value: group }]),
     ];
     const headers = [...headerList, ...origin];
@@ -62,6 +63,11 @@ export class DeadLetterWriter {
     const chosen = led[murmur2PartitionForKey(key, led.length)];
     return chosen === undefined ? {} : { partition: chosen.partition };
   }
+}
+
+function errorTextOf(error: unknown): string {
+  const name = Error.isError(error) && !KafkaError.is(error) ? error.name : "";
+  return [name, reasonOf(error)].filter(Boolean).join(": ");
 }
 
 const sizeCodes: ReadonlySet<string> = new Set(["MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"]);

@@ -1,5 +1,6 @@
 /** Decides what happens to a record that cannot be read, or for which a step throws. */
 import { KafkaError } from "@samsa/client";
+import { reasonOf, stackOf } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import { requireSynchronous } from "../checks/synchronous.ts";
@@ -62,8 +63,8 @@ function deadLetter({ cause, message }: StepError, record: TopicRecord, topic: s
     headers: [
       ...headers,
       header("exception", error?.name ?? "Error"),
-      header("message", error?.message ?? message),
-      header("stacktrace", error?.stack ?? ""),
+      header("message", (error && reasonOf(error)) || reasonOf(message)),
+      header("stacktrace", error === undefined ? "" : stackOf(error)),
       header("topic", record.topic),
       header("partition", String(record.partition)),
       header("offset", String(record.offset)),

@@ -1,5 +1,5 @@
 /** The only error that a task throws for errors in its steps. `cause` is the original one. */
-import { messageOf } from "@samsa/env";
+import { messageOfThrown } from "@samsa/client/internals";
 import type { TopicRecord } from "../records/topic-record.ts";
 
 /** A step has thrown, or its record cannot be serialized or deserialized. `cause` is the original error. */
@@ -15,7 +15,7 @@ export class StepError extends Error {
   constructor(step: string, record: TopicRecord | undefined, cause: unknown, hint = "", label: string = step) {
     const where =
       record === undefined ? " in a timer" : ` at offset ${record.offset} of ${record.topic}-${record.partition}`;
-    super(`${label} failed${where}: ${messageOf(cause)}${hint}`, { cause });
+    super(`${label} failed${where}: ${messageOfThrown(cause)}${hint}`, { cause });
     this.step = step;
     this.record = record;
     this.label = label;

@@ -124,3 +124,31 @@ for (const protocol of ["classic", "consumer", undefined] as const)
       await Promise.all([consumer.close(), running]);
       assert.deepEqual([await countLetters(topic), revoked], [1, protocol ? [topic] : []]);
     }));
+
+test("a dead letter tells why its record failed, whatever was thrown", () =>
+  scene.play(async () => {
+    const circular: Record<string, unknown> = {};
+    circular.self = circular;
+    const cases = [
+      [new Error("plain"), "Error: plain"],
+      [{ status: 503 }, '{"status":503}'],
+      [Object.assign(Object.create(null), { message: "bare" }), "bare"],
+      [
+        new TypeError("fetch failed", { cause: new AggregateError([new Error("refused")]) }),
+        "TypeError: fetch failed: refused",
+      ],
+      [circular, "an object that cannot be printed"],
+      [undefined, "undefined"],
+      ["x".repeat(2_000_000), "x".repeat(10_000)],
+    ];
+    await createTopics("thrown", Object.keys(cases));
+    await using kafka = scene.connect({ logger: silentLogger });
+    await consumerOf(kafka, "thrown").run(({ value }) => Promise.reject(cases[value]?.[0]), { concurrency: 1 });
+    const errors: string[] = [];
+    for await (const { headers } of kafka.consumer({ topics: "thrown-dead", from: "earliest", until: "end" }))
+      errors.push(String(headers["dead-letter.error"]));
+    assert.deepEqual(
+      errors,
+      cases.map(([, text]) => text),
+    );
+  }));
