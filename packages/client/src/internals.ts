@@ -68,6 +68,7 @@ export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
 export { type DeadLetter, parseDeadLetter, type StoredRecord } from "./dead-letters/dead-letter.ts";
 export { type DeadLetterTopic, findDeadLetterTopics } from "./dead-letters/find-dead-letter-topics.ts";
 export { OffsetSet } from "./dead-letters/offset-set.ts";
+export { parseRedriveHeader, withRedriveHeader } from "./dead-letters/redrive-header.ts";
 export {
   type DeadLetterRange,
   encodeResolvedMarker,

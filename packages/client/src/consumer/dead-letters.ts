@@ -1,8 +1,8 @@
 /**
  * Writes records that cannot be deserialized or processed to a dead-letter topic, unchanged, with headers for their
- * origin and the error.
+ * origin and the error. A letter has the time of the failure, because its retention counts from its timestamp.
  *
- * Invariant: no record is too large or too old for the topic. Whatever the topic rejects is left out, because the
+ * Invariant: no record is too large for the topic. Whatever the topic rejects is left out, because the
  * original record stays where it was read.
  */
 import type { Logger } from "@samsa/env";
@@ -36,9 +36,10 @@ export class DeadLetterWriter {
       { key: "dead-letter.offset", value: String(record.offset) },
       { key: "dead-letter.error", value: errorTextOf(error) },
       ...(group === undefined ? [] : [{ key: "dead-letter.group", value: group }]),
+      { key: "dead-letter.timestamp", value: String(timestamp) },
     ];
     const headers = [...headerList, ...origin];
-    let letter: Letter | undefined = { key, value, timestamp, headers, isCopy: true, ...this.#partitionOf(topic, key) };
+    let letter: Letter | undefined = { key, value, headers, isCopy: true, ...this.#partitionOf(topic, key) };
     while (letter !== undefined) {
       try {
         await this.#producer.send(topic, letter);
@@ -74,8 +75,6 @@ const sizeCodes: ReadonlySet<string> = new Set(["MESSAGE_TOO_LARGE", "RECORD_LIS
 
 /** Returns undefined if the topic rejects the record for another reason. */
 function withoutRefused(code: string, letter: Letter, origin: NonNullable<Letter["headers"]>): Letter | undefined {
-  const { timestamp, ...undated } = letter;
-  if (code === "INVALID_TIMESTAMP" && timestamp !== undefined) return undated;
   if (!sizeCodes.has(code)) return undefined;
   if (letter.headers !== origin) return { ...letter, value: null, headers: origin };
   return letter.key === null ? undefined : { ...letter, key: null };

@@ -16,9 +16,13 @@ export interface DeadLetter {
   readonly writer: (typeof formats)[number]["writer"];
   /** Where the record was read. A source connector's record has no offset, because it never reached its topic. */
   readonly origin: { readonly topic: string; readonly partition: number | null; readonly offset: number | null };
-  /** Null for streams, and for a consumer without a group. */
+  /** Null for a consumer without a group, and for Kafka Streams and streams before 0.10. */
   readonly group: string | null;
   readonly error: string;
+  /** That of the record that failed. Null for share groups, other products, and releases before 0.10. */
+  readonly timestamp: number | null;
+  /** What a stream has already done with the record, as a `RecordEffect`. */
+  readonly effect: string | undefined;
   /** The headers of the record that failed. */
   readonly headers: Headers;
 }
@@ -41,6 +45,8 @@ export function parseDeadLetter(all: Headers): DeadLetter | undefined {
       origin: { topic, partition: number("partition"), offset: number("offset") },
       group: text("group") ?? (connector === undefined ? null : `connect-${connector}`),
       error: text(format.error) ?? "",
+      timestamp: number("timestamp"),
+      effect: text("effect"),
       headers: all.filter(({ key }, index) => index < start || !key.startsWith(prefix)),
     };
   }

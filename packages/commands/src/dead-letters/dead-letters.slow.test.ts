@@ -47,6 +47,9 @@ async function readAll<Item>(consumer: AsyncIterable<Item>): Promise<Item[]> {
   return items;
 }
 
+const ownHeaders = (headers: readonly { key: string; value: unknown }[]) =>
+  headers.filter(({ key }) => key !== "samsa.redrive").map(({ key, value }) => ({ key, value }));
+
 async function recordsOf(topic: string, partition = 0) {
   const records = await readAll(
     kafka.consumer({ partitions: [{ topic, partition, offset: 0 }], from: "earliest", until: "end" }),
@@ -54,7 +57,7 @@ async function recordsOf(topic: string, partition = 0) {
   return records.map(({ key, value, headerList }) => ({
     key,
     value,
-    headers: headerList.map(({ key, value }) => ({ key, value })),
+    headers: ownHeaders(headerList),
   }));
 }
 
@@ -204,7 +207,8 @@ test("letters of streams, connectors and share groups lose only the headers of t
     records
       .slice(1)
       .map(
-        ({ value, timestamp, headerList }) => `${value} ${timestamp < 10_000} ${headerList.map(({ value }) => value)}`,
+        ({ value, timestamp, headerList }) =>
+          `${value} ${timestamp < 10_000} ${ownHeaders(headerList).map(({ value }) => value)}`,
       ),
     ["streamed true earlier", "sunk false earlier", "shared false earlier"],
   );
@@ -221,3 +225,31 @@ test("the markers of a deleted dead letter topic do not hide the letters of its 
     await kafka.admin().topics.delete(["again-dead"]);
   }
 });
+
+const wholeTopic = (topics: string) => readAll(kafka.consumer({ topics, from: "earliest", until: "end" }));
+const dayMs = 86_400_000;
+
+for (const [days, retention, keepsTime] of [
+  [30, -1, true],
+  [5, 7 * dayMs, true],
+  [6.9, 7 * dayMs, false],
+] as const)
+  test(`a letter has the time of its failure, and a redrive after ${days} days ${keepsTime ? "restores the original time" : "outlives the retention"}`, async () => {
+    const topic = `aged-${days}`;
+    const startedMs = Date.now() - 1000;
+    const timestamp = Math.floor(startedMs - days * dayMs);
+    await createTopics(topic, { configs: { "retention.ms": `${retention}` } });
+    await producer.send(topic, { value: "{", timestamp });
+    for (const offset of [0, 1]) {
+      await consume(topic, topic);
+      assert((await wholeTopic(`${topic}-dead`)).every((letter) => letter.timestamp >= startedMs));
+      await samsa(`redrive ${topic}-dead --all`);
+      const copy = (await wholeTopic(topic))[offset + 1] ?? assert.fail("no copy");
+      assert(keepsTime ? copy.timestamp === timestamp : copy.timestamp >= startedMs);
+      const origin = { topic, partition: 0, offset, timestamp, group: topic, to: topic };
+      assert.deepEqual(
+        copy.headerList.map(({ value }) => JSON.parse(String(value))),
+        [origin],
+      );
+    }
+  });

@@ -1,12 +1,15 @@
 /** Sends the records of dead letters back to their topics, and counts them. */
 import { createHash } from "node:crypto";
 import { type Kafka, KafkaError, type Producer, type RecordToSend } from "@samsa/client";
-import type { DeadLetter, StoredRecord } from "@samsa/client/internals";
+import { type DeadLetter, parseRedriveHeader, type StoredRecord, withRedriveHeader } from "@samsa/client/internals";
+import { isReleaseUpTo } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { mayBeIncomplete, OriginalRecords } from "./original-records.ts";
 import type { ReadLetter } from "./selection.ts";
+import { readTimestampLimits, type TimestampLimits } from "./timestamp-limits.ts";
 
 type Bytes = Buffer | null;
+type Content = Pick<StoredRecord, "key" | "value" | "timestamp"> & Pick<DeadLetter, "headers">;
 
 export interface SenderOptions {
   readonly to?: string;
@@ -36,6 +39,7 @@ export class LetterSender {
   readonly #producer: Producer<Bytes, Bytes>;
   readonly #originals: OriginalRecords;
   readonly #partitionCounts = new Map<string, number | KafkaError>();
+  readonly #timestampLimits = new Map<string, TimestampLimits>();
   readonly #recent = new Map<string, { readonly sending: Promise<SendOutcome>; readonly groups: (string | null)[] }>();
 
   constructor(kafka: Kafka, options: SenderOptions) {
@@ -90,22 +94,52 @@ export class LetterSender {
   ): Promise<RecordToSend<Bytes, Bytes>> {
     const partitions = await this.#countPartitions(topic);
     if (letter === undefined) return { key: copy.key, value: copy.value, headers: copy.headerList };
-    const { origin, writer } = letter;
-    const isInOrigin = async (): Promise<boolean> =>
-      (origin.partition ?? 0) < (await this.#countPartitions(origin.topic));
-    const place = {
+    const { origin, group } = letter;
+    const { partition, offset } = origin;
+    const { key, value, headers, timestamp: ownMs } = await this.#contentOf(copy, letter);
+    // The record may itself be a copy that could not keep its time.
+    const earlier = parseRedriveHeader(headers);
+    const timestamp = (earlier?.to === origin.topic ? earlier.timestamp : null) ?? (ownMs < 0 ? null : ownMs);
+    return {
+      key,
+      value,
+      headers:
+        partition === null || offset === null
+          ? headers
+          : withRedriveHeader(headers, { topic: origin.topic, partition, offset, timestamp, group, to: topic }),
       // The first producer may have had its own partitioner.
-      ...(topic === origin.topic &&
-        origin.partition !== null &&
-        origin.partition < partitions && { partition: origin.partition }),
-      // For streams it is the event time. Other records get the current time, so that the retention starts again.
-      ...(writer === "streams" && copy.timestamp >= 0 && { timestamp: copy.timestamp }),
+      ...(topic === origin.topic && partition !== null && partition < partitions && { partition }),
+      ...(timestamp !== null && (await this.#keepsTime(topic, timestamp, letter)) && { timestamp }),
     };
-    if (!mayBeIncomplete(copy, letter)) return { ...place, key: copy.key, value: copy.value, headers: letter.headers };
-    const original = (await isInOrigin()) ? await this.#originals.read(copy, letter) : undefined;
+  }
+
+  /** The timestamp is -1 if it is unknown. */
+  async #contentOf(copy: StoredRecord, letter: DeadLetter): Promise<Content> {
+    const { origin, writer, headers } = letter;
+    const timestamp = letter.timestamp ?? (writer === "streams" ? copy.timestamp : -1);
+    if (!mayBeIncomplete(copy, letter)) return { key: copy.key, value: copy.value, headers, timestamp };
+    const isInOrigin = (origin.partition ?? 0) < (await this.#countPartitions(origin.topic));
+    const original = isInOrigin ? await this.#originals.read(copy, letter) : undefined;
     if (original === undefined)
       throw new StartError(`it may lack the value or the headers of its record, which ${origin.topic} no longer has`);
-    return { ...place, key: original.key, value: original.value, headers: original.headers?.headers ?? [] };
+    const { key, value } = original;
+    return {
+      key,
+      value,
+      headers: original.headers?.headers ?? [],
+      timestamp: writer === "share-group" ? original.timestamp : timestamp,
+    };
+  }
+
+  async #keepsTime(topic: string, timestamp: number, letter: DeadLetter): Promise<boolean> {
+    const { clock, compatibility } = this.#kafka.cluster.world;
+    // Kafka Streams and releases before 0.10 do not take the event time from the header.
+    if (letter.writer === "streams" && letter.timestamp === null) return true;
+    if (letter.writer !== "streams" && isReleaseUpTo(compatibility, "0.9")) return false;
+    const limits = this.#timestampLimits.get(topic) ?? (await readTimestampLimits(this.#kafka, topic));
+    this.#timestampLimits.set(topic, limits);
+    const ageMs = clock.nowMs() - timestamp;
+    return ageMs <= limits.ageMsMax && -ageMs <= limits.aheadMsMax;
   }
 
   /** A record has several letters if it has failed in several groups, or was delivered twice. */
@@ -116,7 +150,8 @@ export class LetterSender {
     letter: DeadLetter | undefined,
   ): Promise<SendOutcome> {
     const { origin, group = null } = letter ?? {};
-    const place = origin?.offset == null ? [copy.partition, copy.offset] : [origin, copy.timestamp];
+    const place =
+      origin?.offset == null ? [copy.partition, copy.offset] : [origin, letter?.timestamp ?? copy.timestamp];
     const identity = createHash("sha256")
       .update(JSON.stringify(place))
       .update(record.value ?? "")

@@ -26,7 +26,7 @@ export class OriginalRecords {
   }
 
   /** Resolves with undefined if the record is deleted, or its topic was created again and has another one there. */
-  async read(copy: StoredRecord, { origin, writer }: DeadLetter): Promise<RawRecord | undefined> {
+  async read(copy: StoredRecord, { origin, writer, timestamp }: DeadLetter): Promise<RawRecord | undefined> {
     const { topic, partition, offset } = origin;
     if (partition === null || offset === null) return undefined;
     const name = `${topic}-${partition}`;
@@ -35,7 +35,7 @@ export class OriginalRecords {
     const found = this.#fetched.records.get(offset);
     if (found === undefined) return undefined;
     const agrees = (part: "key" | "value"): boolean => copy[part] === null || found[part]?.equals(copy[part]) === true;
-    const latestMs = copy.timestamp + (writer === "share-group" ? clockSkewMsMax : 0);
+    const latestMs = Math.max(copy.timestamp, timestamp ?? -1) + (writer === "share-group" ? clockSkewMsMax : 0);
     return found.timestamp <= latestMs && agrees("key") && agrees("value") ? found : undefined;
   }
 

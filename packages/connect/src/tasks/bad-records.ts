@@ -75,19 +75,12 @@ export class BadRecordReporter {
     const context = framework["errors.deadletterqueue.context.headers.enable"]
       ? this.#headers(record, stage, error, reason)
       : [];
-    const { key, value, headers, timestampMs } = record;
-    return {
-      topic: deadLetterTopic,
-      record: {
-        key,
-        value,
-        headers: [...headers, ...context],
-        ...(timestampMs === undefined ? {} : { timestamp: timestampMs }),
-      },
-    };
+    const { key, value, headers } = record;
+    // The letter gets the current time, because its retention counts from its timestamp.
+    return { topic: deadLetterTopic, record: { key, value, headers: [...headers, ...context] } };
   }
 
-  #headers({ topic, partition, offset }: BadRecord, stage: FailureStage, error: unknown, reason: string) {
+  #headers({ topic, partition, offset, timestampMs }: BadRecord, stage: FailureStage, error: unknown, reason: string) {
     const { configuration, connectorName, task } = this.#context;
     const { name = "Error", stack = "" } = (error ?? {}) as Partial<Error>;
     const values: Readonly<Record<string, string | number | undefined>> = {
@@ -101,6 +94,7 @@ export class BadRecordReporter {
       "exception.class.name": name,
       "exception.message": reason,
       "exception.stacktrace": configuration.hide(stack),
+      timestamp: timestampMs,
     };
     return Object.entries(values).flatMap(([key, value]) =>
       value === undefined ? [] : [{ key: prefix + key, value: Buffer.from(String(value)) }],

@@ -22,7 +22,6 @@ import { GroupStatusHandler } from "../group/group-statuses.ts";
 import type { InstanceLock } from "../group/instance-locks.ts";
 import { KeyLocator } from "../group/key-locator.ts";
 import { createStreamsMembership } from "../group/streams-membership.ts";
-import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import { StepError } from "../runtime/step-error.ts";
@@ -30,7 +29,7 @@ import { InMemoryStoreRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
-import { handleBadRecord, isStorageError } from "./bad-records.ts";
+import { type BadRecordContext, handleBadRecord, isStorageError } from "./bad-records.ts";
 import { CommitPacing } from "./commit-pacing.ts";
 import { AddedPartitionsCheck, followGlobalTables } from "./follow-global-tables.ts";
 import { ApplicationInstance } from "./instance.ts";
@@ -433,9 +432,9 @@ export class Application implements AsyncDisposable {
   async start(): Promise<void> {
     const failing = Promise.withResolvers<never>();
     this.#failStart = failing.reject;
-    const { kafka, logger, settings } = this.#parts;
+    const { kafka, settings } = this.#parts;
     const following = followGlobalTables(kafka, this.#followers, this.#globalTables, this.#addedPartitions, (error) =>
-      handleBadRecord(error, settings.onBadRecord, { logger, send: undefined }),
+      handleBadRecord(error, settings.onBadRecord, { ...this.#badRecordContext, send: undefined }),
     );
     const loading = Promise.race([failing.promise, following]);
     const deadline = new Deadline(kafka.cluster.world.clock, Number.POSITIVE_INFINITY, settings.signal);
@@ -444,17 +443,19 @@ export class Application implements AsyncDisposable {
     this.#instance.start(this.#group);
   }
 
+  get #badRecordContext(): BadRecordContext {
+    const { kafka, logger, settings } = this.#parts;
+    const nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
+    return { logger, applicationId: settings.applicationId, nowMs, send: (record) => this.#output.send(record) };
+  }
+
   /** Throws if the application must end. */
   #handleFailure(error: StepError): void {
     const { topology, settings, logger } = this.#parts;
-    // The dead letter of a refused timestamp would be refused too.
-    const hasBadTime = KafkaError.is(error.cause) && error.cause.code === "INVALID_TIMESTAMP";
-    const timestamp = Math.floor(this.#parts.kafka.cluster.world.clock.nowMs());
-    const send = (record: OutgoingRecord): unknown => this.#output.send(hasBadTime ? { ...record, timestamp } : record);
     const command = isStorageError(error) ? undefined : findFailedCommand(topology, error);
     if (command !== undefined && settings.refusesBadCommands)
       logger.error(`A command is refused: ${error.message}`, { error: error.cause });
-    else handleBadRecord(error, settings.onBadRecord, { logger, send });
+    else handleBadRecord(error, settings.onBadRecord, this.#badRecordContext);
     if (command?.response === undefined) return;
     void this.#output.send(command.response);
     this.#instance.requestCommit("soon");

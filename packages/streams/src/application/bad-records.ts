@@ -19,12 +19,15 @@ export type OnBadRecord = BadRecordChoice | ((error: StepError) => BadRecordChoi
 
 export interface BadRecordContext {
   readonly logger: Logger;
+  readonly applicationId: string;
+  readonly nowMs: number;
   /** Undefined for global tables: every instance reads the same record, and none of them writes it anywhere. */
   readonly send: ((record: OutgoingRecord) => unknown) | undefined;
 }
 
 /** Throws the error if the application must end: on `stop`, and whenever the disk has failed and not the record. */
-export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
+export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, context: BadRecordContext): void {
+  const { logger, send } = context;
   if (isStorageError(error)) throw error;
   if (onBadRecord === "stop" && error.record !== undefined)
     throw withReadableRecord(
@@ -41,24 +44,31 @@ export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { lo
     return;
   }
   logger.warn(`A record is sent to the dead letter topic ${choice.deadLetterTopic}: ${error.message}`);
-  send(deadLetter(error, error.record, choice.deadLetterTopic));
+  send(deadLetter(error, error.record, choice.deadLetterTopic, context));
 }
 
 export function isStorageError({ cause }: StepError): boolean {
   return KafkaError.is(cause) && cause.code === "KAFKA_STORAGE_ERROR";
 }
 
-/** The headers are those that Kafka Streams adds. */
-function deadLetter({ cause, message }: StepError, record: TopicRecord, topic: string): OutgoingRecord {
+/** The first six headers are those of Kafka Streams. The letter has the current time, from which its retention counts. */
+function deadLetter(
+  { cause, message }: StepError,
+  record: TopicRecord,
+  topic: string,
+  { applicationId, nowMs }: BadRecordContext,
+): OutgoingRecord {
   const { key, value, timestamp, headers } = record;
   const header = (name: string, text: string): HeaderToWrite => ({ key: `__streams.errors.${name}`, value: text });
   const error = Error.isError(cause) ? cause : undefined;
+  // A redrive must not restore a time that was the reason of the failure.
+  const hasBadTime = KafkaError.is(cause) && cause.code === "INVALID_TIMESTAMP";
   return {
     topic,
     partition: undefined,
     key,
     value,
-    timestamp,
+    timestamp: nowMs,
     isCopy: true,
     headers: [
       ...headers,
@@ -68,6 +78,8 @@ function deadLetter({ cause, message }: StepError, record: TopicRecord, topic: s
       header("topic", record.topic),
       header("partition", String(record.partition)),
       header("offset", String(record.offset)),
+      header("group", applicationId),
+      header("timestamp", String(hasBadTime ? nowMs : timestamp)),
     ],
   };
 }

@@ -50,11 +50,13 @@ export class LateRecords {
       timestamp,
     });
     if (lateRecordsTopic === undefined) return;
-    const added = Object.entries({ topic, partition, offset, step, reason });
+    const added = Object.entries({ topic, partition, offset, step, reason, timestamp });
     const headers = [
       ...record.headers,
       ...added.map(([name, text]) => ({ key: `samsa.late.${name}`, value: `${text}` })),
     ];
-    send({ topic: lateRecordsTopic, partition: undefined, key, value, timestamp, headers, isCopy: true }, step, record);
+    // The retention of the copy counts from its timestamp.
+    const copy = { key, value, timestamp: Math.floor(clock.nowMs()), headers };
+    send({ topic: lateRecordsTopic, partition: undefined, ...copy, isCopy: true }, step, record);
   }
 }

@@ -97,7 +97,8 @@ test("a record whose handler fails goes to the dead letter topic, and its partit
   for await (const letter of kafka.consumer({ topics: "dead", from: "earliest", value: text })) {
     assert.deepEqual([letter.value, String(letter.headers["dead-letter.offset"])], ["poison", "1"]);
     assert.match(String(letter.headers["dead-letter.error"]), /too much/);
-    assert.equal(letter.timestamp, timestamp);
+    assert.equal(String(letter.headers["dead-letter.timestamp"]), `${timestamp}`);
+    assert(letter.timestamp > timestamp);
     const own = letter.headerList.filter(({ key }) => key === "trace-id");
     assert.deepEqual(
       own.map(({ value }) => String(value)),

@@ -11,6 +11,7 @@ import type {
 import type { Logger } from "@samsa/env";
 import { type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
+import { withOriginalTime } from "../../runtime/copied-times.ts";
 import type { StreamTask } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import { isKnownPartitionsName, knownPartitionsName } from "../added-partitions.ts";
@@ -254,7 +255,15 @@ export class ActiveTask {
       }
       const { offset, timestamp, key, value, headers } = raw;
       this.#parts.output.noteAccepted(timestamp);
-      const record = { topic, partition, offset, timestamp, key, value, headers: headers?.headers ?? [] };
+      const record = withOriginalTime({
+        topic,
+        partition,
+        offset,
+        timestamp,
+        key,
+        value,
+        headers: headers?.headers ?? [],
+      });
       const preparing = this.#barrier?.holds(record) === true ? this.#holdBack(input, record) : task.prepare(record);
       if (preparing !== undefined) {
         this.#addWhenPrepared(input, record, preparing);
