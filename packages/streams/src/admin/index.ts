@@ -5,6 +5,7 @@ export { fetchApplication, fetchApplications, fetchSqlQueries } from "./applicat
 export { type ApplicationStatus, fetchApplicationStatus, type InputProgress } from "./application-status.ts";
 export type { ReadableKey } from "./readable-key.ts";
 export { rebuild } from "./rebuild.ts";
+export { type RereadTimeOf, rereadTimesOf } from "./rebuild-offsets.ts";
 export type { RebuildPlan } from "./rebuild-plan.ts";
 export { lookUpStore, type StoreRow } from "./store-lookup.ts";
 export { mayHaveWindow, WindowedKeyReader } from "./windowed-keys.ts";

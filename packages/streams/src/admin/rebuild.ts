@@ -7,11 +7,11 @@ import { type CallOptions, type Kafka, KafkaError } from "@samsa/client";
 import { checkCall, Deadline, findMissingPermission } from "@samsa/client/internals";
 import { messageOf, silentLogger } from "@samsa/env";
 import { defaultStateDirectory } from "../application/options.ts";
-import { encodeRebuildMarker } from "../formats/rebuild-marker.ts";
 import { functions } from "../generated/calls.ts";
 import { removeDeadInstances } from "../group/dead-instances.ts";
 import { fetchApplication, withoutHiddenTopics } from "./application-group.ts";
 import { planRebuild } from "./plan-rebuild.ts";
+import { type MarkedOffset, markOffsets } from "./rebuild-offsets.ts";
 import type { RebuildPlan, RebuildStart } from "./rebuild-plan.ts";
 
 /** The options of `rebuild`. */
@@ -69,7 +69,7 @@ export async function rebuild(options: RebuildOptions): Promise<RebuildPlan> {
     await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger: silentLogger, deadline });
     await checkStopped(kafka, applicationId, deadline);
   }
-  await apply(kafka, plan, deadline);
+  await apply(kafka, plan, await markOffsets(kafka, application, plan, deadline), deadline);
   return { ...plan, instances: 0 };
 }
 
@@ -95,11 +95,14 @@ async function checkPermissions(kafka: Kafka, plan: RebuildPlan, deadline: Deadl
 }
 
 /** The offsets come first, because the broker refuses them if an instance has started meanwhile. */
-async function apply(kafka: Kafka, plan: RebuildPlan, deadline: Deadline): Promise<void> {
+async function apply(
+  kafka: Kafka,
+  plan: RebuildPlan,
+  offsets: readonly MarkedOffset[],
+  deadline: Deadline,
+): Promise<void> {
   const { applicationId } = plan;
   const { groups, topics } = kafka.admin();
-  const metadata = encodeRebuildMarker(kafka.cluster.world.clock.nowMs());
-  const offsets = plan.inputs.flatMap((input) => input.offsets.map((offset) => ({ ...offset, metadata })));
   const outcomes = await groups.alterOffsets(applicationId, offsets, deadline.remaining);
   const refusals = outcomes.flatMap(({ error }) => error ?? []);
   if (refusals.length > 0 && refusals.length === outcomes.length) throw refusals[0];

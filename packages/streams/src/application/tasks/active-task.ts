@@ -10,6 +10,7 @@ import type {
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { type OffsetMetadata, unknownTimeMs } from "../../formats/index.ts";
+import { isRereadName, type RereadRange, rereadEntriesOf, rereadRangeOf } from "../../formats/rebuild-marker.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
 import { withOriginalTime } from "../../runtime/copied-times.ts";
 import type { StreamTask } from "../../runtime/task.ts";
@@ -22,6 +23,7 @@ import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
 import { eventTimeEntriesOf, isEventTimeName, restoreEventTime } from "../time/committed-times.ts";
 import type { LeadLimit } from "../time/lead-limit.ts";
 import { PendingWatermarks } from "../time/pending-watermarks.ts";
+import { repeatsRereadRecord } from "./redriven-copies.ts";
 import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 
 /** The maximum number of unprocessed records of one partition in the task, and their approximate size in bytes. */
@@ -36,6 +38,8 @@ export interface ActiveTaskDependencies {
   readonly output: TaskRecordCollector;
   readonly reader: PartitionReader;
   readonly logger: Logger;
+  /** The topics that any task of the application reads, without the repartition topics. */
+  readonly applicationInputs: ReadonlySet<string>;
   /** Called when there may be more to process. */
   readonly wake: () => void;
   /** Undefined if the task waits for no table. */
@@ -60,6 +64,7 @@ export class ActiveTask {
   readonly #pendingWatermarks = new Map<string, PendingWatermarks>();
   /** The number of known partitions of each topic that is read from `latest`. */
   readonly #knownPartitions = new Map<string, number>();
+  readonly #rereadRanges = new Map<string, RereadRange>();
   /** What the task's offsets refer to. The reader replaces `progress` when it seeks, also in a recreated topic. */
   readonly #origins = new Map<ConsumedPartitionState, Pick<ConsumedPartitionState, "topicId" | "progress">>();
   /**
@@ -79,8 +84,9 @@ export class ActiveTask {
       // The metadata of each topic's offset has these times, and some may be from an earlier commit.
       const known = parts.task.processorTimesMs;
       for (const [store, timeMs] of processorTimesMs)
-        if (!isKnownPartitionsName(store) && !isEventTimeName(store))
+        if (!isKnownPartitionsName(store) && !isRereadName(store) && !isEventTimeName(store))
           known.set(store, Math.max(timeMs, known.get(store) ?? timeMs));
+      this.#rereadRanges.set(committed.topic, rereadRangeOf(committed.topic, processorTimesMs));
       restoreEventTime(parts.task, committed.topic, processorTimesMs);
       if (committed.knownPartitions !== undefined)
         this.#knownPartitions.set(committed.topic, committed.knownPartitions);
@@ -232,6 +238,7 @@ export class ActiveTask {
     this.#lastCommits.delete(topic);
     if (this.#origins.get(input)?.topicId !== topicId && this.#knownPartitions.has(topic))
       this.#knownPartitions.set(topic, 0);
+    if (this.#origins.get(input)?.topicId !== topicId) this.#rereadRanges.delete(topic);
     this.#origins.set(input, { topicId, progress });
     this.#barrier?.reset(topic);
     this.#pendingWatermarks.delete(topic);
@@ -244,6 +251,7 @@ export class ActiveTask {
     if (this.#hasPendingSeek(input) && !this.#followSeek(input)) return false;
     const { task, reader } = this.#parts;
     const { topic, partition } = input;
+    const reread = this.#rereadRanges.get(topic);
     let count = 0;
     let bytes = 0;
     while (count < queuedMax && bytes < queuedBytesMax && input.hasReady && !this.#preparing.has(input)) {
@@ -264,6 +272,7 @@ export class ActiveTask {
         value,
         headers: headers?.headers ?? [],
       });
+      if (repeatsRereadRecord(record, reread, this.#parts.applicationInputs)) continue;
       const preparing = this.#barrier?.holds(record) === true ? this.#holdBack(input, record) : task.prepare(record);
       if (preparing !== undefined) {
         this.#addWhenPrepared(input, record, preparing);
@@ -336,7 +345,11 @@ export class ActiveTask {
         : processed.offset;
       const isSame = offset === this.#committed.get(topic);
       if (isSame && task.watermarks?.ofInput(topic) === undefined) continue;
-      const processorTimesMs = new Map([...task.processorTimesMs, ...eventTimeEntriesOf(task, topic)]);
+      const processorTimesMs = new Map([
+        ...task.processorTimesMs,
+        ...eventTimeEntriesOf(task, topic),
+        ...rereadEntriesOf(topic, this.#rereadRanges.get(topic)),
+      ]);
       const count = this.#knownPartitions.get(topic);
       if (count !== undefined) processorTimesMs.set(knownPartitionsName(topic), count);
       const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: processed.timeMs, processorTimesMs });

@@ -68,12 +68,16 @@ export class TaskOpener {
   readonly #options: TaskOpenerOptions;
   /** The steps of each sub-topology; its number is the index. */
   readonly #subTopologies: readonly (readonly TopologyStep[])[];
+  readonly #inputs: ReadonlySet<string>;
   /** Those of the active tasks that are being opened. */
   readonly #restorers = new Set<StoreRestorer>();
 
   constructor(options: TaskOpenerOptions) {
     this.#options = options;
     this.#subTopologies = splitIntoSubTopologies(options.topology.steps);
+    const { steps, repartitionTopics } = options.topology;
+    const read = steps.flatMap((step) => (step.kind === "source" ? step.topics : []));
+    this.#inputs = new Set(read.filter((topic) => !repartitionTopics.has(topic)));
   }
 
   /** The numbers of changelog records of the active tasks that are not ready yet. */
@@ -113,7 +117,7 @@ export class TaskOpener {
       const barrier = this.#barrierOf(task.topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
       const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
-      return new ActiveTask({ lead, sharesTurn, ...parts, barrier }, from);
+      return new ActiveTask({ lead, sharesTurn, ...parts, barrier, applicationInputs: this.#inputs }, from);
     } catch (error) {
       await state.close();
       throw error;
