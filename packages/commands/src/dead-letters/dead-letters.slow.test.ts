@@ -91,7 +91,9 @@ test("a redrive sends the selected records back unchanged and once, and names th
   const sent = "1 dead letter of orders-dead.\norders gets 1 record. Other groups that will read it again: shipping.\n";
   assert.equal((await samsa("redrive orders-dead 0:0 --dry-run")).output, `Would redrive ${sent}`);
   assert(!(await kafka.admin().topics.list()).some(({ name }) => name.endsWith(".resolved")));
-  assert.deepEqual(await samsa("redrive orders-dead 0:0"), { code: 0, output: `Redrove ${sent}`, stderr: "" });
+  const { stderr, ...result } = await samsa("redrive orders-dead 0:0");
+  assert.deepEqual(result, { code: 0, output: `Redrove ${sent}` });
+  assert.match(stderr, /^Warning: shipping will process these records of orders twice.* --to /);
   const again = await jsonOf("redrive orders-dead 0:0");
   assert.deepEqual([again.letters, again.alreadyResolved], [0, 1]);
   const [first, , ...copies] = await recordsOf("orders", 2);
@@ -201,7 +203,7 @@ test("letters of streams, connectors and share groups lose only the headers of t
     "workers: rejected",
     "connect-mails: of a sink",
   ]);
-  assert.match((await samsa("redrive kinds-dead --all")).stderr, /^The dead letter 0:6 .* source connector/);
+  assert.match((await samsa("redrive kinds-dead --all")).stderr, /^The dead letter 0:6 .* source connector/m);
   const records = await readAll(kafka.consumer({ topics: "kinds", from: "earliest", until: "end" }));
   assert.deepEqual(
     records

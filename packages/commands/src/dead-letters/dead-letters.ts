@@ -59,7 +59,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       },
       redrive: {
         description: "send dead letters back to their topic, and name the other groups that will read them",
-        ...resolving("redrive", [resolvedOption(), option("--to <topic>", "send them to this topic instead")]),
+        ...resolving("redrive", [
+          resolvedOption(),
+          option("--to <topic>", "send them to this topic instead"),
+          option("--force", "also send those that a streams application would count twice or drop as late"),
+        ]),
         example: "samsa dead-letters redrive orders-dead --error timeout",
       },
       discard: {

@@ -5,6 +5,7 @@ import { type DeadLetter, parseRedriveHeader, type StoredRecord, withRedriveHead
 import { isReleaseUpTo } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { mayBeIncomplete, OriginalRecords } from "./original-records.ts";
+import type { RedriveCheck } from "./redrive-check.ts";
 import type { ReadLetter } from "./selection.ts";
 import { readTimestampLimits, type TimestampLimits } from "./timestamp-limits.ts";
 
@@ -37,12 +38,14 @@ export class LetterSender {
   readonly #kafka: Kafka;
   readonly #options: SenderOptions;
   readonly #producer: Producer<Bytes, Bytes>;
+  readonly #check: RedriveCheck;
   readonly #originals: OriginalRecords;
   readonly #partitionCounts = new Map<string, number | KafkaError>();
   readonly #timestampLimits = new Map<string, TimestampLimits>();
   readonly #recent = new Map<string, { readonly sending: Promise<SendOutcome>; readonly groups: (string | null)[] }>();
 
-  constructor(kafka: Kafka, options: SenderOptions) {
+  constructor(kafka: Kafka, check: RedriveCheck, options: SenderOptions) {
+    this.#check = check;
     this.#kafka = kafka;
     this.#options = options;
     // The topic's own limit decides how large a record may be.
@@ -59,6 +62,7 @@ export class LetterSender {
       try {
         if (outage !== undefined) throw outage;
         const topic = this.#targetOf(letter);
+        if (letter !== undefined) await this.#check.check(topic, letter, record.timestamp);
         const restored = await this.#restore(topic, record, letter);
         outcomes.push(this.#sendOnce(topic, restored, record, letter));
         bytes += restored.value?.length ?? 0;

@@ -13,9 +13,10 @@ import { createProgressPrinter } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { isOutage, LetterSender, type SenderOptions, type SendOutcome } from "./letter-sender.ts";
 import { findReadingGroups } from "./reading-groups.ts";
+import { type CheckOptions, OutdatedLetter, RedriveCheck } from "./redrive-check.ts";
 import { countLetters, DeadLetterSelection, type ReadLetter, type SelectionOptions } from "./selection.ts";
 
-export interface ResolveOptions extends SelectionOptions, SenderOptions, DryRunOptions {
+export interface ResolveOptions extends SelectionOptions, SenderOptions, CheckOptions, DryRunOptions {
   readonly all?: true;
 }
 
@@ -42,7 +43,8 @@ export async function resolveDeadLetters(
     throw new StartError(`Select the dead letters to ${action}: by their ids, --error, --group, --origin or --all.`);
   const selection = new DeadLetterSelection(kafka, ids, options);
   const ranges = await selection.readRanges(topic);
-  const sender = action === "redrive" ? new LetterSender(kafka, options) : undefined;
+  const sender =
+    action === "redrive" ? new LetterSender(kafka, new RedriveCheck(terminal, kafka, options), options) : undefined;
   const run = new Resolution(terminal, kafka, sender, options);
   const stop = (): void => {
     run.stopReason ??= "The command was interrupted.";
@@ -56,13 +58,17 @@ export async function resolveDeadLetters(
   } finally {
     for (const restore of restores) restore?.();
   }
-  const { letters, refused, refusals, stopReason } = run;
+  const { letters, outdated, refused, refusals, stopReason } = run;
   const { alreadyResolved } = selection;
   const targets = await describeTargets(terminal, kafka, sender);
   const done = options.dryRun ? `Would ${action}` : { redrive: "Redrove", discard: "Discarded" }[action];
   const lines = [`${done} ${countLetters(letters)} of ${topic}.`, ...targets.map(formatTarget)];
   if (alreadyResolved > 0) lines.push(`Left out: ${countLetters(alreadyResolved)}, redriven or discarded before.`);
-  const result = { topic, letters, targets, alreadyResolved, refused, refusals };
+  if (outdated > 0)
+    lines.push(
+      `Left out: ${countLetters(outdated)} from before a rebuild, whose records would count twice. Discard them.`,
+    );
+  const result = { topic, letters, targets, alreadyResolved, outdated, refused, refusals };
   printResult(terminal, options, result, () => `${lines.join("\n")}\n`);
   for (const { id, reason } of refusals) terminal.writeError(`The dead letter ${id} cannot be redriven: ${reason}`);
   if (refused > refusals.length) terminal.writeError(`… and ${refused - refusals.length} more.`);
@@ -73,6 +79,7 @@ export async function resolveDeadLetters(
 
 class Resolution {
   letters = 0;
+  outdated = 0;
   refused = 0;
   readonly refusals: { readonly id: string; readonly reason: string }[] = [];
   stopReason: string | undefined;
@@ -120,6 +127,7 @@ class Resolution {
   #count(id: string, refusal: SendOutcome): boolean {
     if (refusal === undefined) this.letters++;
     else if (isOutage(refusal)) this.stopReason ??= `The command has stopped: ${refusal.message}.`;
+    else if (refusal instanceof OutdatedLetter) this.outdated++;
     else if (this.refused++ < refusalsMax) this.refusals.push({ id, reason: refusal.message });
     return refusal === undefined;
   }

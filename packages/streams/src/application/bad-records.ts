@@ -5,6 +5,7 @@ import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
+import { LateRedriveError } from "../runtime/late-records.ts";
 import { StepError, withReadableRecord } from "../runtime/step-error.ts";
 
 /**
@@ -29,17 +30,19 @@ export interface BadRecordContext {
 export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, context: BadRecordContext): void {
   const { logger, send } = context;
   if (isStorageError(error)) throw error;
-  if (onBadRecord === "stop" && error.record !== undefined)
+  // A late record never stops an application.
+  const isLate = error.cause instanceof LateRedriveError;
+  if (onBadRecord === "stop" && !isLate && error.record !== undefined)
     throw withReadableRecord(
       new StepError(error.step, error.record, error.cause, " (onBadRecord can skip the record)", error.label),
     );
   const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
-  if (choice === "stop") throw withReadableRecord(error);
+  if (choice === "stop" && !isLate) throw withReadableRecord(error);
   if (error.record === undefined) {
     logger.warn(`A result without an input record is skipped, and a timer will run again: ${error.message}`);
     return;
   }
-  if (choice === "skip" || send === undefined) {
+  if (typeof choice === "string" || send === undefined) {
     logger.warn(`A record is skipped: ${error.message}`);
     return;
   }
@@ -61,6 +64,7 @@ function deadLetter(
   const { key, value, timestamp, headers } = record;
   const header = (name: string, text: string): HeaderToWrite => ({ key: `__streams.errors.${name}`, value: text });
   const error = Error.isError(cause) ? cause : undefined;
+  const effect = cause instanceof LateRedriveError ? "late" : record.effect;
   // A redrive must not restore a time that was the reason of the failure.
   const hasBadTime = KafkaError.is(cause) && cause.code === "INVALID_TIMESTAMP";
   return {
@@ -80,6 +84,7 @@ function deadLetter(
       header("offset", String(record.offset)),
       header("group", applicationId),
       header("timestamp", String(hasBadTime ? nowMs : timestamp)),
+      ...(effect === undefined ? [] : [header("effect", effect)]),
     ],
   };
 }

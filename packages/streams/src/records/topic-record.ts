@@ -10,6 +10,12 @@ interface RecordBytes {
   readonly headers: readonly HeaderToWrite[];
 }
 
+/**
+ * What a redrive of a failed record would meet. `counted`: an aggregate has it. `written`: it has changed another store
+ * or has results. `late`: it was redriven into a closed window.
+ */
+export type RecordEffect = "counted" | "written" | "late";
+
 /** A record that was read. */
 export interface TopicRecord extends RecordBytes {
   readonly partition: number;
@@ -34,6 +40,11 @@ export interface TopicRecord extends RecordBytes {
    * @internal
    */
   readonly original?: Pick<TopicRecord, "topic" | "partition" | "offset" | "key" | "value">;
+  /**
+   * Set by its task, if the application continues after a bad record.
+   * @internal
+   */
+  effect?: RecordEffect;
 }
 
 /** A record to write. */

@@ -1,7 +1,9 @@
 /** Counts, logs and copies the late records of a task: each one once, even if it is late for several windows. */
+import { parseRedriveHeader } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
+import { StepError } from "./step-error.ts";
 import type { TaskStoresContext } from "./task-stores.ts";
 
 export interface LateCount {
@@ -10,7 +12,13 @@ export interface LateCount {
   readonly lastAtMs: number;
 }
 
-interface LateRecordsContext extends Pick<TaskStoresContext, "send"> {
+/** The dead letter of this record is resolved, so only a new one shows that it still does not count. */
+export class LateRedriveError extends Error {
+  override readonly name = "LateRedriveError";
+}
+
+interface LateRecordsContext extends Pick<TaskStoresContext, "send" | "applicationId"> {
+  readonly handleFailure?: (error: StepError) => void;
   readonly logger: Logger;
   readonly clock: Clock;
 }
@@ -29,7 +37,7 @@ export class LateRecords {
 
   /** The result of a timer has no record, and is counted for `firstTopic`. */
   report(step: string, reason: string, record: TopicRecord | undefined, firstTopic: string): void {
-    const { logger, clock, send } = this.#context;
+    const { logger, clock, send, applicationId, handleFailure } = this.#context;
     const { lateListeners, lateRecordsTopic } = this.#topology;
     for (const listener of lateListeners) listener(reason);
     if (record !== undefined && this.#reported.has(record)) return;
@@ -49,6 +57,10 @@ export class LateRecords {
     logger.warn(`The record at offset ${offset} of ${topic}-${partition} is too late for ${step}: ${reason}`, {
       timestamp,
     });
+    if (parseRedriveHeader(record.headers)?.group === applicationId) {
+      const message = `the redriven record is too late: ${reason}. samsa streams rebuild ${applicationId} reads its original in time`;
+      handleFailure?.(new StepError(step, record, new LateRedriveError(message)));
+    }
     if (lateRecordsTopic === undefined) return;
     const added = Object.entries({ topic, partition, offset, step, reason, timestamp });
     const headers = [

@@ -36,12 +36,14 @@ export class TaskCache {
     store: string,
     create: (context: TableCacheContext) => Cache,
     runFlush: TableCacheContext["runFlush"],
+    noteEffect: (() => void) | undefined,
   ): Cache {
     const { stopsAtBadRecord, limits, applicationId } = this.#context;
     const topic = changelogTopicName(applicationId, store);
     const checkUpdate = (bytes: number, timestamp: number): void => {
       const refusal = limits?.refusalOf({ topic, timestamp }, bytes);
       if (refusal !== undefined) throw refusal;
+      noteEffect?.();
     };
     const cache =
       this.#tables.get(store) ?? create({ checkUpdate: stopsAtBadRecord ? undefined : checkUpdate, runFlush });

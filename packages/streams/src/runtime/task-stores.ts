@@ -7,6 +7,7 @@ import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import type { StoreRows } from "../stores/rows.ts";
 import type { ChangelogWriter, StoreDefinition } from "../stores/store-definition.ts";
 import type { GlobalTables } from "./global-tables.ts";
+import type { RecordEffects } from "./record-effects.ts";
 
 export interface TaskStoresContext {
   readonly applicationId: string;
@@ -25,10 +26,17 @@ export class TaskStores {
   readonly #topology: Topology;
   readonly #context: TaskStoresContext;
   readonly #task: { readonly record: TopicRecord | undefined };
+  readonly #effects: RecordEffects | undefined;
   readonly #open = new Map<string, unknown>();
   #isClosed = false;
 
-  constructor(topology: Topology, context: TaskStoresContext, task: { readonly record: TopicRecord | undefined }) {
+  constructor(
+    topology: Topology,
+    context: TaskStoresContext,
+    task: { readonly record: TopicRecord | undefined },
+    effects: RecordEffects | undefined,
+  ) {
+    this.#effects = effects;
     this.#topology = topology;
     this.#context = context;
     this.#task = task;
@@ -51,11 +59,13 @@ export class TaskStores {
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
     const { applicationId, partition, send, openRows, logger, bugLogger = logger } = this.#context;
     const topic = changelogTopicName(applicationId, name);
+    const noteEffect = this.#effects?.ofStore(name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
       if (this.#isClosed)
         throw new KafkaError("CLOSED", `the store ${name} cannot be written, because its task is closed`);
-      if (definition.changelog === false) return;
-      send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
+      if (definition.changelog !== false)
+        send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
+      noteEffect?.();
     };
     return definition.open({ name, rows: openRows(name, definition), writeChange, logger: bugLogger });
   }

@@ -16,6 +16,7 @@ import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { inputHeaderOf } from "./input-times.ts";
 import { originalHeadersOf } from "./original-records.ts";
+import { RecordEffects } from "./record-effects.ts";
 import { StepError } from "./step-error.ts";
 import { TaskCache, type TaskCacheContext } from "./task-cache.ts";
 import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
@@ -63,6 +64,8 @@ export class TaskTopology {
   readonly #topology: Topology;
   readonly #context: TaskTopologyContext;
   readonly #task: OperatorTaskContext;
+  /** Undefined if no record can become a dead letter. */
+  readonly #effects: RecordEffects | undefined;
   readonly #stores: TaskStores;
   readonly #storeNames: ReadonlySet<string>;
   /** The function that processes the records of each step, by the step's name. */
@@ -92,7 +95,8 @@ export class TaskTopology {
     this.#topology = topology;
     this.#context = context;
     this.#task = task;
-    this.#stores = new TaskStores(topology, context, task);
+    this.#effects = context.stopsAtBadRecord === false ? new RecordEffects(topology, task) : undefined;
+    this.#stores = new TaskStores(topology, context, task, this.#effects);
     this.#storeNames = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
     for (const step of steps.toReversed()) {
       const children = steps.filter((child) => parentStepNames(child).includes(step.name)).map(({ name }) => name);
@@ -313,7 +317,13 @@ export class TaskTopology {
         const { cacheBytes } = this.#topology;
         if (cacheBytes === 0 || !isCacheable(this.#topology, step, store, forwardsUpdates)) return undefined;
         this.cache ??= new TaskCache(cacheBytes, this.#context);
-        return this.cache.open(step, store, create, (flush) => this.#flushCachedRow(step, flush));
+        return this.cache.open(
+          step,
+          store,
+          create,
+          (flush) => this.#flushCachedRow(step, flush),
+          this.#effects?.ofStore(store),
+        );
       },
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
       skip: (reason) => logger.warn(`${this.#topology.labels.of(step)} skips a record: ${reason}`),
@@ -388,6 +398,7 @@ export class TaskTopology {
     const isTimed =
       this.#context.timePlan?.domains.flat().some((topic) => topic === fixedTopic) &&
       this.#topology.repartitionTopics.has(to as string);
+    const noteEffect = this.#effects?.ofSink(name);
     const partitionOf = this.#topology.partitioners.get(name);
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
     const checkDates =
@@ -410,6 +421,7 @@ export class TaskTopology {
         };
         checkDates?.(value, result.value);
         this.#context.send(result, name, this.#task.record);
+        noteEffect?.();
       } catch (error) {
         throw this.#errorIn(name, error);
       }
