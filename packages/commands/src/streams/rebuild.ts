@@ -17,6 +17,7 @@ export interface RebuildOptions extends StreamsOptions, DryRunOptions {
   readonly fromStart?: readonly string[];
   readonly fromEnd?: readonly string[];
   readonly stateDirectory?: string;
+  readonly acceptMovedKeys?: true;
   readonly yes?: true;
 }
 
@@ -34,6 +35,7 @@ export async function rebuildApplication(
     fromMs,
     fromStart,
     fromEnd,
+    acceptMovedKeys: options.acceptMovedKeys,
     stateDirectory: resolveFromCallerDirectory(stateDirectory),
   };
   const isPreview = options.dryRun === true || options.yes !== true;

@@ -52,6 +52,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
             collectRepeatedOption,
           ),
           option("--state-directory <path>", "where killed instances are recognized; ./samsa-streams by default"),
+          option(
+            "--accept-moved-keys",
+            "rebuild although an input has got more partitions; the program must repartition it",
+          ),
           option("--yes", "do not prompt for confirmation"),
           dryRunOption(),
         ],

@@ -14,6 +14,8 @@ export interface ApplicationGroup {
   readonly changelogs: readonly string[];
   /** Those of `changelogs` whose rows expire. */
   readonly windowedChangelogs: readonly string[];
+  /** The inputs whose tasks have stores, each with the changelogs of those. */
+  readonly storedInputs: ReadonlyMap<string, readonly string[]>;
   readonly repartitionTopics: readonly string[];
   /** Undefined for Kafka Streams and releases before 0.9, and on Apache Kafka while no instance runs. */
   readonly description: ApplicationDescription | undefined;
@@ -55,6 +57,11 @@ export async function fetchApplication(
       changelogs.filter(({ topicConfigs }) =>
         topicConfigs.some(({ key, value }) => key === "cleanup.policy" && value.includes("delete")),
       ),
+    ),
+    storedInputs: new Map(
+      parts
+        .filter((part) => part.stateChangelogTopics.length > 0)
+        .flatMap((part) => part.sourceTopics.map((topic) => [topic, internal(part.stateChangelogTopics)] as const)),
     ),
     repartitionTopics: internal(parts.flatMap((part) => part.repartitionSourceTopics)),
     description: text === undefined ? undefined : decodeDescription(text),

@@ -117,6 +117,32 @@ test("a rebuild from a time reads tables from their start, and warns of deleted 
   );
 });
 
+test("a rebuild after added partitions is refused, until the program repartitions its input", async () => {
+  const grow = (partitions: number) => kafka.admin().topics.addPartitions([{ name: "grown", partitions }]);
+  const count = (repartitions: boolean): Promise<unknown[]> => {
+    const builder = newBuilder();
+    const input = builder.stream("grown");
+    return catchUp(
+      "growing",
+      builder,
+      (repartitions ? input.repartition() : input).groupByKey().count({ store: "counts" }),
+    );
+  };
+  await fill("grown", "ann=1", "ann=2");
+  assert.deepEqual(await count(false), [2]);
+  await grow(3);
+  await using writer = new Kafka({ ...node.clientOptions, logger });
+  await writer.producer().send("grown", { key: "ann", value: "3", partition: 2 });
+  const options = { applicationId: "growing", kafka };
+  await assert.rejects(rebuild(options), /grown from 2 to 3 partitions.*repartition\(\)/);
+  const recent = await rebuild({ ...options, fromMs: startMs + 2 * hourMs, dryRun: true });
+  assert.doesNotMatch(String(recent.warnings), /partitions/);
+  await rebuild({ ...options, acceptMovedKeys: true });
+  assert.deepEqual(await count(true), [3]);
+  await grow(4);
+  assert.deepEqual((await rebuild(options)).warnings, []);
+});
+
 test("a lookup in a stopped application finds rows, windows, sessions and versions, but no deleted rows", async () => {
   await fill("rows", "ann=1", "ann=2", "anna=3", "bob=4", "bob");
   const builder = newBuilder();

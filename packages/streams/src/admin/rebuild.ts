@@ -10,6 +10,7 @@ import { defaultStateDirectory } from "../application/options.ts";
 import { functions } from "../generated/calls.ts";
 import { removeDeadInstances } from "../group/dead-instances.ts";
 import { fetchApplication, withoutHiddenTopics } from "./application-group.ts";
+import { findMovedKeys } from "./moved-keys.ts";
 import { planRebuild } from "./plan-rebuild.ts";
 import { type MarkedOffset, markOffsets } from "./rebuild-offsets.ts";
 import type { RebuildPlan, RebuildStart } from "./rebuild-plan.ts";
@@ -22,6 +23,8 @@ export interface RebuildOptions extends CallOptions, RebuildStart {
   readonly applicationId: string;
   /** Only returns the plan; false by default. */
   readonly dryRun?: boolean;
+  /** Rebuilds although an input of a store has got more partitions; false by default. The program must repartition it. */
+  readonly acceptMovedKeys?: boolean | undefined;
   /**
    * The application's `stateDirectory`, if it is on this machine; `./samsa-streams` by default. A killed instance is
    * recognized there, so its session need not expire first.
@@ -38,6 +41,7 @@ const optionNames: readonly string[] = [
   "fromStart",
   "fromEnd",
   "dryRun",
+  "acceptMovedKeys",
   "stateDirectory",
   "timeoutMs",
   "signal",
@@ -62,7 +66,9 @@ export async function rebuild(options: RebuildOptions): Promise<RebuildPlan> {
   const deadline = new Deadline(clock, timeoutMs ?? defaultTimeoutMs, signal);
   const application = await withoutHiddenTopics(kafka, await fetchApplication(kafka, applicationId, deadline));
   const plan = await planRebuild(kafka, application, options, deadline);
-  if (options.dryRun === true) return plan;
+  const moved = options.acceptMovedKeys === true ? [] : await findMovedKeys(kafka, application, plan, deadline);
+  if (options.dryRun === true) return { ...plan, warnings: [...plan.warnings, ...moved] };
+  if (moved.length > 0) throw new KafkaError("BAD_OPTION", `${moved.join(" ")} Nothing was changed.`);
   await checkPermissions(kafka, plan, deadline);
   if (plan.instances > 0) {
     const isExactlyOnce = application.description?.guarantee === "exactly-once";
