@@ -77,6 +77,22 @@ test("rows rejected by a source or a topic go to the dead letter queue, and the 
   assert.deepEqual([counts?.records, counts?.skipped], [7, 3]);
 });
 
+test("the dead letter of an old record has the current time, and tells the original one", async () => {
+  const idle = sink({ config: {}, write() {} });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { idle } });
+  await opened.kafka.producer().send("aged", { value: "{", timestamp: 1000 });
+  await opened.worker.configure("aged", {
+    "connector.class": "idle",
+    topics: "aged",
+    ...skipping("aged-letters"),
+    "value.converter": "org.apache.kafka.connect.json.JsonConverter",
+  });
+  for await (const { timestamp, headers } of opened.kafka.consumer({ topics: "aged-letters", from: "earliest" })) {
+    assert.deepEqual([timestamp > 1000, String(headers["__connect.errors.timestamp"])], [true, "1000"]);
+    break;
+  }
+});
+
 test("a sink that rejects some records and a whole topic skips them and keeps running", async () => {
   const written: string[] = [];
   let batches = 0;
