@@ -74,7 +74,6 @@ export {
   encodeResolvedMarker,
   withResolvedOffsets,
 } from "./dead-letters/resolved-offsets.ts";
-export { resolvedTopicOf } from "./dead-letters/resolved-topic.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
@@ -82,6 +81,7 @@ export type { GroupOffsetCommit, OffsetWithTopicId } from "./offsets/group-ident
 export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";
 export { advanceKnownPartitions, applicationMetadata } from "./offsets/known-partitions.ts";
 export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-offsets.ts";
+export { resolvedTopicOf } from "./offsets/resolved-topic.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";

@@ -9,13 +9,13 @@ import type { Deadline } from "../cluster/deadline.ts";
 import { fetchOnce } from "../consumer/reading/fetch-once.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
+import { resolvedTopicOf } from "../offsets/resolved-topic.ts";
 import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import { deadTopicOf, delayedTopicOf } from "../queue/job-record.ts";
 import type { PartitionRange } from "../queue/offset-ranges.ts";
 import { findQueueNames } from "../queue/queue-state.ts";
 import { parseDeadLetter } from "./dead-letter.ts";
 import { withResolvedOffsets } from "./resolved-offsets.ts";
-import { resolvedTopicOf } from "./resolved-topic.ts";
 
 export interface DeadLetterTopic {
   readonly topic: string;

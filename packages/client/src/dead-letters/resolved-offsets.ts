@@ -3,9 +3,9 @@
  * them. A marker has the id of the dead letter topic, so it does not apply to a later topic of the same name.
  */
 import type { Kafka } from "../kafka.ts";
+import { resolvedTopicOf } from "../offsets/resolved-topic.ts";
 import { type PartitionRange, readRange, readRanges } from "../queue/offset-ranges.ts";
 import { type OffsetRange, OffsetSet } from "./offset-set.ts";
-import { resolvedTopicOf } from "./resolved-topic.ts";
 
 /** A partition of a dead letter topic. */
 export interface DeadLetterRange extends PartitionRange {

@@ -6,8 +6,8 @@ import type { Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { ClusterMetadata } from "../../cluster/cluster-metadata.ts";
 import { Deadline } from "../../cluster/deadline.ts";
-import { resolvedTopicOf } from "../../dead-letters/resolved-topic.ts";
 import { KafkaError } from "../../kafka-error.ts";
+import { resolvedTopicOf } from "../../offsets/resolved-topic.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
