@@ -14,6 +14,7 @@
 import type { Logger } from "@samsa/env";
 import { ConsumerRun } from "#consumer-run";
 import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
+import { writeToSink } from "#write-to-sink";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
@@ -66,7 +67,7 @@ import { ReceivedRecord } from "./received-record.ts";
 import type { HandlerContext } from "./running/attempt.ts";
 import type { ConsumerRunContext } from "./running/consumer-run.ts";
 import { type ConsumerRunOptions, checkRunOptions } from "./running/retries.ts";
-import { type WritableSink, writeToSink } from "./write-to-sink.ts";
+import type { WritableSink } from "./write-to-sink.ts";
 
 export interface ConsumerContext {
   readonly cluster: Cluster;
