@@ -61,8 +61,8 @@ async function produce(kafka: Kafka, values: readonly string[]): Promise<void> {
 }
 
 /** Rejects the records in one acknowledgement. The member stays in the group. */
-async function reject(kafka: Kafka, count: number): Promise<void> {
-  const consumer = kafka.shareConsumer({ group: "g", topics: "jobs", autoAccept: false });
+async function reject(kafka: Kafka, count: number, topics = "jobs"): Promise<void> {
+  const consumer = kafka.shareConsumer({ group: "g", topics, autoAccept: false });
   const iterator = consumer[Symbol.asyncIterator]();
   const records = [];
   while (records.length < count) {
@@ -123,4 +123,13 @@ test("dead letters are written even if the dead letter topic has no leader for a
     await sleep(60_000);
     await cluster.start([4]);
     assert.deepEqual(await letters(kafka, 2), ["a", "b"]);
+  }));
+
+test("a dead letter that its own group rejects gets no further letter", () =>
+  withGroup({}, async ({ kafka }) => {
+    await kafka.producer().send("dlq.jobs", { value: "letter" });
+    await reject(kafka, 1, "dlq.jobs");
+    await produce(kafka, ["job"]);
+    await reject(kafka, 1);
+    assert.deepEqual(await letters(kafka, 2), ["letter", "job"]);
   }));

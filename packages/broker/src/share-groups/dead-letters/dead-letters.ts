@@ -78,6 +78,8 @@ export class DeadLetterQueueWriter {
    * ended the retries; the records must then stay in the state "archiving".
    */
   async write(given: RecordsToDeadLetter, source: HostedPartition, isNeeded: () => boolean): Promise<boolean> {
+    // A group whose pattern matches its dead letter topic would reject each new letter again.
+    if (source.topic === given.topic) return true;
     const delivery: Delivery = { given, source, isNeeded };
     try {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
