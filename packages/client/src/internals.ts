@@ -44,6 +44,7 @@ export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
 export { adaptLogger, loggerFromOptions } from "./console-logger.ts";
+export { reasonOf } from "./consumer/failure-reason.ts";
 export { FetchedRecords } from "./consumer/fetched-records.ts";
 export type { GroupMember, GroupMemberOptions, GroupProtocol } from "./consumer/group/classic/group-member.ts";
 export {
@@ -139,7 +140,7 @@ export {
 export { createTopic } from "./replay/create-topic.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
-export { messageOfThrown, reasonOf, stackOf } from "./stack-of.ts";
+export { messageOfThrown, stackOf } from "./stack-of.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";

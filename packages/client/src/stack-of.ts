@@ -5,8 +5,6 @@ import { isObject } from "./check-options.ts";
 const causesMax = 5;
 /** For each error, so that a long message leaves room for its stack and its causes. */
 const partCharactersMax = 1000;
-/** A message can quote a whole record, and must still fit into its dead letter. */
-const reasonCharactersMax = 10_000;
 
 /** Never throws. */
 export function messageOfThrown(thrown: unknown): string {
@@ -20,17 +18,7 @@ export function messageOfThrown(thrown: unknown): string {
   }
 }
 
-/** Returns the message, followed by those of the causes that add something: `fetch failed` alone explains nothing. */
-export function reasonOf(thrown: unknown): string {
-  let reason = "";
-  for (const error of withCauses(thrown)) {
-    const message = messageOfThrown(error) || String(Object(error).code ?? "");
-    if (!reason.includes(message)) reason += reason === "" ? message : `: ${message}`;
-  }
-  return reason.slice(0, reasonCharactersMax);
-}
-
-function withCauses(thrown: unknown): Set<unknown> {
+export function withCauses(thrown: unknown): Set<unknown> {
   const errors = new Set([thrown]);
   for (const error of errors) {
     const { cause, errors: inner } = Object(error) as Partial<AggregateError>;

@@ -11,8 +11,8 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 import type { Producer, RecordToSend } from "../producer/producer.ts";
-import { reasonOf } from "../stack-of.ts";
 import type { BadRecord } from "./consumer-options.ts";
+import { reasonOf } from "./failure-reason.ts";
 
 type Bytes = string | Uint8Array | null;
 type Letter = RecordToSend<Bytes, Bytes>;

@@ -9,7 +9,7 @@
 import type { Logger, Timer, World } from "@samsa/env";
 import { Deadline } from "../cluster/deadline.ts";
 import type { Consumer } from "../consumer/consumer.ts";
-import { Sleepers } from "../consumer/running/retries.ts";
+import { Sleepers } from "../consumer/running/backoff.ts";
 import type { Kafka } from "../kafka.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import {

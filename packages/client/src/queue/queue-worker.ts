@@ -1,6 +1,7 @@
 /** One call of `work`: a share consumer that runs the due jobs, and a consumer that moves the delayed ones. */
 import { Deadline } from "../cluster/deadline.ts";
-import { defaultBackoffMs, defaultConcurrency } from "../consumer/running/retries.ts";
+import { defaultBackoffMs } from "../consumer/running/backoff.ts";
+import { defaultConcurrency } from "../consumer/running/retries.ts";
 import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
 import { DelayMover, type DelayMoverContext } from "./delay-mover.ts";
 import { removeFinishedJobs } from "./finished-jobs.ts";

@@ -6,15 +6,9 @@
 import type { Logger, World } from "@samsa/env";
 import type { HandlerPacer } from "../consumer/handler-pacer.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
+import { backoffAfter, defaultBackoffMs, reasonForGivingUp, Sleepers } from "../consumer/running/backoff.ts";
 import type { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
-import {
-  backoffAfter,
-  defaultBackoffMs,
-  isPermanentError,
-  type RunOptions,
-  reasonForGivingUp,
-  Sleepers,
-} from "../consumer/running/retries.ts";
+import { isPermanentError, type RunOptions } from "../consumer/running/retries.ts";
 import type { RecordInProgress } from "./locked-records.ts";
 
 export interface ShareRunContext {

@@ -9,9 +9,10 @@ import {
 } from "../reading/fetched-record-iterator.ts";
 import type { ConsumedPartitionState } from "../reading/partition-state.ts";
 import type { Attempt } from "./attempt.ts";
+import { backoffAfter, defaultBackoffMs } from "./backoff.ts";
 import { KeyOrderedRunner } from "./key-ordered-runner.ts";
 import { PartitionRun } from "./partition-run.ts";
-import { backoffAfter, defaultBackoffMs, defaultConcurrency, isPermanentError, type RunOptions } from "./retries.ts";
+import { defaultConcurrency, isPermanentError, type RunOptions } from "./retries.ts";
 
 /** The limits for records that wait for their key or a retry. A full partition is not read on, but the others are. */
 const waitingMax = { partitionBytes: 8_388_608, records: 10_000, bytes: 33_554_432 };

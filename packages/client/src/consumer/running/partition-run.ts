@@ -7,7 +7,7 @@
 import type { Clock } from "@samsa/env";
 import type { RecordInProgress } from "../reading/fetched-record-iterator.ts";
 import { Attempt } from "./attempt.ts";
-import { Sleepers } from "./retries.ts";
+import { Sleepers } from "./backoff.ts";
 
 const shortDrainMs = { min: 5000, max: 25_000 };
 const waitingRecordsMax = 1000;
