@@ -47,7 +47,7 @@ const inlineApiKeys = {
 
 /**
  * Each file gets its own copy of the descriptions of calls, without those that it does not use. They would otherwise be
- * loaded all together.
+ * loaded all together. Flags that are false are left out.
  * @type {import("rolldown").Plugin}
  */
 const ownCallShapes = {
@@ -61,7 +61,10 @@ const ownCallShapes = {
   },
   load: {
     filter: { id: /calls\.ts\?for=/ },
-    handler: (id) => ({ code: readFileSync(id.slice(0, id.indexOf("?")), "utf8"), moduleType: "ts" }),
+    handler: (id) => ({
+      code: readFileSync(id.slice(0, id.indexOf("?")), "utf8").replaceAll(/,"is(?:Optional|Promise)":false/g, ""),
+      moduleType: "ts",
+    }),
   },
 };
 

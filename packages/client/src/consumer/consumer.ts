@@ -13,6 +13,7 @@
  */
 import type { Logger } from "@samsa/env";
 import { ConsumerRun } from "#consumer-run";
+import { EndOffsetWatcher } from "#end-offset-watcher";
 import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import { writeToSink } from "#write-to-sink";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
@@ -52,7 +53,6 @@ import { HandlerPacer } from "./handler-pacer.ts";
 import { HandlerTimeout } from "./handler-timeout.ts";
 import { ConsumerLoopContext } from "./loop-context.ts";
 import { PendingDeadLetters, type RefusedDeadLetter } from "./pending-dead-letters.ts";
-import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import {
   FetchedRecordIterator,
   markRecordProcessed,
