@@ -12,14 +12,13 @@
  * committed, or when the group waits no longer.
  */
 import type { Logger } from "@samsa/env";
-import { ConsumerRun } from "#consumer-run";
+import { loadRunParts } from "#consumer-run";
 import { EndOffsetWatcher } from "#end-offset-watcher";
 import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import { writeToSink } from "#write-to-sink";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { backlogMsMaxOf, withExpectedArguments } from "../compat/run-defaults.ts";
 import { KafkaError } from "../kafka-error.ts";
 import {
   type CommittableRecord,
@@ -420,6 +419,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   ): Promise<void> {
     checkRunOptions("consumer.run", options);
     await this.#start();
+    const { ConsumerRun, backlogMsMaxOf, withExpectedArguments } = await loadRunParts();
     const { cluster, logger, settings } = this.#context;
     const { compatibility } = cluster.world;
     const traced = traceRecordHandler(withExpectedArguments(handler, options, compatibility), settings.group);

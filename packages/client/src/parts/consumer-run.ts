@@ -1,0 +1,11 @@
+/** What only `consumer.run` needs, under the name `#consumer-run`. */
+import { backlogMsMaxOf, withExpectedArguments } from "../compat/run-defaults.ts";
+import { ConsumerRun } from "../consumer/running/consumer-run.ts";
+
+interface RunParts {
+  readonly ConsumerRun: typeof ConsumerRun;
+  readonly backlogMsMaxOf: typeof backlogMsMaxOf;
+  readonly withExpectedArguments: typeof withExpectedArguments;
+}
+
+export const loadRunParts = async (): Promise<RunParts> => ({ ConsumerRun, backlogMsMaxOf, withExpectedArguments });
