@@ -101,7 +101,7 @@ export class TaskOpener {
     try {
       const output = new TaskRecordCollector(this.#options.output, stores, this.#options);
       const task = this.#newTask(assigned, steps, state, output);
-      const parts = { name, partition, task, state, output, reader, logger, wake };
+      const parts = { name, partition, task, state, output, reader, logger, wake, applicationInputs: this.#inputs };
       if (openWholeTask !== undefined && stores.length === 0) return new ActiveTask(parts, []);
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
@@ -117,7 +117,7 @@ export class TaskOpener {
       const barrier = this.#barrierOf(task.topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
       const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
-      return new ActiveTask({ lead, sharesTurn, ...parts, barrier, applicationInputs: this.#inputs }, from);
+      return new ActiveTask({ lead, sharesTurn, ...parts, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
