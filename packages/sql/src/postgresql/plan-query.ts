@@ -20,6 +20,7 @@ import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
 import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
 import { requireFewSteps } from "./relations/traverse.ts";
 import { orderJoins } from "./rules/order-joins.ts";
+import { propagateRestrictions } from "./rules/propagate-restriction.ts";
 import { splitDisjunctions } from "./rules/split-disjunction.ts";
 
 export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
@@ -82,7 +83,7 @@ export function planStandardQuery(
   );
   // A stored view is planned again from its text, so an older version never gets a new rule.
   const joined = isPostgresql(plan)
-    ? splitDisjunctions(orderJoins(requireFewSteps(bound.relation, query)), query)
+    ? splitDisjunctions(propagateRestrictions(orderJoins(requireFewSteps(bound.relation, query))), query)
     : bound.relation;
   const { input: relation, columns } = withColumns(joined, results);
   // In a record's key, JSON would look like several columns, and its null like NULL.

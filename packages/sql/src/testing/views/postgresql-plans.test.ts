@@ -107,6 +107,17 @@ test("the work for one change is the same with ten times the rows, for OR, LATER
   }
 });
 
+test("a constant for a join's key also limits the state of the other side", () => {
+  const view = viewOf("SELECT (SELECT json_agg(s) FROM s WHERE s.a = t.id) FROM t WHERE id = 1", sources);
+  const sizes = [1, 2, 3].map((a) => {
+    send(view, "s", a, { a, ts: 1000 });
+    view.settle();
+    return view.stateSize;
+  });
+  assert.ok(view.stateSize > 0);
+  assert.equal(sizes[2], sizes[0]);
+});
+
 test("EMIT FINAL takes windows with grouping sets, and subqueries that are bounded by time", () => {
   const soon = "FROM s WHERE b = x.b AND ts > x.ts AND ts < x.ts + INTERVAL '2' SECOND";
   for (const query of [
