@@ -65,6 +65,7 @@ export function planStandardQuery(
     bindQuery,
     commonTables: [],
     outer: [],
+    outerAggregates: new Map(),
     rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
     textOf({ at }) {
       const text = queryText.slice(at.start - query.at.start, at.end - query.at.start);

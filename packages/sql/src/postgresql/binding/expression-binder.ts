@@ -13,7 +13,7 @@ import { compileStandardExpression, constantInterval } from "../expressions/comp
 import { cast } from "../expressions/conversions.ts";
 import { isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isRow } from "../parser/nodes.ts";
-import type { SortItem } from "../parser/query-tree.ts";
+import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import {
@@ -33,6 +33,7 @@ import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
 import { isGroupingCall } from "./groups.ts";
+import { findOuterAggregates } from "./outer-aggregates.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -144,8 +145,19 @@ export class ExpressionBinder {
 
   /** Only the dialect `postgresql` lets any step read the columns of enclosing queries. */
   isOuter(column: Column): boolean {
-    const { plan, outer } = this.context;
+    const { plan, outer, outerAggregates } = this.context;
+    if ([...outerAggregates.values()].includes(column)) return true;
     return isPostgresql(plan) && outer.some((fields) => fields.some((field) => field.column === column));
+  }
+
+  contextOfSubquery(query: Query): BindContext {
+    const { context, fields } = this;
+    const outerAggregates = new Map(context.outerAggregates);
+    for (const call of isPostgresql(context.plan) ? findOuterAggregates(query, this) : []) {
+      const column = this.#known.get(this.idOf(this.resolveNames(call)));
+      if (column !== undefined) outerAggregates.set(call.at, column);
+    }
+    return { ...context, outer: [fields, ...context.outer], outerAggregates };
   }
 
   fieldOf(node: ColumnReference): Field | undefined {
@@ -205,6 +217,8 @@ export class ExpressionBinder {
     if (node.type === "column") return this.fieldOf(node)?.column;
     const known = this.#known.size === 0 ? undefined : this.#known.get(this.idOf(node));
     if (known !== undefined && isSubset([known], this.relation.columns)) return known;
+    const aggregated = node.type === "call" ? this.context.outerAggregates.get(node.at) : undefined;
+    if (aggregated !== undefined) return aggregated;
     if (node.type === "call") this.#requireScalarCall(node);
     if (node.type !== "subquery") return undefined;
     const column = bindSubquery(node, this, "null");

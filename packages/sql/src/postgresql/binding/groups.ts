@@ -3,13 +3,13 @@
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { visitExpression } from "../../parser/visit.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
-import { StatementError } from "../../statement-error.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
+import { findOuterAggregates, requireOwnAggregate } from "./outer-aggregates.ts";
 import { overWholeSessions } from "./session-groups.ts";
 
 /** Returns the different calls of aggregate functions and GROUPING, or of window functions. */
@@ -21,7 +21,10 @@ export function findCalls(
   const calls = new Map<string, FunctionCall>();
   for (const expression of expressions)
     visitExpression(expression, (part) => {
+      if (part.type === "subquery" && kind === "aggregate" && isPostgresql(binder.context.plan))
+        for (const call of findOuterAggregates(part.query, binder)) calls.set(binder.idOf(call), call);
       if (part.type !== "call") return undefined;
+      if (binder.context.outerAggregates.has(part.at)) return false;
       const isMeant =
         kind === "window"
           ? part.over !== undefined
@@ -67,20 +70,4 @@ export function bindGroups(sets: GroupingSets, all: readonly FunctionCall[], bin
   binder.relation = relation;
   for (const call of all.filter((each) => isGroupingCall(each, binder)))
     binder.remember(call, binder.add(bindGroupingCall(call, sets, number, binder)));
-}
-
-/** In PostgreSQL, a call that has only columns of an outer query aggregates the rows of that query. */
-function requireOwnAggregate(call: FunctionCall, binder: ExpressionBinder): void {
-  const areOwn: boolean[] = [];
-  visitExpression(binder.resolveNames(call), (part) => {
-    const field = part.type === "column" ? binder.fieldOf(part) : undefined;
-    if (field !== undefined || part.type === "subquery")
-      areOwn.push(field === undefined || !binder.isOuter(field.column));
-    return true;
-  });
-  if (areOwn.length > 0 && !areOwn.includes(true))
-    throw new StatementError(
-      call,
-      "An aggregate of the outer query is not supported in a subquery. Compute it in a subquery in FROM.",
-    );
 }

@@ -64,6 +64,8 @@ export interface BindContext {
   readonly rowNames: ReadonlySet<string>;
   /** The innermost is first. */
   readonly commonTables: readonly (CommonTable & { readonly name: string; readonly context: BindContext })[];
+  /** The results of the calls that enclosing queries have aggregated, by their positions. */
+  readonly outerAggregates: ReadonlyMap<SyntaxNode["at"], Column>;
   /** The fields of the enclosing queries, the innermost first. */
   readonly outer: readonly (readonly Field[])[];
 }

@@ -37,7 +37,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   const values = node.values.map((value) => binder.bind(value));
   const { limit, ...unlimited } = node.query;
   const query = node.kind === "exists" && limit !== 0 ? unlimited : node.query;
-  const bound = context.bindQuery(query, { ...context, outer: [binder.fields, ...context.outer] });
+  const bound = context.bindQuery(query, binder.contextOfSubquery(query));
   const isUnnested = isPostgresql(context.plan);
   if (isUnnested) {
     requireFewSteps(binder.relation, node);

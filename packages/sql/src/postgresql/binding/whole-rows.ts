@@ -6,7 +6,7 @@
 import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { SqlType } from "../../values/sql-type.ts";
-import { isRow, negatedIf, rowItems, wholeRowName } from "../parser/nodes.ts";
+import { allNodes, isRow, negatedIf, rowItems, wholeRowName } from "../parser/nodes.ts";
 import type { Query } from "../parser/query-tree.ts";
 import { extend } from "../relations/build.ts";
 import { columnScalar, computedScalar } from "../relations/scalar.ts";
@@ -16,13 +16,9 @@ import type { BindContext, BoundTable, Field } from "./scope.ts";
 /** The names that may stand for a row anywhere in the query, in upper case. Other tables get no such column. */
 export function possibleRowNames(query: Query): Set<string> {
   const names = new Set<string>();
-  const parts = new Set<object>([query]);
-  for (const part of parts) {
-    const { type, source, name } = part as ColumnReference;
-    if (type !== "column") {
-      for (const inner of Object.values(part)) if (typeof inner === "object" && inner !== null) parts.add(inner);
-    } else if (source === undefined || name.name === wholeRowName) names.add((source ?? name).name.toUpperCase());
-  }
+  for (const node of allNodes(query))
+    if (node.type === "column" && (node.source === undefined || node.name.name === wholeRowName))
+      names.add((node.source ?? node.name).name.toUpperCase());
   return names;
 }
 

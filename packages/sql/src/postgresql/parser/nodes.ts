@@ -1,6 +1,8 @@
 /** The nodes for syntax that has none of its own. */
+
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import type { TextRange } from "../../parser/tree.ts";
+import { type FromItem, type QueryBody } from "./query-tree.ts";
 
 /** An operator as a call. Its name has no spelling, so it does not name a column. */
 export function operatorCall(name: string, operands: readonly Expression[], at: TextRange): FunctionCall {
@@ -46,3 +48,13 @@ export function isRow(node: Expression): boolean {
 
 /** `table.*` as a value is a column of this name. */
 export const wholeRowName = "*";
+
+type QueryNode = Expression | FromItem | QueryBody;
+
+/** The node and all below it, also in subqueries. Callers select them by their `type`. */
+export function allNodes(root: QueryNode): QueryNode[] {
+  const parts = new Set<object>([root]);
+  for (const part of parts)
+    for (const inner of Object.values(part)) if (typeof inner === "object" && inner !== null) parts.add(inner);
+  return [...parts].filter((part): part is QueryNode => "type" in part);
+}

@@ -146,7 +146,7 @@ test("invalid, unsupported and excessive queries are refused by name", () => {
     ["WITH RECURSIVE r AS (SELECT 1) SELECT * FROM r, t", /WITH RECURSIVE is not supported/],
     ["SELECT 1 FROM t, (SELECT t.a) x", /FROM has no table t/],
     ["SELECT 1 FROM t RIGHT JOIN LATERAL (SELECT t.a) x ON true", /RIGHT JOIN cannot refer/],
-    ["SELECT (SELECT sum(t.a) FROM u) FROM t", /aggregate of the outer query/],
+    ["SELECT (SELECT sum(id) FROM s) FROM t", /aggregate of the outer query/],
     ["SELECT (SELECT t.b) FROM t GROUP BY a", /b must be in GROUP BY/],
     ["SELECT b FROM t GROUP BY ROLLUP (id)", /b must be in GROUP BY/],
     ["SELECT to_json(t) FROM t GROUP BY a", /t\.\* must be in GROUP BY/],

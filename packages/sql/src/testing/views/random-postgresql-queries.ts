@@ -17,13 +17,14 @@ export const postgresqlGrammar: Grammar = {
   ],
   standard: standardGrammar.query ?? [],
   lateral: [
-    "SELECT <x|y>.a, y.b, <x|y>.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON true",
+    "SELECT <x|y>.a, y.b, <x|y>.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON true <||WHERE x.a IN (1, 2)>",
     "SELECT x.a, y.b, y.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON <related>",
     "SELECT x.a, y.b, z.c FROM (<input>) x, LATERAL (<dependent>) y <join> u z ON z.id = y.a",
     "SELECT x.a, y.b, z.c FROM t x, u z, LATERAL (<dependent>) y WHERE z.id = y.b",
     "SELECT x.a, n AS b, x.c FROM (<input>) x LEFT JOIN generate_series(x.a, x.b) n ON n != 2",
   ],
   subquery: [
+    "SELECT (SELECT <sum(x.b)|count(*) + min(x.b)> FROM u WHERE u.id = max(x.a))::int AS a, count(*)::int AS b, min(c) AS c FROM (<input>) x <|GROUP BY x.c>",
     "SELECT a, (SELECT <total> FROM (<dependent>) y)::int AS b, c FROM (<input>) x",
     "SELECT (SELECT y.a + x.b FROM (<dependent>) y ORDER BY <order> LIMIT 1) AS a, (<scalar>)::int AS b, c FROM (<input>) x",
     "SELECT * FROM (<input>) x WHERE <NOT|> EXISTS (<dependent>)",
@@ -54,6 +55,7 @@ export const postgresqlGrammar: Grammar = {
   side: ["<matching>", "SELECT a, b, c FROM <t|u>"],
   either: ["(<equal> <more> OR <equal> <more>)", "(x.a = y.a AND <related> OR y.a = x.a <more>)", "x.a IN (y.a, y.b)"],
   joins: [
+    "SELECT x.a, y.b, z.c FROM (SELECT * FROM (<input>) x WHERE a IN (1, 2)) x <join> (<input>) y ON <equal> <|LEFT> JOIN u z ON z.a <|IS NOT DISTINCT FROM x.a AND z.b> = y.a <|WHERE z.a = 1>",
     "SELECT x.a, y.b, y.c FROM (<input>) x <|LEFT|RIGHT> JOIN (<input>) y ON <either>",
     "SELECT x.a, v.b, z.c FROM (<input>) x, t v, u z, (<leaf>) y WHERE <link> AND z.id = y.b <|+ x.a> AND v.id = <y|z>.a <|+ 1>",
     "SELECT x.a, v.b, z.c FROM (<input>) x CROSS JOIN u z LEFT JOIN t v ON v.id = <x|z>.b, t y WHERE <link> AND y.id = <z.a|coalesce(v.a, 1)>",
