@@ -5,9 +5,11 @@
  *       AGGREGATE BY city      ─▶       FILTER city = 'Oslo'
  *         READ users                      READ users
  */
+
 import { withFacts } from "../relations/facts.ts";
 import type { Join, Relation } from "../relations/relation.ts";
 import { type Column, isSubset, type Scalar } from "../relations/scalar.ts";
+import { filterDomain } from "./filter-domain.ts";
 import { placeJoinCondition } from "./place-join-condition.ts";
 import { rankFilterToTopN } from "./rank-filter-to-top-n.ts";
 import { reduceOuterJoin } from "./reduce-outer-join.ts";
@@ -44,7 +46,7 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
     case "ordered":
       return below(node, node.partitionBy) ?? rankFilterToTopN(node, condition);
     case "join":
-      return intoJoin(reduceOuterJoin(node, condition), condition);
+      return intoJoin(filterDomain(reduceOuterJoin(node, condition), condition), condition);
     default:
       return undefined;
   }

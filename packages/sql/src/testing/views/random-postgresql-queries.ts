@@ -17,6 +17,7 @@ export const postgresqlGrammar: Grammar = {
   ],
   standard: standardGrammar.query ?? [],
   lateral: [
+    "SELECT a, n::int AS b, c FROM <t|s> x, LATERAL (SELECT <sum|count>(u.b / x.b) AS n FROM u) y WHERE x.b != 0",
     "SELECT <x|y>.a, y.b, <x|y>.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON true <||WHERE x.a IN (1, 2)>",
     "SELECT x.a, y.b, y.c FROM (<input>) x <|LEFT> JOIN LATERAL (<dependent>) y ON <related>",
     "SELECT x.a, y.b, z.c FROM (<input>) x, LATERAL (<dependent>) y <join> u z ON z.id = y.a",

@@ -1,0 +1,20 @@
+/**
+ * A condition over the outer rows of a LATERAL subquery also filters their domain. So it can guard a division there.
+ *
+ *     FILTER o.n <> 0                           FILTER o.n <> 0
+ *       JOIN                                      JOIN
+ *         READ orders o                  ─▶         READ orders o
+ *         subquery (DISTINCT o.n)                   subquery (FILTER o.n <> 0 (DISTINCT o.n))
+ */
+import type { Join } from "../relations/relation.ts";
+import type { Scalar } from "../relations/scalar.ts";
+import { mapInputs } from "../relations/traverse.ts";
+import { filter } from "./push-down-filter.ts";
+
+export function filterDomain(node: Join, condition: Scalar): Join {
+  const { right } = node;
+  const { inputs } = condition;
+  // Only `detachDomain` renames columns that the other input has too.
+  const hasDomain = right.type === "rename" && inputs.length > 0 && inputs.every((column) => right.renamed.has(column));
+  return hasDomain ? { ...node, right: mapInputs(right, (input) => filter(input, condition)) } : node;
+}
