@@ -6,7 +6,7 @@
 import type { FunctionCall } from "../../parser/expression-tree.ts";
 import { StatementError } from "../../statement-error.ts";
 import { intType } from "../../values/sql-type.ts";
-import { rename, type Selection, singleRow, unionAll, withColumns } from "../relations/build.ts";
+import { extend, rename, type Selection, singleRow, unionAll, withColumns } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, Relation } from "../relations/relation.ts";
 import {
@@ -20,11 +20,24 @@ import {
 } from "../relations/scalar.ts";
 import { argumentsOf } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
+import { type BoundTable } from "./scope.ts";
 
 export type GroupingSets = readonly (readonly Column[])[];
 
 /** The bits of an integer. */
 const groupingArgumentsMax = 31;
+
+/** A set can have one of two names for the same column, as in `SELECT a, a AS b`. So each name gets its own. */
+export function withSeparateColumns(from: BoundTable): BoundTable {
+  let { relation } = from;
+  const fields = from.fields.map((field) => {
+    if (from.fields.find(({ column }) => column === field.column)?.name === field.name) return field;
+    const [extended, column] = extend(relation, columnScalar(field.column));
+    relation = extended;
+    return { ...field, column };
+  });
+  return { relation, fields, order: from.order ?? [] };
+}
 
 /** `node` groups by the keys that all sets have. Also returns the column with the number of each group's set. */
 export function aggregateSets(node: Aggregate, sets: GroupingSets): readonly [Relation, Column] {

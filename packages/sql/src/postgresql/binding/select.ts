@@ -22,6 +22,7 @@ import { requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
 import type { GroupingSets } from "./grouping-sets.ts";
+import { withSeparateColumns } from "./grouping-sets.ts";
 import { bindGroups, findCalls } from "./groups.ts";
 import {
   type BindContext,
@@ -53,7 +54,7 @@ export function bindSelect(
   from: BoundTable = bindFrom(select.from, context),
 ): BoundQuery {
   const { groupBy, groupingSets, having, distinct } = select;
-  const binder = new ExpressionBinder(from, context);
+  const binder = new ExpressionBinder(groupingSets ? withSeparateColumns(from) : from, context);
   let correlation = bindWhere(select, binder);
   const items = select.items.flatMap((item) => itemsOf(item, binder));
   const sortValues = orderBy.map(({ value }) => itemValueOf(value, items));

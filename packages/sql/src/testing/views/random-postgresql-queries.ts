@@ -63,6 +63,7 @@ export const postgresqlGrammar: Grammar = {
     "SELECT x.a, y.b, x.c FROM (SELECT x.a + 1 AS a, u.b, x.c FROM t x, u WHERE <test>) x, u y WHERE x.a = y.id AND x.b = y.b",
   ],
   sets: [
+    "SELECT a, b, min(c) AS c FROM (SELECT a, a AS b, c FROM <s|t>) x GROUP BY CUBE (a, b)",
     "SELECT a, (<total> + 100 * GROUPING(<a|c|c, a>))::int AS b, c FROM (<input>) x GROUP BY <|DISTINCT> <grouping> <||HAVING a IS NULL|HAVING c = 'x'|HAVING GROUPING(c) = 0>",
     "SELECT a % 2 AS a, sum(a)::int AS b, <text> AS c FROM (<input>) x GROUP BY ROLLUP (<1|a % 2>)",
     "SELECT extract(epoch FROM window_end)::int AS a, <total>::int AS b, c FROM <windows> x GROUP BY <window_end, ROLLUP (c)|CUBE (window_start, window_end, c)>",
