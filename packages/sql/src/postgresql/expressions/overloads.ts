@@ -61,7 +61,7 @@ const conversions: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** A value of such a variant prefers the parameter to that of its kind. */
-const variantParameters: readonly string[] = ["int2", "float4", "char"];
+const variantParameters: readonly string[] = ["int2", "float4", "char", "jsonb"];
 
 function costOf(value: CompiledExpression, parameter: string, given: readonly string[]): number {
   if (parameter === "any") return 50;

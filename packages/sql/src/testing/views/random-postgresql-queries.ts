@@ -69,7 +69,9 @@ export const postgresqlGrammar: Grammar = {
     "SELECT extract(epoch FROM window_end)::int AS a, <total>::int AS b, c FROM <windows> x GROUP BY <window_end, ROLLUP (c)|CUBE (window_start, window_end, c)>",
   ],
   grouping: ["<ROLLUP|CUBE> (a, c)", "a, ROLLUP (c, (a, x.b))", "GROUPING SETS (a, (c, a), (), CUBE (c))", "a, c, ()"],
+  jsonb: ["to_jsonb(x)", "jsonb_build_object('a', c, 'zz', 1)", "jsonb_build_array(a, c)"],
   json: [
+    "SELECT a, b, (<jsonb> <|- 'b'|- c|- ARRAY['a', 'x']> || <jsonb> || '<{}|{}|1>')::text AS c FROM <t|u> x",
     "SELECT x.a, x.b, <row_to_json|to_jsonb>(<y|y.*|ROW(x.a, y.c)>)::text AS c FROM (<input>) x <join> t y ON <equal>",
     "SELECT a, b, left((SELECT coalesce(jsonb_agg(y), '[]') FROM (SELECT * FROM (<matching>) y ORDER BY <order> LIMIT 2) y)::text, 80) AS c FROM (<input>) x",
     "SELECT x.a, count(y.*)::int AS b, (json_agg(y ORDER BY y.id) <|FILTER (WHERE y IS NOT NULL)|FILTER (WHERE NOT y IS NULL)>)::text AS c FROM u x LEFT JOIN t y ON <equal> GROUP BY x.id",

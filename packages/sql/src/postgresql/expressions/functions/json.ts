@@ -120,6 +120,34 @@ function builders(name: "json" | "jsonb"): Overload[] {
   ];
 }
 
+/** Two objects are merged. Anything else becomes an array. */
+function concatenation(...values: Argument[]): CompiledExpression {
+  if (!values.every(({ type, isLiteral }) => isLiteral || type.variant === "jsonb"))
+    fail("|| needs jsonb on both sides. For the text of JSON, use ->> or ::text.");
+  return strict(
+    types.jsonb,
+    values.map((value) => cast(value, types.jsonb)),
+    (one: string, other: string) => {
+      const [first, second] = [splitJsonObject(one), splitJsonObject(other)];
+      if (first && second) return jsonbOf(objectText([...new Map([...first, ...second])]));
+      return `[${[one, other].flatMap((json) => splitJsonArray(json) ?? json).join(", ")}]`;
+    },
+  );
+}
+
+/** An array loses the texts among its items that equal a key. */
+function withoutKeys(json: string, keys: Row): string {
+  const fields = splitJsonObject(json);
+  if (fields !== undefined)
+    return objectText(
+      [...fields].filter(([key]) => !keys.includes(key)),
+      ": ",
+      ", ",
+    );
+  const items = splitJsonArray(json) ?? fail("Keys can only be removed from an object or an array.");
+  return `[${items.filter((item) => !item.startsWith('"') || !keys.includes(unquotedJson(item))).join(", ")}]`;
+}
+
 function toJson(value: Argument): CompiledExpression {
   return strict(types.json, [value], (each: SqlValue) => jsonOf(each, value.type));
 }
@@ -160,6 +188,11 @@ export const jsonFunctions: readonly Overload[] = [
       splitJsonObject(json)?.has(key) ?? (splitJsonArray(json) ?? [json]).includes(JSON.stringify(key)),
   ),
   simple("?", "map text", "boolean", (map: ReadonlyMap<SqlValue, SqlValue>, key: string) => map.has(key)),
+  ...onlyPostgresql([
+    prepared("||", "json json", concatenation),
+    simple("-", "jsonb text", "jsonb", (json: string, key: string) => withoutKeys(json, [key])),
+    simple("-", "jsonb array", "jsonb", withoutKeys),
+  ]),
   prepared("||", "json json", () => fail("|| is not supported for JSON. For its text, use ->> or ::text.")),
   simple("json_typeof,jsonb_typeof", "json", "text", (json: string) => kindsByStart[json.charAt(0)] ?? "number"),
   simple(
