@@ -16,7 +16,7 @@ after(() => postgres[Symbol.asyncDispose]());
 /** Returns the digests of PostgreSQL's results. */
 async function compare(dialect: ViewCase["dialect"], first: number, length: number): Promise<string[]> {
   const [digests, differences]: [string[], string[]] = [[], []];
-  let withRows = 0;
+  let [withRows, tooLarge] = [0, 0];
   for (let seed = first; seed < first + length; seed++) {
     const given = randomViewCase(seed, 8, dialect);
     await postgres.rows("TRUNCATE s, t, u");
@@ -32,12 +32,15 @@ async function compare(dialect: ViewCase["dialect"], first: number, length: numb
       for (const [step, rows] of (await runViewCase(given)).entries())
         assert.deepEqual({ step, rows }, { step, rows: expected[step] });
     } catch (error) {
-      differences.push(`seed ${seed}: ${given.query}\n${String(error).slice(0, 600)}`);
+      // Nested domains can exceed the limits of a view.
+      if (dialect === "postgresql" && /Make a part of it (a|another) view/.test(String(error))) tooLarge++;
+      else differences.push(`seed ${seed}: ${given.query}\n${String(error).slice(0, 600)}`);
     }
   }
   const shortest = differences.sort((one, other) => one.indexOf("\n") - other.indexOf("\n")).slice(0, 10);
   assert.ok(differences.length === 0, `${differences.length} differ:\n${shortest.join("\n\n")}`);
   assert.ok(withRows > length * 0.8, `only ${withRows} queries have rows`);
+  assert.ok(tooLarge <= length / 100, `${tooLarge} queries are too large`);
   return digests;
 }
 

@@ -20,7 +20,7 @@ import {
 } from "../relations/scalar.ts";
 import { argumentsOf } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
-import { type BoundTable } from "./scope.ts";
+import type { BoundTable } from "./scope.ts";
 
 export type GroupingSets = readonly (readonly Column[])[];
 

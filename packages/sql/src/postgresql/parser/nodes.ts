@@ -2,7 +2,7 @@
 
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import type { TextRange } from "../../parser/tree.ts";
-import { type FromItem, type QueryBody } from "./query-tree.ts";
+import type { FromItem, QueryBody } from "./query-tree.ts";
 
 /** An operator as a call. Its name has no spelling, so it does not name a column. */
 export function operatorCall(name: string, operands: readonly Expression[], at: TextRange): FunctionCall {
