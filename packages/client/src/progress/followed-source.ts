@@ -89,11 +89,9 @@ export class FollowedSource {
     const connector = this.#connector;
     const progress = this.#progressOf(topic);
     if (!progress?.ends) return { connector, ends: undefined, completeMs: progress?.completeMs ?? 0 };
-    const tails = this.#tails.get(progress);
-    const ends = Array.from({ length: Math.max(partitions, progress.ends.length) }, (_, partition) => {
-      const end = progress.ends?.[partition] ?? 0;
-      return end === (progress.written[partition] ?? 0) ? (tails?.[partition]?.end ?? end) : end;
-    });
+    // Exactly the reported ends: all servers must agree on them, whichever aborted records they have seen.
+    const length = Math.max(partitions, progress.ends.length);
+    const ends = Array.from({ length }, (_, partition) => progress.ends?.[partition] ?? 0);
     return { connector, ends, completeMs: this.reader.source?.completeMs ?? 0 };
   }
 

@@ -129,7 +129,7 @@ test("a stopped connector's part of a transaction stays hidden, also behind abor
     throw new Error("abort");
   });
   await assert.rejects(aborting, /abort/);
-  await waitUntil(shop.kafka, async () => (await shop.latest(shop.b))?.ends?.[0] === 4);
+  assert.deepEqual((await shop.latest(shop.b))?.ends, [2]);
   shop.skip(20_000);
   await assert.rejects(shop.fresh(shop.a, 200), /connector stopped to update stopped.a timed out/);
   const stopped = await shop.latest(shop.a);
