@@ -6,6 +6,7 @@ export type { StoredInput, WholeSource } from "./application/whole/whole-input.t
 export type { WholeTaskContext, WholeTaskProcessor } from "./application/whole/whole-task.ts";
 export { delayJoinUntilTableCatchesUp } from "./dsl/await-table.ts";
 export { addLateRecordListener } from "./dsl/late-records.ts";
+export { describeStreamsGroup } from "./group/describe-group.ts";
 export type { Operator, OperatorContext } from "./operators/operator.ts";
 export type { StreamRecord } from "./records/stream-record.ts";
 export type { ExtractedRecord } from "./runtime/record-timestamp-extractor.ts";

@@ -7,6 +7,7 @@ import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
+import type { QueryEnvironment } from "../queries/running/running-query.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import { ExpiringTables } from "./expiring-tables.ts";
 import type { SqlOptions } from "./options.ts";
@@ -18,7 +19,11 @@ import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directo
  * Resolves when all statements of the service are replayed, and its queries are starting. `release` is that of a node's
  * `samsa.compatibility`; by default that of `SAMSA_COMPATIBILITY`.
  */
-export async function openSqlService(options: SqlOptions, release?: Release): Promise<SqlService> {
+export async function openSqlService(
+  options: SqlOptions,
+  release?: Release,
+  openStorage?: QueryEnvironment["openStorage"],
+): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
   const { endpoint, readRules, compatibility, dialect, queryBytesMax, registry: registryOptions, ...given } = rest;
@@ -50,6 +55,7 @@ export async function openSqlService(options: SqlOptions, release?: Release): Pr
         world,
         logger,
         stateDirectory: directory.path,
+        openStorage,
         prefix,
         // A server with ACLs has its permissions for this prefix.
         epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger),

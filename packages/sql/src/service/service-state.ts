@@ -23,6 +23,7 @@ import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
 import { QueryCleanup } from "../queries/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
+import { balanceViews } from "../queries/running/view-balancer.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -60,6 +61,7 @@ export class SqlServiceState {
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
+  readonly #closing = new AbortController();
   readonly #endings = new Set<Promise<void>>();
   readonly #ended: QueryCleanup;
   readonly #permissionWatcher: PermissionWatcher | undefined;
@@ -123,7 +125,9 @@ export class SqlServiceState {
     this.#isReplayed = true;
     this.#follow();
     for (const query of this.#running.values()) query.expectsOffsets = true;
-    const { logger } = this.#options;
+    const { kafka, logger, environment } = this.#options;
+    const hasEndpoint = environment.endpoint !== undefined;
+    void balanceViews({ kafka, logger, hasEndpoint, queries: this.#running, signal: this.#closing.signal });
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
     });
@@ -192,6 +196,7 @@ export class SqlServiceState {
 
   /** Also stops the queries on this server. */
   async close(): Promise<void> {
+    this.#closing.abort();
     this.#permissionWatcher?.close();
     await this.#log.close();
     this.#ended.close();

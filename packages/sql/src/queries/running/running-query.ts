@@ -4,7 +4,7 @@ import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
-import { runWithStateStorage } from "@samsa/streams/internals";
+import { runWithStateStorage, type StateStorage } from "@samsa/streams/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
@@ -43,6 +43,8 @@ export interface QueryEnvironment {
   /** The prefix of application ids. */
   readonly prefix: string;
   readonly stateDirectory: string;
+  /** Replaces the directory in simulations, where LMDB cannot run. */
+  readonly openStorage?: ((applicationId: string) => StateStorage) | undefined;
   /** `host:port` at which other servers request rows from this one. */
   readonly endpoint: string | undefined;
   /** Undefined if this server does not run queries of authenticated users. */
@@ -162,6 +164,21 @@ export class RunningQuery {
     if (application === undefined || refusal === undefined || this.#isClosed) return;
     this.#work = this.#end(application);
     this.#failed(new Error(refusal));
+  }
+
+  /** Leaves the query's group, and joins it again when `wait` has ended. */
+  async leaveUntil(wait: () => Promise<void>): Promise<void> {
+    const application = this.#application;
+    if (application === undefined || this.#isClosed) return;
+    this.#environment.logger.info(`${this.#query.id} moves to another server`);
+    this.#application = undefined;
+    this.#work = this.#end(application);
+    try {
+      await this.#work;
+      await wait();
+    } finally {
+      this.#work = this.#start();
+    }
   }
 
   /** Resolves when the application has stopped, even if that failed. */
@@ -288,15 +305,19 @@ export class RunningQuery {
       const options = this.#options();
       await this.#speedUp(options.applicationId);
       await this.#reportLostOffsets(options.applicationId);
-      const application = await runWithStateStorage(this.graph.builder, {
-        ...options,
-        isFromInPast: true,
-        openWholeTask: this.view?.openTask,
-        topicIds: this.#query.topicIds,
-        onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
-        onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
-        onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
-      });
+      const application = await runWithStateStorage(
+        this.graph.builder,
+        {
+          ...options,
+          isFromInPast: true,
+          openWholeTask: this.view?.openTask,
+          topicIds: this.#query.topicIds,
+          onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
+          onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
+          onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
+        },
+        this.#environment.openStorage?.(options.applicationId),
+      );
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;
