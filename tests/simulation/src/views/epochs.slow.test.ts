@@ -1,0 +1,196 @@
+/** Consistent views under faults. A one-off SELECT over the sources' records is the reference. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Kafka } from "@samsa/client";
+import { coversEnds, decodeViewProgress, type ViewProgress } from "@samsa/client/internals";
+import type { Random } from "@samsa/env";
+import { randomViewCase, viewCaseSources } from "@samsa/sql/testing";
+import { chosenSeeds } from "../chosen-seeds.ts";
+import { readWholeTopic } from "../streams/read-whole.ts";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { boundariesTopic, SourceWriter } from "./source-writer.ts";
+import { SqlServers } from "./sql-servers.ts";
+
+const compacted = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0.01" };
+const nodeSettings = {
+  "log.cleaner.backoff.ms": "200",
+  "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
+};
+const combinations = [
+  (x: string, y: string) => `SELECT a, b, c FROM ${x} EXCEPT ALL SELECT a, b, c FROM ${y}`,
+  (x: string, y: string) =>
+    `SELECT x.a, count(*)::int AS b, y.c FROM ${x} x FULL JOIN ${y} y ON x.a = y.b GROUP BY 1, 3`,
+  (x: string, y: string) => `SELECT count(*)::int AS a, (SELECT sum(b)::int FROM ${y}) AS b, max(c) AS c FROM ${x}`,
+];
+const pick = <Item>(random: Random, items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
+
+type Written = {
+  readonly partition: number;
+  readonly offset: number;
+  readonly key: string;
+  readonly row: string | undefined;
+};
+
+/** It has each record before the cleaner can remove it. */
+function followTopic(kafka: Kafka, topic: string): Written[] {
+  const written: Written[] = [];
+  const arrived = (): void => {
+    for (const state of states)
+      while (state.hasReady) {
+        const { offset, key, value } = state.take() ?? {};
+        const row = value ? JSON.stringify(Object.values(JSON.parse(String(value)))) : undefined;
+        if (offset !== undefined) written.push({ partition: state.partition, offset, key: String(key), row });
+      }
+    reader.wake();
+  };
+  const reader = kafka.partitionReader(
+    { isolation: "read_committed", maxWaitMs: 10_000 },
+    { arrived, outOfRange: () => assert.fail(topic), failed: assert.ifError },
+  );
+  const states = [0, 1].map((partition) => reader.add({ topic, partition, offset: 0 }));
+  return written;
+}
+
+async function injectFault(node: StreamsNode, servers: SqlServers, random: Random): Promise<void> {
+  const host = pick(random, ["one", "two"]);
+  const fault = pick(random, ["kill", "stop", "pause", "pause", "broker"]);
+  if (fault === "pause") {
+    const { id, isPaused } = pick(random, [...servers.on(host).runningQueries.values()]).query;
+    return servers.execute(host, `${isPaused ? "RESUME" : "PAUSE"} ${id};`);
+  }
+  if (fault === "broker") return node.node.stop().then(() => node.node.start());
+  if (fault === "kill") servers.kill(host);
+  else await servers.stop(host);
+  return servers.start(host);
+}
+
+async function checkSteps(
+  steps: readonly ViewProgress[],
+  written: readonly Written[],
+  query: string,
+  source: SourceWriter,
+): Promise<void> {
+  for (const [index, { step, epoch, ends, sources }] of steps.entries()) {
+    const before = steps[index - 1];
+    const upToEnd = written.filter(({ partition, offset }) => offset < (ends[partition] ?? 0));
+    const own = upToEnd.filter(({ partition, offset }) => offset >= (before?.ends[partition] ?? 0));
+    const rows = [...new Map(upToEnd.map(({ key, row }) => [key, row])).values()].filter((row) => row !== undefined);
+    assert.equal(step, index + 1);
+    assert(epoch >= (before?.epoch ?? 0), "the epochs ascend");
+    assert(
+      [...sources].every(([topic, each]) => coversEnds(each, before?.sources.get(topic))),
+      `the offsets ascend from ${[...(before?.sources ?? [])]} to ${[...sources]}`,
+    );
+    assert(source.isBoundary(sources), "no transaction of the database is split");
+    assert.equal(new Set(own.map(({ key }) => key)).size, own.length, "a step writes each key once");
+    assert.deepEqual(rows.sort(), await source.resultAt(query, sources), `step ${step} of ${query}`);
+  }
+}
+
+async function runScenario(node: StreamsNode, seed: number): Promise<void> {
+  const { query, steps: batches, random } = randomViewCase(4 * seed + 1, 40);
+  const views = {
+    v1: query,
+    v2: `(${randomViewCase(4 * seed, 0).query}) UNION ALL SELECT a, b, c FROM t`,
+    v3: pick(random, combinations)("v1", "v2"),
+    v4: pick(random, combinations)("v3", pick(random, ["v1", "v2", "s", "t", "u"])),
+  };
+  const names = Object.keys(views);
+  const inlined = `WITH ${Object.entries(views).map(([name, text]) => `${name} AS (${text})`)} SELECT * FROM`;
+  for (const name of ["t", "u", ...names])
+    await node.createTopic(name, 0, { partitions: name in views ? 2 : 3, configs: compacted });
+  const [source, servers] = [new SourceWriter(node.kafka), new SqlServers(node)];
+  const written = names.map((name) => followTopic(node.kafka, name));
+  for (const inputs of batches.slice(0, 3)) await source.write(inputs, "boundary");
+  for (const host of ["one", "two"]) await servers.start(host);
+  await servers.execute(
+    "one",
+    viewCaseSources +
+      Object.entries(views)
+        .map(([name, text]) => `CREATE MATERIALIZED VIEW ${name} AS ${text};`)
+        .join(""),
+  );
+  await node.until("both servers have the views", () => servers.on("two").runningQueries.size === names.length);
+  for (const [index, inputs] of batches.slice(3).entries()) {
+    await source.write(
+      inputs.slice(0, 8),
+      pick(random, ["boundary", "boundary", "boundary", "commit", "abort"] as const),
+    );
+    await node.sleep(random.integer(pick(random, [30, 150, 1000])));
+    if (random.integer(6) === 0) await injectFault(node, servers, random);
+    if (index % 12 !== 0) continue;
+    const [host, name] = [pick(random, ["one", "two"]), index === 36 ? "v4" : pick(random, names)];
+    await servers.execute(host, "RESUME ALL;");
+    let isRead = false;
+    const reading = servers.select(host, `SELECT * FROM ${name}`, "on").finally(() => {
+      isRead = true;
+    });
+    // A connector answers the request for a boundary, however late it comes.
+    for (let waitMs = 100; !isRead; waitMs *= 2) await node.sleep(waitMs).then(() => source.write([], "boundary"));
+    assert.deepEqual(
+      await reading,
+      await source.resultAt(`${inlined} ${name}`, undefined),
+      "a fresh read has all writes",
+    );
+    await source.write(inputs.slice(8), "boundary");
+    await node.sleep(random.integer(120));
+    assert.deepEqual(
+      await servers.select(host, `SELECT * FROM v3 EXCEPT ALL (${views.v3})`, "off"),
+      [],
+      "a SELECT has one epoch",
+    );
+  }
+  const progressTopics = Array.from(servers.on("one").runningQueries.values(), ({ view }) => view?.tail.topic ?? "");
+  for (const host of ["one", "two"]) await servers.stop(host);
+  await node.sleep(1000);
+  for (const [index, topic] of progressTopics.entries()) {
+    const steps = (await readWholeTopic(node.kafka, topic)).flatMap(({ value }) => decodeViewProgress(value) ?? []);
+    assert(steps.length > 1);
+    await checkSteps(steps, written[index] ?? [], `${inlined} ${names[index]}`, source);
+  }
+}
+
+for (const seed of chosenSeeds([2, 3, 4]))
+  test(`each published state of views on views is the query's result at an epoch, with transactions, compaction and crashes (seed ${seed})`, () =>
+    StreamsNode.with({ s: 3, [boundariesTopic]: 1 }, (node) => runScenario(node, seed), nodeSettings));
+
+test("views spread over the servers that join, stay there, and move when one is killed", () =>
+  StreamsNode.with({ s: 3, t: 3, u: 3 }, async (node) => {
+    const servers = new SqlServers(node);
+    const tasks = () =>
+      Array.from(servers.running.values(), ({ runningQueries }) =>
+        [...runningQueries.values()].flatMap(({ view }) => view?.task ?? []),
+      );
+    const become = (counts: string) =>
+      node.until(
+        `the servers have ${counts} views`,
+        () =>
+          tasks()
+            .map(({ length }) => length)
+            .join() === counts,
+        200_000,
+      );
+    await servers.start("one");
+    await servers.execute(
+      "one",
+      viewCaseSources +
+        [1, 2, 3, 4, 5, 6].map((n) => `CREATE MATERIALIZED VIEW v${n} AS SELECT count(*) FROM s;`).join(""),
+    );
+    await become("6");
+    await servers.execute("one", "INSERT INTO s (a) VALUES (1);");
+    for (const host of ["two", "three"]) await servers.start(host);
+    await become("2,2,2");
+    const placed = tasks().flat();
+    await node.sleep(20_000);
+    assert.equal(
+      tasks()
+        .flat()
+        .filter((task) => placed.includes(task)).length,
+      6,
+    );
+    servers.kill("one");
+    await become("3,3");
+    await servers.execute("two", "INSERT INTO s (a) VALUES (1);");
+    assert.deepEqual(await servers.select("three", "SELECT * FROM v1, v2, v3, v4, v5, v6", "on"), ["[2,2,2,2,2,2]"]);
+    for (const host of ["two", "three"]) await servers.stop(host);
+  }));

@@ -1,0 +1,65 @@
+/** The servers of one SQL service, each on its own host and with its own disk. */
+import assert from "node:assert/strict";
+import { silentLogger } from "@samsa/env";
+import { openSqlService, type SqlService } from "@samsa/sql";
+import { isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import type { OneNode } from "../client/one-node.ts";
+import { SimulatedDisk } from "../streams/simulated-disk.ts";
+
+export class SqlServers {
+  readonly running: Map<string, SqlService> = new Map();
+  readonly #node: OneNode;
+  readonly #disks = new Map<string, SimulatedDisk>();
+
+  constructor(node: OneNode) {
+    this.#node = node;
+  }
+
+  async start(host: string): Promise<void> {
+    const { simulation, node } = this.#node;
+    const world = simulation.world(host);
+    const options = {
+      brokers: `${node.address.host}:${node.address.port}`,
+      world,
+      stateDirectory: "/state",
+      logger: isOneSeed ? singleSeedLogger : silentLogger,
+    };
+    const service = await openSqlService(options, undefined, (applicationId) => {
+      const disk = this.#disks.get(host + applicationId) ?? new SimulatedDisk();
+      this.#disks.set(host + applicationId, disk);
+      return disk.storage(world);
+    });
+    this.running.set(host, service);
+  }
+
+  kill(host: string): void {
+    this.running.delete(host);
+    this.#node.simulation.kill(host);
+    this.#node.simulation.restart(host);
+  }
+
+  async stop(host: string): Promise<void> {
+    await this.on(host)[Symbol.asyncDispose]();
+    this.running.delete(host);
+  }
+
+  on(host: string): SqlService {
+    return this.running.get(host) ?? assert.fail(`${host} does not run`);
+  }
+
+  async execute(host: string, text: string): Promise<void> {
+    await this.on(host).execute(text, { properties: new Map(), variables: new Map() });
+  }
+
+  /** Returns the rows in JSON, sorted. */
+  async select(host: string, query: string, fresh: "on" | "off"): Promise<string[]> {
+    const properties = new Map(
+      Object.entries({ "samsa.sql.dialect": "postgresql", "samsa.fresh": fresh, "samsa.wait.timeout.ms": "300000" }),
+    );
+    const result = await this.on(host).query(query, { properties, variables: new Map() }, new AbortController());
+    assert(result.type === "rows");
+    const rows: string[] = [];
+    for await (const { columns } of result.rows) rows.push(JSON.stringify(columns));
+    return rows.sort();
+  }
+}
