@@ -129,7 +129,7 @@ export class BoundaryPublisher {
   ): Promise<readonly StoredPosition[]> {
     await this.#announce(records);
     const { stored, progress } = await this.#options.producer.transaction(async (transaction) => {
-      const stored = await sendRecords(transaction, [...records, ...offsets]);
+      const stored = await sendRecords(transaction, records);
       const topics = new Map(this.#progress.topics);
       for (const [topic, own] of Map.groupBy(stored, ({ topic }) => topic)) {
         const known = topics.get(topic);
@@ -142,9 +142,10 @@ export class BoundaryPublisher {
       );
       for (const [key, value] of this.#changesOf(progress)) {
         const bytes = value === null ? null : Buffer.from(JSON.stringify(value));
-        // The commit flushes it at once, and fails with it.
         transaction.send(this.topic, { partition: 0, key: Buffer.from(key), value: bytes });
       }
+      // They come last, because a starting worker waits for open transactions in their topic.
+      await sendRecords(transaction, offsets);
       return { stored, progress };
     });
     this.#progress = progress;
