@@ -17,6 +17,9 @@ export const connectSuites: readonly Suite[] = [
     [
       { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"] },
       { name: "followed-tables", needs: ["postgres-server", "mariadb", "mongodb", "redis", "search", "tables"] },
+      { name: "source-boundaries", needs: ["postgres-server"], brokers: both },
+      { name: "mariadb-boundaries", needs: ["mariadb"], file: "source-boundaries", environment: { SAMSA_BINLOG: "1" } },
+      ...onMysql("boundaries", "source-boundaries"),
       { name: "followed-postgresql", needs: ["postgres-server"], core: true },
       {
         name: "followed-tables-mysql",
