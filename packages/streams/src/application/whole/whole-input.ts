@@ -1,4 +1,5 @@
 /** One partition that a whole task reads, with its event time. */
+
 import {
   eventTimeEntries,
   type OffsetWithTopicId,
@@ -8,6 +9,7 @@ import {
 } from "@samsa/client/internals";
 import { encodeOffsetMetadata } from "../../formats/offset-metadata.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
+import { withOriginalTime } from "../../runtime/copied-times.ts";
 import type { LateCount } from "../../runtime/late-records.ts";
 import type { ExtractedRecord } from "../../runtime/record-timestamp-extractor.ts";
 import type { StartOffset } from "../start-offsets.ts";
@@ -79,7 +81,7 @@ export class WholeInput extends StepCursor {
 
   recordOf({ offset, timestamp, key, value, headers }: RawRecord): TopicRecord {
     const { topic, partition } = this.state;
-    return {
+    return withOriginalTime({
       topic,
       partition,
       offset,
@@ -88,7 +90,7 @@ export class WholeInput extends StepCursor {
       value,
       headers: headers?.headers ?? [],
       decoded: undefined,
-    };
+    });
   }
 
   /** Its metadata is for the commands and the console. */
