@@ -10,7 +10,7 @@ export interface CompatibilitySettings {
 export const compatibilitySetting: SettingDefinition = {
   key: compatibilityKey,
   description:
-    "A release such as `0.7`. It is the default of `samsa.health.compatibility`. Up to `0.8`, the topics of windowed SQL tables keep all windows. Up to `0.7`, automatically created topics do not get the controller's defaults, and inferred SQL sources write field names in upper case. `0.4` also gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
+    "A release such as `0.7`. It is the default of `samsa.health.compatibility`. Up to `0.9`, new views run in stages, and the topics of new SQL tables are not compacted. Up to `0.8`, the topics of windowed SQL tables keep all windows. Up to `0.7`, automatically created topics do not get the controller's defaults, and inferred SQL sources write field names in upper case. `0.4` also gives SQL, connectors, new tables and new clusters the results of that release where 0.5 has other ones.",
 };
 
 export const healthCompatibilitySetting: SettingDefinition = {
