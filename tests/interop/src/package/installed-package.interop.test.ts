@@ -5,11 +5,12 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { before, test } from "node:test";
+import { test } from "node:test";
 import { npmProducers, npmReaders } from "../clients/npm-clients.ts";
 import { runtimePath } from "../install.ts";
 import { type Daemon, run, startDaemon } from "../processes.ts";
 import { freePorts } from "../targets.ts";
+import { checkFirstUse } from "./first-use.ts";
 import {
   countingOutput,
   countingProgram,
@@ -19,7 +20,7 @@ import {
   sqlProgram,
   sqlProgramOutput,
 } from "./packed-package.ts";
-import { installScenario, librarySteps, runScenario } from "./platform-scenario.ts";
+import { installScenario, librarySteps, otherRuntimes, runScenario } from "./platform-scenario.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..", "..");
 const folder = newExternalDirectory();
@@ -122,8 +123,6 @@ const compilerOptions = {
   skipLibCheck: false,
   noEmit: true,
 };
-
-before(() => copyRepository(join(folder, "repository")));
 
 /** Copies the files of the working tree, committed or not. */
 async function copyRepository(repository: string): Promise<void> {
@@ -241,6 +240,9 @@ async function connectorsConnect(project: string): Promise<void> {
   await node.end("SIGTERM");
 }
 
+test("npm start takes the load of librdkafka and franz-go, and runs the README's view", () =>
+  checkFirstUse(root, "npm", ["start", "--"]));
+
 test("the package works when it is installed from the tarball of npm run pack", async (context) => {
   const file = await packSamsa(folder);
   await context.test("the installed package takes at most 25 MB with its dependencies", async () => {
@@ -277,6 +279,10 @@ test("the package works when it is installed from the tarball of npm run pack", 
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
   await context.test("the samsa command of the installed package works on Node 20", () => commandServes(project));
+  await context.test(
+    "the installed package takes the load of librdkafka and franz-go, and runs the README's view",
+    () => checkFirstUse(project, "npx", ["samsa", "start"]),
+  );
   const scenario = await installScenario(folder);
   await context.test("the libraries pass the platform scenario on Node 20", () =>
     runScenario(scenario, [runtimePath("node-20")], librarySteps),
@@ -284,6 +290,10 @@ test("the package works when it is installed from the tarball of npm run pack", 
   await context.test("the libraries and all servers pass the platform scenario on Node 22", () =>
     runScenario(scenario, [runtimePath("node-22")], ["kafkajs", "streams", "command"]),
   );
+  for (const [name, runtime] of Object.entries(otherRuntimes))
+    await context.test(`the libraries pass the platform scenario on ${name}`, () =>
+      runScenario(scenario, runtime, librarySteps),
+    );
   await context.test("the connectors of the installed package work", () => connectorsConnect(project));
   await context.test("a program starts an embedded node, and leaves nothing behind when the program is killed", () =>
     programServes(project),
@@ -342,6 +352,7 @@ test("the package works when it is installed from the tarball of npm run pack", 
 // npm builds the package again for this, which takes two minutes.
 if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
   test("the package works when it is installed from a git repository", async (context) => {
+    await copyRepository(join(folder, "repository"));
     const project = await install("of-git", [`git+file://${join(folder, "repository")}`]);
     const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
     assert.deepEqual(Object.keys(dependencies), ["samsa"]);

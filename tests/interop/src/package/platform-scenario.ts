@@ -3,12 +3,18 @@ import assert from "node:assert/strict";
 import { cpSync, globSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { firstPortOfCluster } from "@samsa/env/free-ports";
+import { runtimePath } from "../install.ts";
 import { run } from "../processes.ts";
 import { installMsMax } from "./packed-package.ts";
 
 /** These start no other process. */
 export const librarySteps: readonly string[] = ["client", "tls", "kafkajs", "log", "names", "streams"];
 export const allSteps: readonly string[] = [...librarySteps, "threads", "sidecar", "command", "cluster"];
+
+export const otherRuntimes: Readonly<Record<string, readonly string[]>> = {
+  Bun: ["DO_NOT_TRACK=1", runtimePath("bun")],
+  Deno: ["DENO_NO_UPDATE_CHECK=1", runtimePath("deno"), "run", "-A"],
+};
 
 /** Returns a new project with the scenario, and the packages that were packed into the folder. */
 export async function installScenario(folder: string, ...npmOptions: string[]): Promise<string> {

@@ -9,7 +9,14 @@ import { threadsNeeded } from "@samsa/env/thread-shares";
 import { paths, runtimePath } from "../install.ts";
 import { run, startDaemon } from "../processes.ts";
 import { installMsMax, newExternalDirectory } from "./packed-package.ts";
-import { allSteps, installScenario, librarySteps, runScenario, runWithFiles } from "./platform-scenario.ts";
+import {
+  allSteps,
+  installScenario,
+  librarySteps,
+  otherRuntimes,
+  runScenario,
+  runWithFiles,
+} from "./platform-scenario.ts";
 
 const root = join(import.meta.dirname, "../../../..");
 const folder = newExternalDirectory();
@@ -33,8 +40,7 @@ const runtimes = {
   "Node 22": [runtimePath("node-22")],
   "Node 24": [runtimePath("node-24")],
   "Node 26": [process.execPath],
-  Bun: ["DO_NOT_TRACK=1", runtimePath("bun")],
-  Deno: ["DENO_NO_UPDATE_CHECK=1", runtimePath("deno"), "run", "-A"],
+  ...otherRuntimes,
 };
 for (const [name, runtime] of Object.entries(runtimes))
   test(`the scenario passes on ${name}`, () => runScenario(project, runtime, allSteps));

@@ -2,6 +2,8 @@
 import { allRuntimes } from "../install.ts";
 import { covering, type Suite } from "./suite.ts";
 
+const packageUsers: Suite["needs"] = ["node-20", "node-22", "bun", "deno", "python", "franz"];
+
 export const packageSuites: readonly Suite[] = [
   ...covering(
     ["Dockerfile", "packages/samsa/src/settings", "packages/samsa/src/storage"],
@@ -14,21 +16,18 @@ export const packageSuites: readonly Suite[] = [
   ...covering(["examples/shop"], [{ name: "shop", needs: ["postgres-server", "redis", "tables", "chromium"] }]),
   ...covering(
     ["packages/env", "packages/samsa/tools", "packages/samsa/src/process"],
-    [
-      {
-        name: "platforms",
-        needs: allRuntimes,
-        short: { needs: ["node-18", "node-20", "bun", "deno"], only: /passes on (Node 20|Bun|Deno)|refuse Node 18/ },
-      },
-    ],
+    [{ name: "platforms", needs: allRuntimes }],
+  ),
+  ...covering(
+    ["bin", "packages/env", "packages/samsa/tools"],
+    [{ name: "installed-package", needs: packageUsers, core: true }],
   ),
   ...covering(
     ["bin", "packages/samsa/tools"],
     [
-      { name: "installed-package", needs: ["node-20", "node-22"], core: true },
       {
         name: "installed-from-git",
-        needs: ["node-20", "node-22"],
+        needs: packageUsers,
         file: "installed-package",
         environment: { SAMSA_INSTALL_FROM_GIT: "true" },
       },
@@ -56,7 +55,7 @@ export const packageSuites: readonly Suite[] = [
         needs: ["ip", "kcat", "psql", "tables", "postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis"],
         short: {
           needs: ["ip", "kcat"],
-          environment: { SAMSA_PAGE: "tutorial|sql-syntax|running|command-line|queues|develop/sql\\.md|apply" },
+          environment: { SAMSA_PAGE: "tutorial|sql-syntax|develop/sql\\.md" },
         },
       },
     ],
