@@ -3,20 +3,30 @@ import { spawnSync } from "node:child_process";
 import { installFor, onFirstBroker, type SuiteStep } from "../../tests/interop/src/suite-steps.ts";
 import { report, runSteps, type StepResult } from "../steps.ts";
 import { allSuites } from "./changed.ts";
-import { testSteps, testTimeoutsMs } from "./test-steps.ts";
+import { leftOutOfCi, titlesInCi } from "./shortened.ts";
+import { testArguments, testTimeoutsMs } from "./test-steps.ts";
 import { filesOfTier, root } from "./tiers.ts";
 import { printTimes, recordTimes, slowestFirst } from "./times.ts";
 
 /** The timeouts of the suites assume this. */
 export const concurrency = 2;
 
-const usage = `.ci/run          npm test, all slow files, and the core suites
+const usage = `.ci/run          npm test, most slow files, and the core suites
 .ci/run --list   prints the slow files and the suites, with their times`;
+
+const leftOut = new Set(Object.values(leftOutOfCi).flat());
+
+function slowStep(file: string): SuiteStep {
+  const only = titlesInCi[file];
+  return { name: file, node: testArguments("slow", ...(only ? [`--test-name-pattern=${only}`] : []), file) };
+}
 
 /** A step that hangs is killed before the default timeout of its test, so it is not repeated. */
 export const ciSteps: readonly SuiteStep[] = slowestFirst([
   ...allSuites.filter(({ core }) => core).flatMap(onFirstBroker),
-  ...testSteps(filesOfTier("slow")),
+  ...filesOfTier("slow")
+    .filter((file) => !leftOut.has(file))
+    .map(slowStep),
 ]).map((step) => ({ ...step, mayRepeat: true, timeoutMs: testTimeoutsMs.slow }));
 
 function runNpmTest(): StepResult {

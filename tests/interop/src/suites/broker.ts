@@ -122,7 +122,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "directories-at-start", needs: ["kafka"], brokers: both },
       { name: "power-failures", needs: ["xfsprogs"] },
       { name: "lock", needs: ["kafka"] },
-      { name: "kill-loop", short: { environment: { SAMSA_CRASH_KILLS: "52" } } },
+      { name: "kill-loop", short: { environment: { SAMSA_CRASH_KILLS: "16" } } },
       { name: "long-kill-loop", file: "kill-loop", environment: { SAMSA_CRASH_KILLS: "1000" }, soak: true },
       { name: "mutants" },
       { name: "fuzz-directories" },
@@ -145,7 +145,14 @@ export const brokerSuites: readonly Suite[] = [
       "packages/log/src/threads",
     ],
     [
-      { name: "client-matrix", needs: ["kafka", "kcat", "python", "franz"], brokers: both, core: true },
+      {
+        name: "client-matrix",
+        needs: ["kafka", "kcat", "python", "franz"],
+        brokers: both,
+        short: {
+          only: /^(kcat .* lz4|ConsoleProducer .* gzip|confluent-kafka .* zstd|franz-go .* snappy|kafkajs .* none), and all/,
+        },
+      },
       { name: "connection-limits", needs: ["kafka"], brokers: both },
       { name: "fetch-sessions", needs: ["kafka", "franz"], brokers: both },
       { name: "fetch-waits", needs: ["kafka"], brokers: both },

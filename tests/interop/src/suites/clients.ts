@@ -48,7 +48,12 @@ export const clientSuites: readonly Suite[] = [
   ...covering(
     ["packages/streams"],
     [
-      { name: "streams-kills", needs: ["java-clients"], brokers: both },
+      {
+        name: "streams-kills",
+        needs: ["java-clients"],
+        brokers: both,
+        short: { environment: { SAMSA_STREAMS_KILLS: "3" } },
+      },
       {
         name: "long-streams-kills",
         needs: ["java-clients"],
@@ -80,10 +85,23 @@ export const clientSuites: readonly Suite[] = [
       { name: "sql-kills", needs: ["kafka"], brokers: both },
       { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
       { name: "sql-postgres", needs: ["postgres"] },
-      { name: "sql-expressions", needs: ["postgres"] },
-      { name: "views-postgres", needs: ["postgres"] },
+      {
+        name: "sql-expressions",
+        needs: ["postgres"],
+        short: { environment: { SAMSA_SEED: "1", SAMSA_QUERIES: "1000" } },
+      },
+      {
+        name: "views-postgres",
+        needs: ["postgres"],
+        short: { environment: { SAMSA_SEED: "1000", SAMSA_QUERIES: "100" }, only: /random views/ },
+      },
+      {
+        name: "views-kills",
+        needs: ["kafka", "postgres"],
+        brokers: both,
+        short: { needs: ["postgres"], environment: { SAMSA_SEED: "1", SAMSA_SQL_KILLS: "3" } },
+      },
       { name: "views-tpch", needs: ["postgres", "tpch"] },
-      { name: "views-kills", needs: ["kafka", "postgres"], brokers: both },
       { name: "views-nexmark", needs: ["tables"] },
       { name: "views-large" },
       { name: "sql-streams", needs: ["streams-test-driver"] },

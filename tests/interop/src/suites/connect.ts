@@ -30,7 +30,7 @@ export const connectSuites: readonly Suite[] = [
       {
         name: "verified-copies",
         needs: ["postgres-server", "mysql-8.4", "mongodb", "redis", "search", "tables"],
-        short: { only: /fills every kind of target|copies stay equal through/ },
+        short: { only: /fills every kind of target/ },
       },
       {
         name: "hosted-migrations",
@@ -85,7 +85,7 @@ export const connectSuites: readonly Suite[] = [
         soak: true,
       },
       { name: "database-setups", needs: ["postgres-server", "redis", "search"] },
-      { name: "database-events", needs: ["postgres-server"], core: true },
+      { name: "database-events", needs: ["postgres-server"] },
       { name: "database-partitions", needs: ["postgres-server"] },
       { name: "database-names", needs: ["postgres-server"] },
       { name: "database-truncates", needs: ["postgres-server"] },

@@ -8,7 +8,6 @@ export const operationsSuites: readonly Suite[] = [
       {
         name: "standby",
         needs: ["kafka", "older-kafka", "kcat", "java-clients"],
-        short: { needs: ["kafka", "kcat"], only: /Kafka 4.* is copied/ },
       },
     ],
   ),
@@ -31,7 +30,7 @@ export const operationsSuites: readonly Suite[] = [
       {
         name: "drills",
         needs: ["s3-server"],
-        short: { only: /deleted topic is restored|replica of a lost node|a group moves|a topic moves/ },
+        short: { only: /a topic moves/ },
       },
     ],
   ),

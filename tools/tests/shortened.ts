@@ -1,0 +1,65 @@
+/**
+ * The slow files that `.ci/run` leaves out or shortens. `npm test -- --changed`, `--slow` and `--all` run them whole.
+ *
+ * Invariant: each feature keeps a test in CI.
+ */
+const slow = (folder: string, ...names: string[]): string[] => names.map((name) => `${folder}/${name}.slow.test.ts`);
+const simulation = "tests/simulation/src";
+const connect = "packages/connect/src";
+
+/** By the test file or the suite of CI that covers their feature. */
+export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
+  [`${connect}/connectors/mirror/mirror.slow.test.ts`]: slow(
+    `${connect}/connectors/mirror`,
+    "mirror-status",
+    "incomplete-copies",
+    "groups/group-mirror",
+    "groups/missing-syncs",
+  ),
+  [`${connect}/worker/others-continue.slow.test.ts`]: slow(`${connect}/worker`, "offline-partitions"),
+  [`${connect}/tasks/tasks.slow.test.ts`]: slow(`${connect}/worker`, "connector-limits"),
+  [`${simulation}/connect/connect.slow.test.ts`]: slow(`${connect}/worker`, "frozen-workers"),
+  "packages/broker/src/remote-storage/remote-storage.slow.test.ts": slow(`${simulation}/tiered`, "log-kinds"),
+  "packages/broker/src/remote-storage/cluster.slow.test.ts": slow(
+    `${simulation}/tiered`,
+    "tiered",
+    "unclean-elections",
+  ),
+  "tiered-kills": slow(`${simulation}/tiered`, "deletions"),
+  "packages/servers/src/tables-server/tables.slow.test.ts": [
+    ...slow(simulation, "combinations/combinations"),
+    ...slow("packages/servers/src/tables-server", "resumed-tables"),
+  ],
+  [`${simulation}/cluster/cluster.slow.test.ts`]: slow(
+    simulation,
+    "simulation",
+    "year/year",
+    "replicas/cut-off-leaders",
+  ),
+  "packages/broker/src/coordinators/transactions/exactly-once.slow.test.ts": slow(simulation, "copying/copying"),
+  "packages/log/src/checking/verify-directory.slow.test.ts": slow("packages/log/src/checking", "directory-fuzz"),
+  "packages/protocol/src/fuzz.slow.test.ts": slow("packages/protocol/tools", "decoder-coverage"),
+  "packages/console/src/engine/chapters/replicas.slow.test.ts": slow(
+    "packages/console/src/engine/chapters",
+    "any-order",
+  ),
+  "packages/commands/src/cluster-commands.slow.test.ts": slow("packages/samsa/src/help", "examples"),
+  "packages/commands/src/records/consume.slow.test.ts": slow("packages/samsa/src/commands", "consume"),
+  "packages/samsa/src/security/route-guards.slow.test.ts": slow("packages/servers/src/registry-server", "sidecar"),
+  "installed-package": slow("packages/servers/src/sql-server", "sidecar"),
+  tables: slow(simulation, "tables/tables"),
+  "short-streams-kills": slow(simulation, "streams/streams"),
+  "tests/interop/src/manual/programs.slow.test.ts": slow("tests/interop/src/manual", "streams-examples"),
+};
+
+/** CI runs only the tests with these titles. */
+export const titlesInCi: Readonly<Record<string, RegExp>> = {
+  [`${simulation}/cluster/cluster.slow.test.ts`]: /^seed [13]:/,
+  [`${connect}/connectors/s3/s3-sink.slow.test.ts`]:
+    /object names contain|rotates objects|exactly once despite|path segment/,
+  [`${connect}/connectors/mirror/cycle-guard.slow.test.ts`]: /that it copies back/,
+  "packages/samsa/src/local-cluster/local-cluster.slow.test.ts": /^a local cluster|runs three nodes|adds a second node/,
+  "packages/streams/src/application/recreated-input.slow.test.ts":
+    /as long as the deleted one|truncated during a stop|still waits/,
+  "packages/streams/src/event-sourcing/deploys.slow.test.ts": /adopts or changes|have expired|fails alone/,
+};
