@@ -46,6 +46,24 @@ const inlineApiKeys = {
 };
 
 /**
+ * The error codes count from -1, so their names are enough. A table with a gap stays as it is.
+ * @type {import("rolldown").Plugin}
+ */
+const countedErrorCodes = {
+  name: "counted-error-codes",
+  transform: {
+    filter: { id: /[\\/]generated[\\/]errors\.ts$/ },
+    handler: (source) =>
+      source.replace(/(?<=export const errorCode = )\{[^}]*\}(?: as const)?/, (table) => {
+        const rows = [...table.matchAll(/(\w+): (-?\d+),/g)];
+        if (rows.some(([, , code], index) => Number(code) !== index - 1)) return table;
+        const names = rows.map(([, name]) => name).join(" ");
+        return `Object.fromEntries("${names}".split(" ").map((name, index) => [name, index - 1]))`;
+      }),
+  },
+};
+
+/**
  * Each file gets its own copy of the descriptions of calls, without those that it does not use. They would otherwise be
  * loaded all together. Flags that are false are left out.
  * @type {import("rolldown").Plugin}
@@ -92,7 +110,7 @@ export async function buildClientForPages(outdir) {
     },
     // Otherwise everything that a package exports is loaded as soon as anything of it is.
     experimental: { lazyBarrel: true },
-    plugins: [oneWayCodecs, inlineApiKeys, ownCallShapes],
+    plugins: [oneWayCodecs, inlineApiKeys, countedErrorCodes, ownCallShapes],
     onLog(level, log, report) {
       // A module that is left would fail in the page.
       if (log.code === "UNRESOLVED_IMPORT") throw new Error(log.message);
