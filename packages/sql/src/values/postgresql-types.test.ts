@@ -1,3 +1,4 @@
+/** The statement log has types as text, so each must be read back as it was. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readPostgresqlType } from "../parser/postgresql-types.ts";

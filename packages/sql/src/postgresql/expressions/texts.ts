@@ -1,3 +1,4 @@
+/** Values as PostgreSQL writes them, as text and as JSON. */
 import { intervalText } from "../../values/intervals.ts";
 import { formatMapKey } from "../../values/json-text.ts";
 import { objectText } from "../../values/jsonb.ts";
