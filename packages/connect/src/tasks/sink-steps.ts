@@ -4,12 +4,14 @@
  *
  * Invariant: a batch is finished only when the target has committed a step that includes it.
  */
+
 import { type Consumer, KafkaError } from "@samsa/client";
 import { Deadline, readStep, ViewSteps } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { RecordRefused } from "../connector/index.ts";
 import type { StepSink } from "../connector/rows/step-sink.ts";
 import type { DefinitionReader } from "../connector/rows/table-definition.ts";
+import { filterOfDeletedTopics } from "../connector/topics/deleted-topics.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import type { ConsumedBytes } from "./interceptors.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -59,7 +61,7 @@ export class SinkSteps {
       const next = batch.find(({ offset }) => offset >= writtenBefore()) ?? last;
       const finding = view.steps.covering(Object.assign([], { [partition]: next.offset + 1 }), signal);
       const ends = await new Deadline(clock, waitMsMax).within(finding, "no step").catch(() => "pending" as const);
-      if (ends === undefined) return false;
+      if (ends === undefined) return view.steps.mayExist && this.#isOfDroppedView(first);
       if (ends === "pending") return this.#postpone(next, finding);
       try {
         if (!(await this.#write(view, next, ends))) return this.#postpone(next, sleep(clock, waitMsMax, { signal }));
@@ -79,6 +81,11 @@ export class SinkSteps {
   onReplaced(topic: string): void {
     const view = this.#views.get(topic);
     if (view !== undefined) view.splitBefore = "all";
+  }
+
+  /** Another task may have written the successor's rows, which a late batch must not overwrite. */
+  async #isOfDroppedView({ topic, topicId = "" }: ConsumedBytes): Promise<boolean> {
+    return (await filterOfDeletedTopics(this.#context.kafka, this.#options.group, [{ topic, topicId }])).length > 0;
   }
 
   #viewOf(record: ConsumedBytes): FollowedView | undefined {

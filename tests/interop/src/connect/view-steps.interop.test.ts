@@ -65,20 +65,6 @@ test("two tasks commit only whole steps, and an unfinished step does not hold up
   assert.deepEqual(await committedTotals(), ["0"]);
 });
 
-test("a step whose connection is killed in the middle is written again whole", async () => {
-  const locking = postgres.connect("copy");
-  await locking.begin(async (sql) => {
-    await sql.unsafe("SELECT FROM bank WHERE id = 19 FOR UPDATE");
-    await transfer(21);
-    await untilCopyHas("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'transactionid'", [
-      "true",
-    ]);
-  });
-  await locking.end();
-  await untilBankHas(21);
-  assert.deepEqual(await committedTotals(), ["0"]);
-});
-
 test("a recreated view is written in whole steps, without a problem", async () => {
   await kafka.admin().topics.delete(["bank", bank.progressTopic]);
   bank = await createWrittenView(kafka, "bank");
@@ -99,8 +85,22 @@ test("a refused row becomes one dead letter, and the rest of its step stays whol
   assert.equal((await kafka.admin().records.offsets([{ topic: "refused", partition: 0 }], "latest"))[0]?.offset, 1);
 });
 
+test("a step whose connection is killed in the middle is written again whole", async () => {
+  const locking = postgres.connect("copy");
+  await locking.begin(async (sql) => {
+    await sql.unsafe("SELECT FROM bank WHERE id = 19 FOR UPDATE");
+    await transfer(26);
+    await untilCopyHas("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'transactionid'", [
+      "true",
+    ]);
+  });
+  await locking.end();
+  await untilBankHas(26);
+  assert.deepEqual(await committedTotals(), ["0"]);
+});
+
 test("a sink continues batch by batch when the progress is deleted during a step", async () => {
-  await bank.commit("pending", rowsOf(0, 26));
+  await bank.commit("pending", rowsOf(0, 27));
   await kafka.admin().topics.delete([bank.progressTopic]);
   await untilCopyHas("SELECT sum(cents) FROM bank", ["10"]);
   assert((await committedTotals()).includes("10"));
