@@ -61,6 +61,7 @@ export interface ConnectorConfiguration {
   readonly converters: RecordConverters;
   /** The short name of the key converter, and whether it has schemas. */
   readonly keyFormat: string;
+  readonly valueFormat: string;
   readonly transform: Transform;
   readonly hasCustomTransform: boolean;
   /** Returns the transforms that decide the key of a record, with their settings. */
@@ -164,6 +165,7 @@ export async function readConnectorConfiguration(
     own: own.values,
     converters: made,
     keyFormat: formatOf(given.texts["key.converter"] ?? defaults["key.converter"], made.key),
+    valueFormat: formatOf(given.texts["value.converter"] ?? defaults["value.converter"], made.value),
     transform: translation.transform === undefined ? chain.apply : compose(chain.apply, translation.transform),
     hasCustomTransform: chain.hasCustomTransform,
     keySteps: chain.keySteps,

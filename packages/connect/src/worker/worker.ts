@@ -39,6 +39,7 @@ import { ConnectorOffsets } from "./connector-offsets.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
 import { Verifications } from "./copies/verifications.ts";
+import { type DescribedTables, describeTables } from "./describe-tables.ts";
 import { requestSnapshot } from "./request-snapshot.ts";
 import { type QueryLister, SinkCompleteness } from "./sink-completeness.ts";
 import { WorkerLeader } from "./worker-leader.ts";
@@ -290,6 +291,11 @@ export class Worker {
     request: { readonly table: string; readonly truncate: boolean },
   ): Promise<string | undefined> {
     return requestSnapshot(this.#setup, this.connector(name), request);
+  }
+
+  /** Queries the database of a source. `topics` is empty for all tables. Rejects with ConnectError. */
+  describeTables(name: string, topics: readonly string[]): Promise<DescribedTables> {
+    return describeTables(this.#setup, this.connector(name), topics);
   }
 
   /** Changes the level of a logger at all workers. */

@@ -1,7 +1,7 @@
 /** Keeps the definitions of a source's tables, and finds the changes after which targets need a snapshot. */
 import { sanitizeName } from "@samsa/registry/types";
 import { printType, sqlTypeOfColumn } from "@samsa/values";
-import type { Schema, SourceBatch, SourceContext } from "../../connector/index.ts";
+import type { Schema, SchemaField, SourceBatch, SourceContext } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import {
   type ColumnDefinition,
@@ -117,17 +117,20 @@ export class PublishedDefinitions {
     const isRenamed = this.#sanitizesNames && fields.some(({ field }) => sanitizeName(field) !== field);
     const key = keySchema?.fields?.map(({ field }) => field) ?? [];
     if (!this.#hasColumns || isRenamed || columnTypes === undefined) return { columns: [], key };
-    // `source.columns` has the order of the row's JSON object.
-    const names = Object.keys(Object.fromEntries(fields.map(({ field }) => [field, true])));
-    const sourceTypes = columnTypes.split("|");
-    const columns = fields.map((schema): ColumnDefinition => {
-      const [type, sourceType] = [valueTypeOfConnectSchema(schema), sourceTypes[names.indexOf(schema.field)]];
-      const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
-      const ownType = sqlTypeOfColumn(type);
-      return { name: schema.field, type: printType(type), sqlType, ...(ownType && { ownType }) };
-    });
-    return { columns, key };
+    return { columns: defineColumns(fields, columnTypes), key };
   }
+}
+
+export function defineColumns(fields: readonly SchemaField[], columnTypes: string | undefined): ColumnDefinition[] {
+  // `source.columns` has the order of the row's JSON object.
+  const names = Object.keys(Object.fromEntries(fields.map(({ field }) => [field, true])));
+  const sourceTypes = columnTypes?.split("|") ?? [];
+  return fields.map((schema): ColumnDefinition => {
+    const [type, sourceType] = [valueTypeOfConnectSchema(schema), sourceTypes[names.indexOf(schema.field)]];
+    const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
+    const ownType = sqlTypeOfColumn(type);
+    return { name: schema.field, type: printType(type), sqlType, ...(ownType && { ownType }) };
+  });
 }
 
 const kindOf = (type: string): string => type.replaceAll(/ as \w+/g, "");

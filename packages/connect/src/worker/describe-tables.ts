@@ -1,0 +1,68 @@
+/** The tables of a database source as its records will have them. Stored definitions can be seconds behind a migration. */
+import { sanitizeName } from "@samsa/registry/types";
+import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { publishesDefinitions } from "../configuration/copy-profile.ts";
+import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import type { ComparableSource, DatabaseTable } from "../connector/rows/comparable.ts";
+import type { TableDefinition } from "../connector/rows/table-definition.ts";
+import { defineColumns } from "../connectors/debezium/published-definitions.ts";
+import type { ConfiguredConnector } from "../storage/configurations.ts";
+import { createConnectorContext } from "../tasks/task-context.ts";
+import { formatConfigurationErrors } from "./check-configuration.ts";
+import type { WorkerContext } from "./connector-setup.ts";
+
+type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key">;
+
+export type DescribedTables =
+  | { readonly unsupported: string }
+  | {
+      readonly key_format: string;
+      readonly value_format: string;
+      /** Whether the source also creates the topic of an empty table. */
+      readonly creates_topics: boolean;
+      readonly tables: readonly DescribedTable[];
+    };
+
+/** `topics` is empty for all tables. Rejects with ConnectError. */
+export async function describeTables(
+  setup: WorkerContext,
+  { name, config }: ConfiguredConnector,
+  topics: readonly string[],
+): Promise<DescribedTables> {
+  const configuration = await readConnectorConfiguration(config, setup);
+  const { connector, plugin, errors, framework, converters, hide } = configuration;
+  if (!("openTables" in connector) || plugin.name === "mongodb")
+    return { unsupported: "it is no source for PostgreSQL, MySQL or MariaDB" };
+  if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
+  if (framework.transforms.length > 0) return { unsupported: "its transforms can change topics and columns" };
+  const { signal } = new AbortController();
+  const context = createConnectorContext({ ...setup, configuration, connectorName: name, signal });
+  const nameOf = converters.value.structs?.sanitizesNames ? sanitizeName : String;
+  const tables: DescribedTable[] = [];
+  try {
+    await using database = await (connector as ComparableSource).openTables(context);
+    for (const table of database.tables)
+      if (topics.length === 0 || topics.includes(table.topic)) tables.push(await describeTable(table, nameOf));
+  } catch (error) {
+    throw new ConnectError(500, `The tables of ${name} could not be listed: ${hide(messageWithCauses(error))}`);
+  }
+  return {
+    key_format: configuration.keyFormat,
+    value_format: configuration.valueFormat,
+    creates_topics: publishesDefinitions(configuration.written),
+    tables,
+  };
+}
+
+async function describeTable(table: DatabaseTable, nameOf: (name: string) => string): Promise<DescribedTable> {
+  const { fields, columnTypes, keySchema } = await table.open();
+  const key = keySchema?.fields ?? [];
+  const excludedKey = key.filter(({ field }) => fields.every((each) => each.field !== field));
+  const columns = [...defineColumns(excludedKey, undefined), ...defineColumns(fields, columnTypes)];
+  return {
+    table: table.name,
+    topic: table.topic,
+    columns: columns.map((column) => ({ ...column, name: nameOf(column.name) })),
+    key: key.map(({ field }) => nameOf(field)),
+  };
+}
