@@ -38,6 +38,10 @@ export function createSource(
       `${name.name} cannot be replaced, because ${readOnlyReason(old ?? {})}. DROP it first.`,
     );
   if (query !== undefined) return createAs(create, query, catalogue, context, options);
+  const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
+  const earlier = create.isFromDefinition && old?.declaration;
+  if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create))
+    return { catalogue, message: `${subject} unchanged` };
   const { source, properties } = defineSource(create, context, options.formats);
   if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
     throw new StatementError(
@@ -60,7 +64,7 @@ export function createSource(
       sources: withMapEntry(catalogue.sources, source.name, source),
       ...(queries && { queries }),
     },
-    message: `${kind === "STREAM" ? "Stream" : "Table"} created`,
+    message: `${subject} ${earlier ? "changed" : "created"}`,
     warnings: declarationNotices(source),
     topic: {
       name: source.topic,

@@ -4,6 +4,7 @@ import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanStep } from "../planning/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import { isUndetermined } from "../values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../values/sql-type.ts";
 import { sourcesReadByStep } from "./new-query.ts";
 
@@ -44,7 +45,8 @@ export function checkReplacedSource(
 
 const integerDigits: Partial<Record<SqlType["kind"], number>> = { INT: 10, BIGINT: 19 };
 
-function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
+export function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
+  if (isUndetermined(old)) return true;
   if (next.kind === "ARRAY" && old.kind === "ARRAY") return hasAllValuesOf(next.items, old.items);
   if (next.kind !== "DECIMAL")
     return isSameType(next, old) || (old.kind === "INT" && ["BIGINT", "DOUBLE"].includes(next.kind));

@@ -100,7 +100,13 @@ export function changeEventValueReader(
   settings: FormatSettings,
   { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: ChangeEnvelopeKind,
-  { types, notes, keysAt, isStream }: ReaderOptions & { readonly keysAt: number; readonly isStream: boolean },
+  {
+    types,
+    notes,
+    keysAt,
+    isStream,
+    readsEmptyAsNull,
+  }: ReaderOptions & { readonly keysAt: number; readonly isStream: boolean; readonly readsEmptyAsNull?: boolean },
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
@@ -111,6 +117,7 @@ export function changeEventValueReader(
   const options = {
     written: types?.value,
     guard: guardOf(types, notes),
+    readsEmptyAsNull,
     report,
     check,
     firstMeanings: notes.firstMeanings,

@@ -411,6 +411,7 @@ function otherReader(type: SqlType, path: string, options: JsonReaderOptions): R
       if (findLosses !== undefined) for (const loss of findLosses(text, type, path)) report?.(loss);
       return value;
     } catch {
+      if (text === "" && options.readsEmptyAsNull) return null;
       throw wrong(path, type, json, mayBeDecimal && isNonNumericBase64(json) ? base64Hint : "");
     }
   };

@@ -22,8 +22,9 @@ export function jsonFormat(
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
   const isTyped = needsWriterSchemaType(given.written, whole);
   const isChecked = needsCheck(given, whole);
-  const { written, report, firstMeanings } = given;
-  const options = isTyped || isChecked || written?.kind !== "struct" ? given : { written, report, firstMeanings };
+  const { written, report, firstMeanings, readsEmptyAsNull } = given;
+  const options =
+    isTyped || isChecked || written?.kind !== "struct" ? given : { written, report, firstMeanings, readsEmptyAsNull };
   const hasDecimals = columns.some(({ type }) => formatSqlType(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
   const needsDigits = (text: string) =>

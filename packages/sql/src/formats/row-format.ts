@@ -32,6 +32,8 @@ export interface FormatReadOptions {
   readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */
   readonly check?: FieldMismatchOptions | undefined;
+  /** An empty string, as in a cell of a CSV file, is NULL in a column whose type has no such value. */
+  readonly readsEmptyAsNull?: boolean | undefined;
   /** The positions of the columns that nobody reads. An invalid value is an error there too. */
   readonly unused?: ReadonlySet<number> | undefined;
 }

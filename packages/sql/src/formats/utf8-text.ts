@@ -25,3 +25,8 @@ export function invalidUtf8Warning(text: string): string {
 export function reportLoneSurrogates(text: string, column: string, report: FormatReadOptions["report"]): void {
   if (!text.isWellFormed()) report?.(`${column} has half of a surrogate pair, which is written as U+FFFD.`);
 }
+
+/** Whether the bytes are only spaces, tabs and line ends. */
+export function isBlankText(bytes: Uint8Array): boolean {
+  return bytes.every((byte) => byte === 0x20 || byte === 0x09 || byte === 0x0a || byte === 0x0d);
+}

@@ -185,6 +185,7 @@ function decodersOf(
         notes,
         keysAt,
         isStream: source.kind === "STREAM",
+        readsEmptyAsNull: source.declaration !== undefined,
       }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);
@@ -203,6 +204,7 @@ function decodersOf(
     report,
     firstMeanings,
     check: { part: "value", ignored },
+    readsEmptyAsNull: source.declaration !== undefined,
     unused: used && new Set([...values.keys()].filter((index) => !used.includes(index))),
   };
   return {

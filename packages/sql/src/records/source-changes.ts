@@ -7,6 +7,7 @@ import { messageOf } from "@samsa/env";
 import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
 import type { FormatColumn } from "../formats/row-format.ts";
 import { type FieldMeanings, isTypeChangeWarning } from "../formats/typed/changed-types.ts";
+import { isBlankText } from "../formats/utf8-text.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -129,7 +130,7 @@ export class SourceChangeDecoder {
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
-      this.#log({ doing, reason: messageOf(error) });
+      if (!this.#isBlankLine(key, value)) this.#log({ doing, reason: messageOf(error) });
       return -1;
     }
   }
@@ -155,6 +156,7 @@ export class SourceChangeDecoder {
       if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
       return { key: ownKey, row: isTombstone ? null : row };
     } catch (error) {
+      if (this.#isBlankLine(key, value)) return undefined;
       this.#reportLosses();
       this.#log({
         code: "records-skipped",
@@ -213,6 +215,14 @@ export class SourceChangeDecoder {
     const { keysAt } = this.#reader;
     const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));
     return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
+  }
+
+  /** In the dialect `postgresql`, a blank line of JSON Lines is no lost row. */
+  #isBlankLine(key: SerializedKey | null, value: Uint8Array | null): boolean {
+    const { declaration, valueFormat } = this.#source;
+    return (
+      declaration !== undefined && valueFormat.name === "JSON" && key === null && value !== null && isBlankText(value)
+    );
   }
 
   #reportLosses(): void {

@@ -1,4 +1,5 @@
 /** Kafka Connect's REST API, as far as statements need it. */
+import type { ColumnSqlType } from "@samsa/values";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { StatementError } from "../statement-error.ts";
 import type { ConnectorInfo, ConnectorStateInfo } from "./entities.ts";
@@ -14,6 +15,29 @@ export interface ExpandedConnector {
   readonly info: ConnectorInfo;
   readonly status: ConnectorStateInfo;
 }
+
+export interface ConnectorTable {
+  /** With its schema. */
+  readonly table: string;
+  readonly topic: string;
+  readonly columns: readonly {
+    readonly name: string;
+    /** As `printType` writes it. */
+    readonly type: string;
+    readonly sqlType: string;
+    readonly ownType?: ColumnSqlType;
+  }[];
+  readonly key: readonly string[];
+}
+
+type ConnectorTables =
+  | { readonly unsupported: string }
+  | {
+      readonly key_format: string;
+      readonly value_format: string;
+      readonly creates_topics: boolean;
+      readonly tables: readonly ConnectorTable[];
+    };
 
 export class ConnectApi {
   readonly #send: ConnectRequestSender;
@@ -50,6 +74,12 @@ export class ConnectApi {
   async completeMs(name: string): Promise<number | undefined> {
     const response = await this.#send("GET", `${pathOf(name)}/completeness`).catch(() => undefined);
     return (response as { readonly complete_ms?: number | null } | undefined)?.complete_ms ?? undefined;
+  }
+
+  /** The worker queries the database. Kafka Connect and earlier releases lack the route. */
+  async tables(name: string, topic?: string): Promise<ConnectorTables> {
+    const query = topic === undefined ? "" : `?topic=${encodeURIComponent(topic)}`;
+    return (await this.#send("GET", `${pathOf(name)}/tables${query}`)) as ConnectorTables;
   }
 
   async describe(name: string): Promise<ExpandedConnector & { readonly topics: readonly string[] }> {

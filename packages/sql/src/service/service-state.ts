@@ -191,7 +191,9 @@ export class SqlServiceState {
       await this.#deleteTopic(outcome.deletedTopic, user?.kafka ?? kafka);
       for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
     }
-    return { ...outcome, number };
+    // The logged text does not show that it is from a definition.
+    const { message } = statement.type === "create source" && statement.isFromDefinition ? checked : outcome;
+    return { ...outcome, message, number };
   }
 
   /** Also stops the queries on this server. */

@@ -16,7 +16,7 @@ import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward
 import { withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
 import { dialectOf, dialectSetting, isVariableSubstitutionEnabled } from "../settings/settings.ts";
-import { versionOfSession } from "../settings/statement-version.ts";
+import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { PrintStatement } from "../statements/print-topic.ts";
@@ -34,6 +34,7 @@ import { executeStatement, type StatementContext, validateStatements } from "./e
 import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
 import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
+import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
@@ -244,13 +245,20 @@ export class SqlService implements SqlEngine {
   async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
-    const { writesUpperCase } = this.#parts;
+    const { writesUpperCase, sendToConnect, kafka, world } = this.#parts;
+    const listTopics = () => kafka.admin().topics.list();
+    const sources = new Map(state.catalogue.sources);
+    const catalogue = { ...state.catalogue, sources };
     const statements: Statement[] = [];
     for (const statement of given) {
       applySetting(statement, properties, this.#parts.defaultDialect);
       const { formats, version } = state.applyOptions(properties);
-      const context = { catalogue: state.catalogue, formats, version, writesUpperCase, recordsOf };
-      statements.push(await inferSourceColumns(statement, context));
+      const context = { catalogue, formats, version, writesUpperCase, recordsOf };
+      if (isPostgresql(context) && statement.type === "drop source") sources.delete(statement.name.name);
+      const declared = isPostgresql(context)
+        ? await declareConnectorTables(statement, { catalogue, sendToConnect, listTopics, clock: world.clock })
+        : [statement];
+      for (const each of declared) statements.push(await inferSourceColumns(each, context));
     }
     return statements;
   }

@@ -12,6 +12,7 @@ import { isSameType } from "../values/sql-type.ts";
 import { findExpiringResultWarnings } from "./expiring-results.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
 import { findColumnWarnings, findFieldNumberWarnings, findTextComparisonWarnings } from "./schemas/column-warnings.ts";
+import { findRecordWarnings } from "./schemas/record-warnings.ts";
 import { findTimeUnitWarnings } from "./time-unit-warnings.ts";
 
 /** `before` is the catalogue before the statement, and `queryId` the query that it has created or replaced. */
@@ -41,6 +42,9 @@ export async function findStatementWarnings(
   const name = isDescribed ? statement.what : isChanged ? statement.name : undefined;
   const source = typeof name === "object" ? catalogue.sources.get(name.name) : undefined;
   if (source === undefined) return [];
+  // The newest record can be older than the definition, so their columns are not compared.
+  if (statement.type === "create source" && statement.isFromDefinition)
+    return before.sources.get(source.name) === source ? [] : warningsOfRecords(source, context);
   const { readers, writers } = queriesUsingSource(source, catalogue);
   const isNew = statement.type === "create source" && !before.sources.has(source.name);
   const ofColumns = writers.every(({ isKeeper }) => isKeeper)
@@ -48,12 +52,7 @@ export async function findStatementWarnings(
     : isChanged && !hasSameColumns(source, before.sources.get(source.name))
       ? await findFieldNumberWarnings(source).catch(failedComparisonWarnings)
       : [];
-  if (statement.type === "create source")
-    ofColumns.push(
-      ...(await findTimeUnitWarnings(source, (topic) => fetchNewestRecords(context.kafka, topic)).catch(
-        failedComparisonWarnings,
-      )),
-    );
+  if (statement.type === "create source") ofColumns.push(...(await warningsOfRecords(source, context)));
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
@@ -76,6 +75,17 @@ async function warningsOfColumns(
   );
   const recordsOf = (topic: string) => fetchNewestRecords(kafka, topic);
   return findColumnWarnings(source, registry, recordsOf, { isNew, isResult }).catch(failedComparisonWarnings);
+}
+
+async function warningsOfRecords(source: DataSource, { kafka }: IntrospectionContext): Promise<string[]> {
+  if (source.declaration === undefined || source.ownsTopic) return [];
+  try {
+    const records = await fetchNewestRecords(kafka, source.topic);
+    const misfits = source.window === undefined ? await findRecordWarnings(source, records) : [];
+    return [...misfits, ...(await findTimeUnitWarnings(source, async () => records))];
+  } catch (error) {
+    return failedComparisonWarnings(error);
+  }
 }
 
 async function warningsOfView(

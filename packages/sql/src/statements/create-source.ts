@@ -26,8 +26,10 @@ export interface CreateSource extends SyntaxNode {
   readonly watermark?: WatermarkClause;
   readonly properties: readonly WithClauseProperty[];
   readonly query?: SelectStatement;
-  /** The KAFKA_TOPIC is the stream's name, and is created if it is missing. */
+  /** The KAFKA_TOPIC is created if it is missing. */
   readonly createsTopic?: boolean;
+  /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
+  readonly isFromDefinition?: boolean;
   readonly notices?: readonly string[];
 }
 

@@ -32,6 +32,7 @@ const printers: Printers = {
   "alter source": printAlterSource,
   "alter table": ({ text }) => text,
   "alter type": ({ text }) => text,
+  "import schema": ({ text }) => text,
   "write rows": ({ text }) => text,
   "without effect": ({ text }) => text,
   "drop source": printDropSource,

@@ -15,6 +15,7 @@ import { readDescribe } from "./describe.ts";
 import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
 import { readAlterTable } from "./postgresql/alter-table.ts";
+import { readImportSchema } from "./postgresql/import-schema.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
 import { readWriteRows, startsWriteRows } from "./postgresql/write-rows.ts";
@@ -102,6 +103,7 @@ function readStatement(reader: TokenReader): Statement {
     reader.refuse("REFRESH is not supported, since a view is always kept up to date");
   const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };
+  if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");
   const read = kind === "word" ? readers.get(value) : undefined;
   if (read === undefined) return reader.fail();
   reader.advance();
@@ -110,6 +112,7 @@ function readStatement(reader: TokenReader): Statement {
 
 function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<Statement> | undefined {
   if (startsWriteRows(reader)) return inOwnDialect(reader, readWriteRows);
+  if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
   return tryReadWithoutEffect(reader);

@@ -11,6 +11,7 @@ import type { DescribeFunctionOrConnector, DescribeStatement } from "./describe.
 import type { RunScriptStatement, SpoolStatement } from "./files.ts";
 import type { InsertSelect, InsertValues } from "./insert.ts";
 import type { AlterTable } from "./postgresql/alter-table.ts";
+import type { ImportSchema } from "./postgresql/import-schema.ts";
 import type { StatementWithoutEffect } from "./postgresql/without-effect.ts";
 import type { WriteRows } from "./postgresql/write-rows.ts";
 import type { PrintStatement } from "./print-topic.ts";
@@ -27,6 +28,7 @@ export type Statement =
   | AlterSource
   | AlterTable
   | AlterType
+  | ImportSchema
   | WriteRows
   | StatementWithoutEffect
   | DropSource

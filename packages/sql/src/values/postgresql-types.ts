@@ -26,6 +26,12 @@ export function isInterval(type: SqlType | null): boolean {
 
 export const opaqueType = (name: string): SqlType => ({ kind: "VARCHAR", variant: "opaque", isExact: true, name });
 
+/** Of an inferred column that has had no value. As a text, it would sort later numbers wrongly. */
+export const undeterminedType: SqlType = opaqueType("undetermined");
+
+export const isUndetermined = ({ variant, name }: SqlType): boolean =>
+  variant === "opaque" && name === undeterminedType.name;
+
 /** It holds an integer of 256 bits, and the product of two quotients. */
 export const numericType: DecimalSqlType = {
   kind: "DECIMAL",

@@ -8,7 +8,7 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { jsonbOf } from "../../values/jsonb.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
-import { exactType, hasExactType } from "../../values/postgresql-types.ts";
+import { exactType, formatPostgresqlType, hasExactType } from "../../values/postgresql-types.ts";
 import { booleanType, doubleType, formatSqlType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
@@ -142,7 +142,12 @@ function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: b
   const value = parts.length > 1 ? tupleScalar(parts) : (parts[0] ?? constantScalar(booleanType, true));
   const isExact = isPostgresql(binder.context.plan) || hasExactType(value.type);
   const typed = unaryAggregates.get(name)?.(withoutModifiers(value.type), isAppendOnly, isExact);
-  if (typed === undefined) throw new StatementError(call, `${name} does not take ${formatSqlType(value.type)}.`);
+  if (typed === undefined) {
+    const format = isPostgresql(binder.context.plan) ? formatPostgresqlType : formatSqlType;
+    const cast = `${name.toLowerCase()}(x::${/^(?:BOOL_|EVERY)/.test(name) ? "boolean" : "numeric"})`;
+    const hint = value.type.kind === "VARCHAR" ? ` Cast the value, as in ${cast}.` : "";
+    throw new StatementError(call, `${name} does not take ${format(value.type)}.${hint}`);
+  }
   const { type, accumulator: fold } = typed;
   return {
     type,

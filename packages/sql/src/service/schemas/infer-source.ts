@@ -15,6 +15,7 @@ import {
 } from "../../formats/database-format.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields, type InferredColumn, sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
+import { isBlankText } from "../../formats/utf8-text.ts";
 import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
@@ -31,6 +32,7 @@ import { resolveType } from "../../values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import { inferFieldNames } from "./infer-field-names.ts";
 import { withKeptTypes } from "./kept-types.ts";
+import { sampleColumns } from "./sampled-columns.ts";
 import { type DetectedKeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
 
 export interface SchemaInferenceContext {
@@ -46,7 +48,7 @@ export interface SchemaInferenceContext {
 
 /** Returns other statements unchanged. Rejects with StatementError if nothing can be inferred. */
 export async function inferSourceColumns(statement: Statement, context: SchemaInferenceContext): Promise<Statement> {
-  if (statement.type !== "create source") return statement;
+  if (statement.type !== "create source" || statement.isFromDefinition) return statement;
   if (statement.isIfNotExists && context.catalogue.sources.has(statement.name.name)) return statement;
   try {
     const given = readSourceProperties(statement.properties);
@@ -91,7 +93,9 @@ async function completed(
   const needsKeys =
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
-  const records = withoutWindows(await recordsOf(topic), given);
+  const records = withoutWindows(await recordsOf(topic), given).filter(
+    (record) => !(isPostgresql(context) && isBlankText(record.value)),
+  );
   const types = new TopicTypeDetector(topic, isAsIn04 ? [] : records, formats.registry);
   let value = needsValues
     ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
@@ -99,11 +103,20 @@ async function completed(
   if (isAsIn04 && value) value = { ...value, type: typeAsInRelease04(value.type, value.format === "JSON_SR") };
   if (needsValues && value === undefined) {
     if (hasValues) return create;
-    throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
+    throw new Error([nothingFound(create.name.name, topic, valueFormat, types), ...(create.notices ?? [])].join(" "));
   }
   if (needsKeys && keyFormat === undefined) requireDetectableKeys(topic, context.catalogue);
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
-  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope, context);
+  const detected = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope, context);
+  const sampled =
+    isPostgresql(context) && !hasValues && given.isWrapped !== false && value?.samples !== undefined
+      ? sampleColumns(
+          value.samples,
+          create.watermark?.column.name ?? given.timestampColumn,
+          context.catalogue.sources.get(create.name.name),
+        )
+      : undefined;
+  const all = sampled?.columns ?? detected;
   const keyKinds = create.columns.filter(isKey).map((key) => resolveType(key.dataType, context.catalogue.types).kind);
   const inferKey = () =>
     keyOf(
@@ -141,7 +154,8 @@ async function completed(
     ENVELOPE: given.envelope === undefined ? envelope : undefined,
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
-  const complete = withAdded(create, keys, values, properties, isPostgresql(context) ? postgresqlDataType : dataTypeOf);
+  const noted = sampled ? { ...create, notices: [...(create.notices ?? []), ...sampled.notices] } : create;
+  const complete = withAdded(noted, keys, values, properties, isPostgresql(context) ? postgresqlDataType : dataTypeOf);
   if (context.version === 2 || context.writesUpperCase === true) return complete;
   const jsonKey = key?.format === "JSON" ? await types.of("key", { name: "JSON" }) : undefined;
   return withAdded(complete, [], [], {

@@ -37,6 +37,8 @@ export interface DetectedKeyOrValueType {
   readonly row: Type | undefined;
   /** That of the newest record, if there is one. */
   readonly plain: unknown;
+  /** The rows that the type is taken from, if nothing declares it. */
+  readonly samples?: readonly PlainObject[] | undefined;
   /** Whether the JSON is `{ schema, payload }`. */
   readonly hasPayload?: boolean;
   /** The Protobuf message of the newest record, unless it is the default or the statement names one. */
@@ -164,8 +166,17 @@ export class TopicTypeDetector {
     if (newest.type !== undefined) return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload };
     const plains = documents.map((document) => document?.plain);
     const declared = this.header?.[part];
-    if (part === "key" || !isDebeziumEnvelope(plain))
-      return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain, hasPayload };
+    if (part === "key" || !isDebeziumEnvelope(plain)) {
+      const samples = declared === undefined ? plains.filter(isPlainObject) : undefined;
+      return {
+        format: "JSON",
+        type: overlaid(typeOfJson(plains), declared),
+        row: undefined,
+        plain,
+        hasPayload,
+        samples,
+      };
+    }
     const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
     const row = overlaid(typeOfJson(rows), declared ?? withoutNumericTimes(rowTypeOfOldEnvelope(plain), rows));
     return { format: "JSON", type: debeziumEnvelopeType(row), row, plain, hasPayload };
@@ -183,7 +194,7 @@ function otherMessageName({ type }: DecodedDocument, { source }: StoredSchema): 
   }
 }
 
-function tryParseJson(bytes: Buffer | null): DecodedDocument | undefined {
+export function tryParseJson(bytes: Buffer | null): DecodedDocument | undefined {
   try {
     return bytes === null ? undefined : createJsonDocumentParser()(bytes);
   } catch {

@@ -1,0 +1,163 @@
+/** Turns IMPORT FOREIGN SCHEMA, and a CREATE without columns over a database's topic, into complete CREATE statements. */
+import { type Clock, messageOf, sleep } from "@samsa/env";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import type { FormatName } from "../../formats/row-format.ts";
+import { foldName } from "../../parser/names.ts";
+import type { Identifier, SyntaxNode } from "../../parser/tree.ts";
+import { readSourceProperties } from "../../sources/source-properties.ts";
+import { StatementError } from "../../statement-error.ts";
+import type { CreateSource } from "../../statements/create-source.ts";
+import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
+import type { Statement } from "../../statements/statement.ts";
+import { ConnectApi, type ConnectRequestSender } from "../connect-api.ts";
+import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
+
+export interface ConnectorTablesContext {
+  readonly catalogue: Catalogue;
+  readonly sendToConnect: ConnectRequestSender | undefined;
+  readonly clock: Clock;
+  /** With the permissions of the user. */
+  readonly listTopics: () => Promise<readonly { readonly name: string }[]>;
+}
+
+/** A running source finds a new table within five seconds. */
+const topicWaitMsMax = 20_000;
+const pollMs = 200;
+
+const formatsByConverter: ReadonlyMap<string, FormatName> = new Map([
+  ["plain", "JSON"],
+  ["json", "JSON"],
+  ["avro", "AVRO"],
+  ["json-schema", "JSON_SR"],
+  ["protobuf", "PROTOBUF"],
+]);
+
+/** Returns other statements unchanged. Rejects with StatementError. */
+export async function declareConnectorTables(
+  statement: Statement,
+  context: ConnectorTablesContext,
+): Promise<Statement[]> {
+  try {
+    if (statement.type === "import schema") return await importSchema(statement, context);
+    return [statement.type === "create source" ? await completeCreate(statement, context) : statement];
+  } catch (error) {
+    throw error instanceof StatementError ? error : new StatementError(statement, messageOf(error));
+  }
+}
+
+async function importSchema(statement: ImportSchema, context: ConnectorTablesContext): Promise<Statement[]> {
+  const { text, prefix, at } = statement;
+  const api = new ConnectApi(statement, context.sendToConnect);
+  const connector = requireName(statement.connector, await api.names(), "There is no connector");
+  const all = await fetchTables(api, connector);
+  if (typeof all === "string") throw new Error(`The tables of ${connector} cannot be imported, because ${all}.`);
+  const declared = new Map<string, DefinedTable>();
+  const statements = selectTables(statement, all).map((table): Statement => {
+    const written = prefix + tableNameOf(table);
+    const name = { ...foldName(written, `"${written.replaceAll('"', '""')}"`), at };
+    const old = context.catalogue.sources.get(name.name);
+    const skip = (notice: string): Statement => ({ type: "without effect", text, notices: [notice], at });
+    if (table.key.length === 0) return skip(missingKeyText(table));
+    const { topic } = declared.get(name.name) ?? old ?? table;
+    if (topic !== table.topic)
+      throw new Error(
+        `The name ${written} is needed for both ${topic} and ${table.topic}. Use EXCEPT, or OPTIONS (prefix '…').`,
+      );
+    if (old && (old.declaration === undefined || old.kind !== "TABLE" || old.isReadOnly || old.envelope !== "DEBEZIUM"))
+      return skip(
+        `${written} stays as it is, because it was declared in another dialect or form. DROP it to import it.`,
+      );
+    declared.set(name.name, table);
+    const flags = { isReplacing: true, isReadOnly: false, isIfNotExists: false };
+    const properties = old?.declaration?.properties ?? [];
+    const create: CreateSource = { type: "create source", kind: "TABLE", ...flags, name, columns: [], properties, at };
+    return withDefinedColumns(create, table, context.catalogue);
+  });
+  await waitForTopics(statement, [...declared.values()], context);
+  return statements;
+}
+
+const schemaNameOf = ({ table }: DefinedTable): string => table.slice(0, table.indexOf("."));
+const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
+
+const missingKeyText = ({ table, topic }: DefinedTable): string =>
+  `${table} has no primary key, so it cannot be a table here. Add one, or read its changes with CREATE STREAM … WITH (KAFKA_TOPIC = '${topic}').`;
+
+function selectTables({ schema, only, except }: ImportSchema, all: readonly DefinedTable[]): DefinedTable[] {
+  if (all.length === 0) throw new Error("The connector reads no tables.");
+  const chosen = schema && requireName(schema, all.map(schemaNameOf), "The connector reads no schema");
+  const tables = all.filter((table) => chosen === undefined || schemaNameOf(table) === chosen);
+  const names = tables.map(tableNameOf);
+  const included = new Set(only?.map((name) => requireName(name, names, "The connector reads no table")) ?? names);
+  for (const name of except) included.delete(findName(name, names) ?? "");
+  return tables.filter((table) => included.has(tableNameOf(table)));
+}
+
+function findName({ name, written = name }: Identifier, names: readonly string[]): string | undefined {
+  return names.includes(written) ? written : names.find((each) => each.toLowerCase() === written.toLowerCase());
+}
+
+function requireName(name: Identifier, names: readonly string[], refusal: string): string {
+  const found = findName(name, names);
+  if (found !== undefined) return found;
+  const others = names.length === 0 ? "" : `, only ${[...new Set(names)].join(", ")}`;
+  throw new StatementError(name, `${refusal} ${name.written ?? name.name}${others}.`);
+}
+
+async function completeCreate(create: CreateSource, context: ConnectorTablesContext): Promise<CreateSource> {
+  const { catalogue, sendToConnect } = context;
+  if (create.query || sendToConnect === undefined || create.columns.some(({ role }) => role !== "COMPUTED"))
+    return create;
+  if (!create.isReplacing && catalogue.sources.has(create.name.name)) return create;
+  const { topic, envelope, valueFormat = "JSON", keySchemaId, valueSchemaId } = readSourceProperties(create.properties);
+  const wantsRows = envelope === undefined ? valueFormat === "JSON" : envelope === "DEBEZIUM";
+  if (!topic?.includes(".") || !wantsRows || (keySchemaId ?? valueSchemaId) !== undefined) return create;
+  const table = await findTable(new ConnectApi(create, sendToConnect), topic).catch(messageOf);
+  if (table === undefined) return create;
+  if (typeof table === "string")
+    return { ...create, notices: [...(create.notices ?? []), `The columns are those of the newest records. ${table}`] };
+  if (create.kind === "TABLE" && table.key.length === 0) throw new Error(missingKeyText(table));
+  await waitForTopics(create, [table], context);
+  return withDefinedColumns(create, table, catalogue);
+}
+
+async function findTable(api: ConnectApi, topic: string): Promise<DefinedTable | undefined> {
+  // Most topics have no connector, so CREATE needs neither a running worker nor access to it.
+  for (const { info } of await api.all().catch(() => [])) {
+    const prefix = (info.config["topic.prefix"] ?? info.name).replaceAll(/[^\w.-]/g, "_");
+    const tables = topic.startsWith(`${prefix}.`) ? await fetchTables(api, info.name, topic) : [];
+    if (typeof tables !== "string" && tables.length > 0) return tables[0];
+  }
+  return undefined;
+}
+
+/** Returns the reason if the connector has no definitions. */
+async function fetchTables(api: ConnectApi, connector: string, topic?: string): Promise<DefinedTable[] | string> {
+  const found = await api.tables(connector, topic);
+  if ("unsupported" in found) return found.unsupported;
+  const [keyFormat, valueFormat] = [found.key_format, found.value_format].map((name) =>
+    formatsByConverter.get(name.replace(" with schema", "")),
+  );
+  if (keyFormat === undefined || valueFormat === undefined) return "one of its converters writes no fields";
+  return found.tables.map((table) => ({ ...table, keyFormat, valueFormat, getsTopic: found.creates_topics }));
+}
+
+/** The connector gives a topic the settings that its copies need. */
+async function waitForTopics(
+  node: SyntaxNode,
+  tables: readonly DefinedTable[],
+  { clock, listTopics }: ConnectorTablesContext,
+): Promise<void> {
+  const endMs = clock.monotonicMs() + topicWaitMsMax;
+  for (;;) {
+    const existing = new Set((await listTopics()).map(({ name }) => name));
+    const missing = tables.filter(({ topic, getsTopic }) => getsTopic && !existing.has(topic));
+    if (missing.length === 0) return;
+    if (clock.monotonicMs() >= endMs)
+      throw new StatementError(
+        node,
+        `The connector has not created these topics, or you may not describe them: ${missing.map(({ topic }) => topic).join(", ")}. samsa health shows its problems.`,
+      );
+    await sleep(clock, pollMs);
+  }
+}

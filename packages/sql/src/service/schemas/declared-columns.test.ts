@@ -1,0 +1,134 @@
+/** The columns that the dialect `postgresql` takes from a connector or from records, and their check. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { postgresqlVersion, syntaxOf } from "../../settings/statement-version.ts";
+import { printStatement } from "../../statements/print-statement.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
+import { queryFinalRows } from "../../testing/final-rows.ts";
+import { openTestService } from "../../testing/open-test-service.ts";
+import { rowToJson } from "../../values/json-text.ts";
+import { formatPostgresqlType } from "../../values/postgresql-types.ts";
+import type { ConnectorTable } from "../connect-api.ts";
+import { declareConnectorTables } from "./connector-tables.ts";
+import { findRecordWarnings } from "./record-warnings.ts";
+
+const { clock } = createSimulation({ seed: 1 }).world("sql");
+const recordOf = (value: string) => ({ key: null, value: Buffer.from(value), timestamp: 0, headers: [] });
+const valueTypes: Readonly<Record<string, string>> = { integer: "int32", bigint: "int64" };
+
+function open() {
+  const service = openTestService();
+  service.version = postgresqlVersion;
+  const tables = new Map<string, ConnectorTable>();
+  const sendToConnect = async (_: string, path: string): Promise<unknown> => {
+    if (path === "/connectors") return ["shop"];
+    if (!path.includes("/tables")) return { shop: { info: { name: "shop", config: {} } } };
+    return { key_format: "plain", value_format: "plain", creates_topics: false, tables: [...tables.values()] };
+  };
+  return {
+    service,
+    define(table: string, types: Record<string, string>, key = ["id"]): void {
+      const columns = Object.entries(types).map(([name, sqlType]) => ({
+        name,
+        sqlType,
+        type: valueTypes[sqlType] ?? "string",
+      }));
+      tables.set(table, { table, topic: `shop.${table}`, columns, key });
+    },
+    write(...values: string[]): void {
+      for (const value of values) service.write("s", recordOf(value));
+    },
+    /** Returns the notices. */
+    async run(text: string): Promise<string> {
+      const notices: string[] = [];
+      for (const given of parseStatements(text, syntaxOf(service))) {
+        const context = { catalogue: service.catalogue, sendToConnect, clock, listTopics: async () => [] };
+        for (const statement of await declareConnectorTables(given, context)) {
+          const logged = printStatement(statement);
+          assert.deepEqual(parseStatements(logged, syntaxOf(service)).map(printStatement), [logged]);
+          await service.execute(statement);
+          if ("notices" in statement) notices.push(...statement.notices);
+        }
+      }
+      return notices.join("\n");
+    },
+    async select(text: string): Promise<string> {
+      const { columns, rows } = await queryFinalRows(service, text);
+      const types = columns.map(({ type }) => type);
+      return rows.map((row) => rowToJson(row, types)).join(" ");
+    },
+    async columnsOf(source: string): Promise<string> {
+      const { columns } = await queryFinalRows(service, `SELECT * FROM ${source}`);
+      return columns.map(({ name, type }) => `${name} ${formatPostgresqlType(type)}`).join(", ");
+    },
+  };
+}
+
+const importAll = "IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public";
+
+for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders')"])
+  test(`${deploy} declares an empty table, and follows its migrations`, async () => {
+    const { service, define, run, columnsOf } = open();
+    define("public.orders", { firstName: "text", id: "integer", n: "integer" });
+    await run(`${deploy}; CREATE MATERIALIZED VIEW v AS SELECT id, n FROM orders`);
+    const { catalogue } = service;
+    await run(deploy);
+    assert.equal(service.catalogue, catalogue);
+    define("public.orders", { note: "text", id: "integer", n: "bigint" });
+    assert.match(await run(deploy), /firstName is no longer in the database.*\norders.n is bigint now.*: V\./i);
+    assert.equal(await columnsOf("orders"), "firstName text, id integer, n bigint, note text");
+    define("public.orders", { id: "integer", n: "text" });
+    await assert.rejects(run(deploy), /orders.n is bigint here, but text in the database/i);
+    define("public.orders", { id: "integer", n: "bigint" }, ["id", "n"]);
+    await assert.rejects(run(deploy), /The key of orders has changed/);
+  });
+
+test("IMPORT selects tables, leaves out one without a key, and refuses unknown and double names", async () => {
+  const { service, define, run } = open();
+  for (const table of ["public.a", "public.User", "other.a"]) define(table, { id: "integer" });
+  define("public.log", { id: "integer" }, []);
+  await assert.rejects(run("IMPORT FOREIGN SCHEMA ALL FROM SERVER shop"), /both shop.public.a and shop.other.a/);
+  await assert.rejects(run("IMPORT FOREIGN SCHEMA x FROM SERVER shop"), /no schema x, only public, other/);
+  await assert.rejects(run("IMPORT FOREIGN SCHEMA ALL FROM SERVER x"), /no connector x, only shop/);
+  assert.match(await run("IMPORT FOREIGN SCHEMA public EXCEPT (a) FROM SERVER shop"), /public.log has no primary key/);
+  await run("IMPORT FOREIGN SCHEMA other LIMIT TO (a) FROM SERVER shop OPTIONS (prefix 'other_')");
+  assert.deepEqual([...service.catalogue.sources.keys()], ["User", "OTHER_A"]);
+});
+
+test("inferred columns fit later fractions, optional fields and a field that was null", async () => {
+  const { service, write, run, select, columnsOf } = open();
+  write('{"at":1,"price":20,"zip":"1234"}', '{"at":2,"price":10,"tip":null}', "\r");
+  const create = "CREATE OR REPLACE STREAM s (WATERMARK FOR at AS at)";
+  await run(create);
+  assert.equal(await columnsOf("s"), "at bigint, price numeric, tip undetermined, zip text");
+  write('{"at":3,"price":0.74,"tip":9}', '{"paid":true,"at":4,"tip":10,"price":0,"zip":"N1"}');
+  assert.equal(await select("SELECT sum(price), max(tip::numeric) FROM s"), "[30.74,10]");
+  await assert.rejects(select("SELECT max(tip) FROM s"), /undetermined/);
+  await assert.rejects(select("SELECT sum(zip) FROM s"), /SUM does not take text.*sum\(x::numeric\)/);
+  await run(create);
+  assert.equal(await columnsOf("s"), "at bigint, price numeric, tip numeric, zip text, paid boolean");
+  assert.deepEqual(service.problems, []);
+});
+
+for (const columns of ["", "(zip text, degrees float8, day date)", "(zip text, degrees numeric(4,1), day int)"])
+  test(`CREATE STREAM s ${columns} reads the cells of a CSV file as numbers, and an empty one as NULL`, async () => {
+    const { write, run, select } = open();
+    write(...["9.4", "35.6", ""].map((degrees) => JSON.stringify({ zip: "0150", degrees, day: "" })));
+    await run(`CREATE STREAM s ${columns}`);
+    assert.equal(await select("SELECT count(*), max(degrees), max(zip) FROM s"), '[3,35.6,"0150"]');
+  });
+
+test("the check of records names each column that does not fit, and nothing else", async () => {
+  const { service, run } = open();
+  await run("CREATE STREAM s (a int, b boolean, c int, citty text)");
+  const source = service.catalogue.sources.get("S");
+  assert.ok(source);
+  const check = (...values: string[]) => findRecordWarnings(source, values.map(recordOf));
+  assert.deepEqual(await check('{"a":1,"b":true,"c":""}', '{"citty":null}', ""), []);
+  const warnings = await check('{"a":"x","b":3}', '{"a":"y"}', '{"c":1.5,"city":"Oslo"}');
+  assert.match(
+    warnings.join("\n"),
+    /^In 1 .*1.5 has lost its fraction.\nQueries skip 2 of the newest 3 .*"y".*\nQueries skip 1 .*has 3.*\n.*citty.*No column reads city.$/,
+  );
+});

@@ -1,0 +1,116 @@
+/** Gives a CREATE the columns, key and formats of a database's table. */
+import { type Field, parseType, withSqlType } from "@samsa/values";
+import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
+import { hasAllValuesOf } from "../../catalogue/replace.ts";
+import type { FormatName } from "../../formats/row-format.ts";
+import { columnsOfFields } from "../../formats/typed/sql-types.ts";
+import type { ColumnDefinition } from "../../parser/columns.ts";
+import { printDataType } from "../../parser/data-types.ts";
+import type { WithClauseProperty } from "../../parser/tree.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { StatementError } from "../../statement-error.ts";
+import type { CreateSource } from "../../statements/create-source.ts";
+import { postgresqlDataType } from "../../values/postgresql-types.ts";
+import { resolveType } from "../../values/resolve-type.ts";
+import { isSameType } from "../../values/sql-type.ts";
+import type { ConnectorTable } from "../connect-api.ts";
+
+export interface DefinedTable extends ConnectorTable {
+  readonly keyFormat: FormatName;
+  readonly valueFormat: FormatName;
+  /** Whether the connector creates the topic while the table is empty. */
+  readonly getsTopic: boolean;
+}
+
+export function withDefinedColumns(create: CreateSource, table: DefinedTable, catalogue: Catalogue): CreateSource {
+  const { at } = create.name;
+  const old = catalogue.sources.get(create.name.name);
+  const defined = columnsOfTable(create, table);
+  const { columns, notices } = old?.declaration
+    ? migrate(create, old, defined, catalogue)
+    : { columns: defined, notices: [] };
+  const { topic, keyFormat, valueFormat } = table;
+  const added = Object.entries({
+    KAFKA_TOPIC: topic,
+    KEY_FORMAT: keyFormat,
+    VALUE_FORMAT: valueFormat,
+    ENVELOPE: "DEBEZIUM",
+  });
+  const given = new Set(create.properties.map(({ name }) => name.name.toUpperCase()));
+  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
+  const properties = added.flatMap(([name, value]): WithClauseProperty[] =>
+    given.has(name) ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
+  );
+  return {
+    ...create,
+    columns: [...columns, ...create.columns],
+    properties: [...create.properties, ...properties],
+    notices: [...(create.notices ?? []), ...notices],
+    createsTopic: !table.getsTopic,
+    isFromDefinition: true,
+  };
+}
+
+function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTable): ColumnDefinition[] {
+  const fields = table.columns.map(
+    ({ name, type, sqlType, ownType }): Field => ({
+      name,
+      type: withSqlType(parseType(type), ownType ?? { name: sqlType.replaceAll("[]", "") }),
+    }),
+  );
+  if (kind === "STREAM")
+    fields.unshift({ name: fields.some(({ name }) => name === "__op") ? "__OP" : "__op", type: { kind: "string" } });
+  const role = kind === "TABLE" ? "PRIMARY KEY" : "KEY";
+  const options = { isPostgresql: true, isJson: table.valueFormat.startsWith("JSON") };
+  return columnsOfFields(fields, options).map(({ type, ...name }) => ({
+    name: { ...name, at },
+    dataType: postgresqlDataType(type, at),
+    ...(table.key.includes(name.written ?? name.name) && { role }),
+    at,
+  }));
+}
+
+/** Existing columns keep their positions, because CREATE OR REPLACE can only append. */
+function migrate(
+  create: CreateSource,
+  old: DataSource,
+  defined: readonly ColumnDefinition[],
+  catalogue: Catalogue,
+): { readonly columns: ColumnDefinition[]; readonly notices: string[] } {
+  const { written: table, at } = create.name;
+  const refuse = (change: string): never => {
+    throw new StatementError(
+      create.name,
+      `${change} in the database. DROP ${table} and its views, and declare them again.`,
+    );
+  };
+  const readers = queriesUsingSource(old, catalogue).readers.map(({ into }) => into);
+  const notices: string[] = [];
+  const added = new Set(defined);
+  const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
+    const column = old.declaration?.columns[index];
+    if (column === undefined || role === "computed") return [];
+    if (role !== "key" && role !== "value") return [column];
+    const next =
+      defined.find((each) => each.name.name === name) ??
+      [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase());
+    const subject = `${table}.${column.name.written ?? name}`;
+    if (next?.role !== column.role) refuse(`The key of ${table} has changed`);
+    if (next === undefined) {
+      notices.push(`${subject} is no longer in the database. It stays here, and is NULL in new rows.`);
+      return [column];
+    }
+    added.delete(next);
+    const [from, to] = [postgresqlDataType(type, at), next.dataType].map((each) => printDataType(each));
+    if (from === to) return [column];
+    const fits = role === "key" ? isSameType : hasAllValuesOf;
+    if (!fits(resolveType(next.dataType, catalogue.types), type)) refuse(`${subject} is ${from} here, but ${to}`);
+    if (readers.length > 0)
+      notices.push(
+        `${subject} is ${to} now. These read it as ${from} until they are created again: ${readers.join(", ")}.`,
+      );
+    return [{ ...column, dataType: next.dataType }];
+  });
+  if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);
+  return { columns: [...kept, ...added], notices };
+}
