@@ -253,8 +253,9 @@ export class ExpressionBinder {
   /** Conditions with subqueries come last, so that their joins get only the rows that the others leave. */
   #conjunctsOf(condition: Expression): Expression[] {
     const written = conjunctsOf(condition);
-    if (!isPostgresql(this.context.plan)) return written;
     const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
+    // A one-off SELECT has no stored plan to keep.
+    if (!isPostgresql(this.context.plan)) return this.context.kind === "pull" ? all : written;
     return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
   }
 
