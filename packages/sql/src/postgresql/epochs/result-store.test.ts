@@ -1,3 +1,4 @@
+/** A map of each step's rows is the reference. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";

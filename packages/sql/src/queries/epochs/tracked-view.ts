@@ -39,6 +39,8 @@ export class TrackedView implements CutSource {
   readonly #viewTopics: readonly string[];
   readonly #intervalMs: number;
   #topicId: string | undefined;
+  /** The newest epoch and steps at the last `notify`. */
+  #news: readonly unknown[] = [];
 
   constructor(running: RunningQuery, query: PersistentQuery, epochs: ServiceEpochs) {
     const { target, applicationId, problems } = running;
@@ -127,6 +129,14 @@ export class TrackedView implements CutSource {
   }
 
   notify(sampled: TopicEnds | undefined): void {
+    // Without this, each step of a view would wake the tasks of all others.
+    const news = [
+      this.#epochs.log.recent.at(-1),
+      this.steps.at(-1),
+      ...this.inputViews.map(({ steps }) => steps.at(-1)),
+    ];
+    if (sampled === undefined && news.every((each, index) => each === this.#news[index])) return;
+    this.#news = news;
     this.task?.notify(sampled);
     const { sample } = this.#epochs.log;
     const step = this.steps.at(-1);
