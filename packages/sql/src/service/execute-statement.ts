@@ -84,9 +84,11 @@ export async function executeStatement(statement: Statement, context: StatementC
     const before = context.state.catalogue;
     const { losses = [], ...body } = await bodyOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
-    const warnings = [...("notices" in statement ? statement.notices : []), ...losses, ...found].map((message) => ({
-      message,
-    }));
+    const warnings = [...("notices" in statement ? (statement.notices ?? []) : []), ...losses, ...found].map(
+      (message) => ({
+        message,
+      }),
+    );
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
