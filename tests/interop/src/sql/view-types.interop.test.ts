@@ -25,7 +25,12 @@ const rowCount = 20;
 const postgres = await PostgresServer.start();
 const { node, connector, inPostgres, untilHealthy } = await startCopyingNode(postgres);
 const stateDirectory = join(node.setup.directory, "sql");
-const service = await openSqlService({ brokers: node.setup.bootstrap, stateDirectory, logger: silentLogger });
+const service = await openSqlService({
+  brokers: node.setup.bootstrap,
+  stateDirectory,
+  logger: silentLogger,
+  sendToConnect: async (method, path) => JSON.parse(await connector(method, `..${path}`)),
+});
 const [shop, copy] = [postgres.connect("shop"), postgres.connect("copy")];
 after(async () => {
   for (const each of [service, node]) await each[Symbol.asyncDispose]();
@@ -106,9 +111,17 @@ before(async () => {
   await eventually(() =>
     connector("PUT", "shop/config", { "connector.class": "postgresql", url: postgres.url("shop") }),
   );
-  await eventually(() => run("CREATE TABLE items WITH (KAFKA_TOPIC = 'shop.public.items')"));
+  // With a listed key, the other columns are inferred from the records.
+  await eventually(() => run("CREATE TABLE items (id integer PRIMARY KEY) WITH (KAFKA_TOPIC = 'shop.public.items')"));
   await createView("everything", "SELECT * FROM items");
   await eventually(async () => assertEqualsView("items", await select("SELECT * FROM everything")));
+});
+
+test("an imported table has PostgreSQL's types and random rows, and a second import changes nothing", async () => {
+  const statement = "IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public OPTIONS (prefix 'shop_')";
+  assert.match(JSON.stringify(await run(statement)), /Table shop_items created/);
+  await assertEqualsView("items", await select("SELECT * FROM shop_items"));
+  assert.match(JSON.stringify(await run(statement)), /Table shop_items unchanged/);
 });
 
 test(`${queryCount} random SELECTs over a database's types equal PostgreSQL (seed ${seed})`, async () => {
