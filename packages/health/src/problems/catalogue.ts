@@ -353,7 +353,7 @@ export const problemKinds = {
     ends: "cause",
     text: "Retention deletes rows of a SQL table, so a SELECT or a new view lacks them.",
     remedy:
-      "Run `samsa configs alter topic NAME cleanup.policy=compact`. If other readers need every record, or some have no key, set `retention.ms=-1` and `retention.bytes=-1` instead.",
+      "Run `samsa configs alter topic NAME cleanup.policy=compact`. If other readers need every record, some have no key, or the topic is tiered, set `retention.ms=-1` and `retention.bytes=-1` instead.",
   },
   "types-differ": {
     since: "0.6",
