@@ -76,6 +76,9 @@ export function createSource(
   };
 }
 
+/** Streams and consumers of a table's topic get each change for as long as with the default retention. */
+const compactionLagMs = 7 * 24 * 60 * 60 * 1000;
+
 /**
  * Retention would delete the rows of a table that do not change. A database's changes are all kept, since one can lack
  * a key or a large value.
@@ -85,7 +88,10 @@ function withRowsKept(
   { kind, envelope, hasStatedCleanup }: DataSource,
 ): SourceProperties {
   if (kind !== "TABLE" || hasStatedCleanup) return properties;
-  return { ...properties, ...(envelope === undefined ? { cleanupPolicy: "compact" } : { retentionMs: -1 }) };
+  return {
+    ...properties,
+    ...(envelope === undefined ? { cleanupPolicy: "compact", compactionLagMs } : { retentionMs: -1 }),
+  };
 }
 
 /** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */

@@ -15,7 +15,7 @@ export async function ensureTopic(
 ): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
-  const { partitions, replicas, retentionMs, cleanupPolicy } = properties;
+  const { partitions, replicas, retentionMs, cleanupPolicy, compactionLagMs } = properties;
   if (there !== undefined && there.error === undefined) {
     const count = there.partitions.length;
     if (partitions === undefined || partitions === count) return;
@@ -29,17 +29,17 @@ export async function ensureTopic(
   if (cleanupPolicy !== undefined) configs["cleanup.policy"] = cleanupPolicy;
   if (retentionMs !== undefined) configs["retention.ms"] = String(retentionMs);
   const count = partitions ?? (likeTopic === undefined ? undefined : await partitionsOf(kafka, likeTopic));
-  const [made] = await topics.create(
-    [
-      {
-        name,
-        ...(count === undefined ? {} : { partitions: count }),
-        ...(replicas === undefined ? {} : { replicationFactor: replicas }),
-        configs,
-      },
-    ],
-    { waitForQuota: "within-timeout" },
-  );
+  const topic = {
+    name,
+    ...(count === undefined ? {} : { partitions: count }),
+    ...(replicas === undefined ? {} : { replicationFactor: replicas }),
+  };
+  const create = (more: Record<string, string>) =>
+    topics.create([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
+  let [made] = await create(compactionLagMs === undefined ? {} : { "min.compaction.lag.ms": String(compactionLagMs) });
+  // The brokers' maximum lag can be shorter, or a provider can forbid the setting.
+  const isRefused = made?.error?.code === "INVALID_CONFIG" || made?.error?.code === "POLICY_VIOLATION";
+  if (isRefused && compactionLagMs !== undefined) [made] = await create({});
   // Another server of the service may have created it first.
   if (made?.error !== undefined && made.error.code !== "TOPIC_ALREADY_EXISTS") throw made.error;
 }

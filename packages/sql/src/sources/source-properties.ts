@@ -15,6 +15,8 @@ export interface SourceProperties {
   readonly replicas?: number;
   readonly retentionMs?: number;
   readonly cleanupPolicy?: string;
+  /** `min.compaction.lag.ms` of a new topic. No statement can set it. */
+  readonly compactionLagMs?: number;
   readonly keyFormat?: FormatName;
   readonly valueFormat?: FormatName;
   readonly keyDelimiter?: string;
