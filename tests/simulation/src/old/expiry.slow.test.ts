@@ -1,10 +1,18 @@
 /** What is needed outlasts a week without input, also if its records are a month old. See docs/reference/expiry.md. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { ConnectorPlugin } from "@samsa/connect";
+import { source } from "@samsa/connect/connector";
+import { FileMetadataStore, jsonOnlyValueReader, TableService } from "@samsa/lake";
+import { readTableRows } from "@samsa/lake/testing";
+import { openRegistry, registerSchema } from "@samsa/registry/server";
 import { Builder, json, text, tumbling } from "@samsa/streams";
 import { OutsideSystem } from "../connect/outside-system.ts";
 import { SimulatedWorker } from "../connect/simulated-worker.ts";
 import { applicationId, StreamsNode } from "../streams/streams-node.ts";
+import { LossyStore } from "../tables/lossy-store.ts";
+import { warehouseIn } from "../tables/simulated-writer.ts";
+import { SqlServers } from "../views/sql-servers.ts";
 
 const dayMs = 24 * 60 * 60 * 1000;
 const checkMs = 2000;
@@ -213,17 +221,20 @@ test("a queue keeps a dead job, and runs a job once that was delayed for a month
     assert.deepEqual([runs, await queue.counts()], [["dead", "delayed"], { pending: 0, delayed: 0, dead: 1 }]);
   }));
 
+function workerOf(
+  { simulation, node }: StreamsNode,
+  system: OutsideSystem,
+  plugins: ConnectorPlugin[] = [],
+): SimulatedWorker {
+  const brokers = [`${node.address.host}:${node.address.port}`];
+  const options = { host: "instance", brokers, sessionTimeoutMs: 10_000, replicationFactor: 1, system, plugins };
+  return new SimulatedWorker(simulation, options);
+}
+
 test("a sink keeps its settings and its offset after a quiet week and a short stop", () =>
   withNode(async (node, passDays) => {
     const system = new OutsideSystem();
-    const brokers = [`${node.node.address.host}:${node.node.address.port}`];
-    const host = new SimulatedWorker(node.simulation, {
-      host: "instance",
-      brokers,
-      sessionTimeoutMs: 10_000,
-      replicationFactor: 1,
-      system,
-    });
+    const host = workerOf(node, system);
     for (const round of [0, 1]) {
       const worker = await host.start();
       await node.until("a leader", () => host.isLeader);
@@ -235,4 +246,155 @@ test("a sink keeps its settings and its offset after a quiet week and a short st
       await passDays(1);
     }
     assert.deepEqual(system.written.get("a"), [0, 1]);
+  }));
+
+const createTable =
+  "CREATE TABLE t (k INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 1);";
+
+test("SQL statements, a table's old row and its view outlast a quiet week and a stop of a month", () =>
+  withNode(async (node, passDays) => {
+    const servers = new SqlServers(node);
+    await servers.start("instance");
+    await servers.execute("instance", `${createTable} CREATE MATERIALIZED VIEW v AS SELECT SUM(n) AS total FROM t;`);
+    const put = (k: number, n: number | null, timestamp = node.nowMs) =>
+      node.kafka.producer().send("t", { key: `${k}`, value: n === null ? null : JSON.stringify({ n }), timestamp });
+    const sum = async () => (await servers.select("instance", "SELECT total::int FROM v;", "on")).join();
+    await put(1, 1, node.nowMs - 30 * dayMs);
+    assert.equal(await sum(), "[1]");
+    await passDays(8);
+    await put(2, 10);
+    assert.equal(await sum(), "[11]");
+    await servers.stop("instance");
+    await passDays(30);
+    await servers.start("instance");
+    await put(3, 100);
+    assert.equal(await sum(), "[111]");
+    assert.equal((await node.values("t")).length, 3);
+    await servers.stop("instance");
+  }));
+
+test("a view keeps the rows that its stream has lost, after a quiet week and after a stop of a month", () =>
+  withNode(async (node, passDays) => {
+    const servers = new SqlServers(node);
+    await servers.start("instance");
+    await servers.execute(
+      "instance",
+      `CREATE STREAM s (n INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON', PARTITIONS = 1);
+      CREATE MATERIALIZED VIEW v AS SELECT COUNT(*) AS total FROM s;`,
+    );
+    for (const [index, [quietDays, stoppedDays]] of (
+      [
+        [0, 30],
+        [8, 0],
+        [0, 0],
+      ] as const
+    ).entries()) {
+      if (index > 0) await servers.start("instance");
+      assert.deepEqual(await node.values("s"), []);
+      await node.kafka.producer().send("s", { value: '{"n":1}' });
+      assert.deepEqual(await servers.select("instance", "SELECT total::int FROM v;", "on"), [`[${index + 1}]`]);
+      await passDays(quietDays);
+      await servers.stop("instance");
+      await passDays(stoppedDays);
+    }
+  }));
+
+for (const [brokers, settings, kept] of [
+  ["default brokers", {}, ["1", "2", "3", "4"]],
+  ["brokers that must compact within a day", { "log.cleaner.max.compaction.lag.ms": `${dayMs}` }, ["3", "4"]],
+] as const)
+  test(`a table's topic on ${brokers} has ${kept.length} of 4 changes after two days, and is compacted after a week`, () =>
+    withNode(async (node, passDays) => {
+      const servers = new SqlServers(node);
+      await servers.start("instance");
+      await servers.execute("instance", createTable);
+      await servers.stop("instance");
+      // The last change closes the segment of the others.
+      for (const [index, days] of [6.9, 0, 1.1, 1].entries()) {
+        await node.kafka.producer().send("t", { key: "1", value: `${index + 1}` });
+        await passDays(days);
+      }
+      assert.deepEqual(await node.values("t"), kept);
+      await passDays(7);
+      assert.deepEqual(await node.values("t"), ["3", "4"]);
+    }, settings));
+
+test("schemas keep their ids after a quiet week and a stop of a month", () =>
+  withNode(async (node, passDays) => {
+    const brokers = `${node.node.address.host}:${node.node.address.port}`;
+    const ids: number[] = [];
+    for (const types of ["int long", "string int"]) {
+      const registry = await openRegistry({ brokers, world: node.simulation.world("instance") });
+      registry.join({ scheme: "http", host: "instance", port: 8081 });
+      for (const type of types.split(" ")) {
+        await passDays(8);
+        const request = { schemaType: "AVRO", schema: `"${type}"`, references: [] } as const;
+        ids.push((await registry.change((parts) => registerSchema(parts, type, request, { normalize: false }))).id);
+      }
+      await registry[Symbol.asyncDispose]();
+      await passDays(30);
+    }
+    assert.deepEqual(ids, [1, 2, 3, 1]);
+  }));
+
+test("audit events outlast a quiet month, and later ones are added", () =>
+  withNode(
+    async (node, passDays) => {
+      for (const name of ["earlier", "later"]) {
+        await node.createTopic(name, 0);
+        for (const days of [0, 30]) await passDays(days);
+      }
+      assert.match((await node.values("_audit")).join(), /topic:earlier.*topic:later/);
+    },
+    { "samsa.audit.topic": "_audit" },
+  ));
+
+test("an Iceberg table gets records that are a month old, and keeps them over quiet weeks", () =>
+  withNode(async (node, passDays) => {
+    const world = node.simulation.world("client");
+    const warehouse = warehouseIn(new LossyStore(node.simulation).from(world.clock));
+    const tables = new TableService({
+      ...{ world, kafka: node.kafka, commitIntervalMs: 1000, values: jsonOnlyValueReader },
+      versionsOf: (table) => new FileMetadataStore(warehouse, table),
+      committed: () => {},
+    });
+    const [found] = await node.kafka.admin().topics.describe(["in"]);
+    tables.setTopics([{ topic: "in", topicId: found?.id ?? "", name: "in", isLed: true, isLatest: false }]);
+    for (const rows of [1, 2, 3]) {
+      await node.kafka.producer().send("in", { value: "{}", timestamp: node.nowMs - 30 * dayMs });
+      for (const days of [0, 8]) await passDays(days);
+      assert.equal((await readTableRows(warehouse, "in")).length, rows);
+    }
+    await tables.close();
+  }));
+
+test("a source with profile=copy keeps its old rows, with and without keys, and its offset over a stop of a month", () =>
+  withNode(async (node, passDays) => {
+    const connector = source({
+      config: { profile: "string" },
+      async *read({ offsetOf, sleep, signal }) {
+        const partition = { database: "shop" };
+        const count = Number(offsetOf(partition)?.count ?? 0) + 1;
+        const row = { value: { value: count }, timestamp: node.nowMs - 30 * dayMs };
+        const records = [
+          { ...row, topic: "keyed", key: row.value },
+          { ...row, topic: "keyless" },
+        ];
+        yield { records, partition, offset: { count } };
+        while (!signal.aborted) await sleep(1000);
+      },
+    });
+    const load = async () => connector;
+    const host = workerOf(node, new OutsideSystem(), [
+      { name: "database", type: "source", version: "1", replaces: [], isBuiltIn: true, load },
+    ]);
+    for (const round of [0, 1]) {
+      const worker = await host.start();
+      await node.until("a leader", () => host.isLeader);
+      if (round === 0) await worker.configure("shop", { "connector.class": "database", profile: "copy" });
+      for (const days of [0, 8]) await passDays(days);
+      await host.close();
+      await passDays(30);
+    }
+    for (const topic of ["keyed", "keyless"]) assert.deepEqual(await node.values(topic), ["1", "2"]);
   }));
