@@ -18,7 +18,7 @@ export interface Token {
 const blankOrComment = /\s+|--[^\r\n]*|\/\*[\s\S]*?\*\//y;
 const word = /[A-Za-z0-9_]+/y;
 const number = /(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?/y;
-const symbol = /[-#]>>?|=>|:[=:]|<=|>=|<>|!=|!?~\*?|@>|<@|&&|\|\||[-+*/%=<>()[\],.;:^?]/y;
+const symbol = /[-#]>>?|=>|:[=:]|<=|>=|<>|!=|!?~\*?|@>|<@|\?[|&](?![|&])|&&|\|\||[-+*/%=<>()[\],.;:^?]/y;
 /** The kind of token that each quote encloses. A doubled quote inside is an escaped one. */
 const quotes = new Map<string, Token["kind"]>([
   ["'", "text"],

@@ -26,6 +26,8 @@ const boundFunctions: readonly (readonly [kind: string, names: string, parameter
   ["aggregate", "string_agg", "text text", "text"],
   ["aggregate", "json_agg", "any", "json"],
   ["aggregate", "jsonb_agg", "any", "jsonb"],
+  ["aggregate", "json_object_agg", "any any", "json"],
+  ["aggregate", "jsonb_object_agg", "any any", "jsonb"],
   ["aggregate", "grouping", "any any*", "integer"],
   ["ordered-set aggregate", "percentile_cont percentile_disc", "double"],
   ["ordered-set aggregate", "mode", ""],

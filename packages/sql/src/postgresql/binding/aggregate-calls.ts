@@ -60,10 +60,15 @@ const unsupported: ReadonlyMap<string, string> = new Map([
 
 export const isUnsupportedAggregate = (name: string): boolean => unsupported.has(name);
 
-export function isAggregateCall({ name: { name } }: FunctionCall, { functions }: PlanContext): boolean {
+const isObjectAggregate = (name: string, plan: PlanContext): boolean =>
+  isPostgresql(plan) && /^JSONB?_OBJECT_AGG$/.test(name);
+
+export function isAggregateCall({ name: { name } }: FunctionCall, plan: PlanContext): boolean {
   const isOwn = [unaryAggregates, listFunctions, orderedSetFunctions].some((names) => names.has(name));
-  const kind = functions.find(name)[0]?.kind;
-  return isOwn || kind === "aggregate" || (kind === undefined && unsupported.has(name));
+  const kind = plan.functions.find(name)[0]?.kind;
+  return (
+    isOwn || isObjectAggregate(name, plan) || kind === "aggregate" || (kind === undefined && unsupported.has(name))
+  );
 }
 
 export function bindAggregateCalls(calls: readonly FunctionCall[], binder: ExpressionBinder): AggregateCall[] {
@@ -176,7 +181,8 @@ function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
 /** The value of a row is a tuple of the arguments and the sort values. The arguments decide the remaining ties. */
 function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   const { name, orderBy = [], isDistinct = false } = call;
-  const count = listFunctions.get(name.name);
+  const isObject = isObjectAggregate(name.name, binder.context.plan);
+  const count = isObject ? 2 : listFunctions.get(name.name);
   const nodes = argumentsOf(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
   if (isDistinct && !orderBy.every(({ value }) => nodes.some((node) => binder.idOf(node) === binder.idOf(value))))
     throw new StatementError(call, "With DISTINCT, ORDER BY can only have the function's arguments.");
@@ -204,7 +210,7 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
     kind: "list",
     keyOf,
     result(values) {
-      const tuples = listedTuples(values, isDistinct);
+      const tuples = listedTuples(values, isDistinct, isObject ? 2 : 1);
       return tuples.length === 0 ? null : compute(tuples);
     },
   });
@@ -224,12 +230,25 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
       value,
       accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
     };
-  const json = (tuples: readonly Row[]): string => jsonList(tuples, (given[0] as Scalar).type, binder.context.plan);
-  if (name.name === "JSON_AGG") return { type: types.json, value, accumulator: listed(json) };
-  if (name.name === "JSONB_AGG")
-    return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
+  const json = (tuples: readonly Row[]): string =>
+    isObject
+      ? jsonObject(tuples, given as [Scalar, Scalar])
+      : jsonList(tuples, (given[0] as Scalar).type, binder.context.plan);
+  if (count !== undefined && name.name.startsWith("JSON_"))
+    return { type: types.json, value, accumulator: listed(json) };
+  if (count !== undefined) return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
   const { type, result } = planOtherAggregate(call, given, binder.context.plan);
   return { type, value, accumulator: { kind: "list", keyOf, result } };
+}
+
+function jsonObject(tuples: readonly Row[], [keys, values]: readonly [Scalar, Scalar]): string {
+  const entries = tuples.map(([key = null, value = null]) => {
+    if (key === null) throw new Error("A key cannot be NULL.");
+    const json = jsonOf(key, keys.type);
+    if (/^[[{]/.test(json)) throw new Error("A key cannot be an object or an array.");
+    return `${json.startsWith('"') ? json : `"${json}"`} : ${jsonOf(value, values.type)}`;
+  });
+  return `{ ${entries.join(", ")} }`;
 }
 
 /** PostgreSQL starts a line for each further row or array. */

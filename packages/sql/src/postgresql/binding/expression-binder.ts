@@ -74,6 +74,10 @@ export class ExpressionBinder {
     this.context = context;
   }
 
+  forTable(table: BoundTable): ExpressionBinder {
+    return new ExpressionBinder(table, this.context);
+  }
+
   bind(expression: Expression): Scalar {
     return this.requireOwn(this.#bind(this.resolveNames(expression)), expression);
   }

@@ -8,33 +8,45 @@ import type { Row } from "../../values/sql-value.ts";
 import { isSetFunction } from "../expressions/calls.ts";
 import type { FunctionTable } from "../parser/query-tree.ts";
 import { withFacts } from "../relations/facts.ts";
-import { type Column, computedScalar, tupleType } from "../relations/scalar.ts";
+import { type Column, columnScalar, computedScalar, tupleType } from "../relations/scalar.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { type BoundTable, type Field, spelling, withAlias } from "./scope.ts";
 
 /** `binder` has the tables to the left. With `isPadded`, a row without results gets one NULL. */
 export function bindFunctionTable(
-  { call, alias }: FunctionTable,
+  { call, alias, hasOrdinality }: FunctionTable,
   binder: ExpressionBinder,
   isPadded = false,
 ): BoundTable {
   const { name } = call.name;
-  if (!isSetFunction(name))
+  if (!isSetFunction(name, binder.context.plan))
     throw new StatementError(
       call,
       `${name}(…) is not supported in FROM. The functions there are TUMBLE, HOP, SESSION, unnest, jsonb_array_elements and generate_series.`,
     );
-  const column = expand(call, binder, isPadded);
-  const own: Field = { ...spelling(alias?.name ?? { name, written: column.name }), column };
-  // The elements of JSON are named `value`, and the table's name stands for them too.
-  const fields: Field[] = name.startsWith("JSON")
-    ? [
-        { name: "VALUE", written: "value", column },
-        { ...own, visibility: "pseudo" },
-      ]
-    : [own];
+  const { item, position } = expand(call, binder, isPadded, hasOrdinality);
+  const own: Field = { ...spelling(alias?.name ?? { name, written: item.name }), column: item };
+  const fields = [...fieldsOfItem(name, own, binder), ...(hasOrdinality ? [namedField("ordinality", position)] : [])];
   const { relation } = binder;
   return { relation, fields: [...binder.fields, ...withAlias({ relation, fields }, alias).fields] };
+}
+
+const namedField = (written: string, column: Column): Field => ({ name: written.toUpperCase(), written, column });
+
+function fieldsOfItem(functionName: string, own: Field, binder: ExpressionBinder): Field[] {
+  const { column } = own;
+  // The elements of JSON are named `value`, and the table's name stands for them too.
+  if (functionName.includes("_ELEMENTS")) return [namedField("value", column), { ...own, visibility: "pseudo" }];
+  if (!functionName.includes("_EACH") || column.type.kind !== "STRUCT") return [own];
+  return column.type.fields.map(({ name, type }, index) => {
+    const part = computedScalar(
+      name,
+      type,
+      [columnScalar(column)],
+      ([entry]) => (entry as Row | null)?.[index] ?? null,
+    );
+    return namedField(name, binder.add(part));
+  });
 }
 
 /** Returns a function that expands the rows when it first meets such a call in a result or in GROUP BY. */
@@ -42,22 +54,28 @@ export function createResultExpander(binder: ExpressionBinder): (value: Expressi
   let expanded: string | undefined;
   return (value) =>
     visitExpression(value, (part) => {
-      if (part.type !== "call" || !isSetFunction(part.name.name)) return true;
-      if (expanded === undefined) binder.remember(part, expand(part, binder, false));
+      if (part.type !== "call" || !isSetFunction(part.name.name, binder.context.plan)) return true;
+      if (expanded === undefined) binder.remember(part, expand(part, binder, false).item);
       expanded ??= binder.idOf(part);
       if (expanded === binder.idOf(part)) return false;
       throw new StatementError(part, "The result can have only one function that returns rows. Move this one to FROM.");
     });
 }
 
-function expand(call: FunctionCall, binder: ExpressionBinder, isPadded: boolean): Column {
+function expand(
+  call: FunctionCall,
+  binder: ExpressionBinder,
+  isPadded: boolean,
+  hasOrdinality = false,
+): Record<"item" | "position", Column> {
   const { name, at } = call.name;
   const array = binder.bind({ ...call, name: { name: `SETOF ${name}`, at } });
   const item: Column = { name: name.toLowerCase(), type: (array.type as Extract<SqlType, { kind: "ARRAY" }>).items };
   const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar(array.text, tupleType, [array], ([value]) => {
     const items = (value ?? []) as Row;
-    return (isPadded && items.length === 0 ? [null] : items).map((each, index) => [each, index]);
+    if (isPadded && items.length === 0) return [[null, hasOrdinality ? null : 0]];
+    return items.map((each, index) => [each, hasOrdinality ? index + 1 : index]);
   });
   binder.relation = withFacts({
     type: "expand",
@@ -66,5 +84,5 @@ function expand(call: FunctionCall, binder: ExpressionBinder, isPadded: boolean)
     added: [item, position],
     addedKey: [position],
   });
-  return item;
+  return { item, position };
 }

@@ -5,7 +5,6 @@ import { StatementError } from "../../statement-error.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
-import { integerSumFold } from "../functions/folds.ts";
 import { emptyResult } from "../operators/aggregate.ts";
 import type { SubqueryExpression } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
@@ -30,6 +29,7 @@ import { sortKey } from "../state/sort-keys.ts";
 import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { type BoundQuery, correlationKeys } from "./scope.ts";
+import { anyNullCall, arrayOfRows, holdsForAny } from "./summarized-subqueries.ts";
 
 /** `unknown` is the result of IN if only NULL could match. A filter drops the row either way, and false is cheaper. */
 export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder, unknown: "null" | "false"): Column {
@@ -44,7 +44,8 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
     for (const column of outerColumnsOf(requireFewSteps(bound.relation, node)))
       binder.requireOwn(columnScalar(column), node);
   }
-  const inner = isUnnested && node.kind !== "scalar" ? withCorrelation(bound, binder.relation) : bound;
+  const inner =
+    isUnnested && (node.kind === "exists" || node.kind === "in") ? withCorrelation(bound, binder.relation) : bound;
   const { relation, fields, correlation } = inner;
   for (const condition of correlation.conditions) binder.requireOwn(condition, node, relation.columns);
   const width = Math.max(values.length, 1);
@@ -54,6 +55,8 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
       `This subquery must return ${width === 1 ? "one column" : `${width} columns`}, not ${fields.length}.`,
     );
   if (node.kind === "scalar") return (isUnnested ? lateralValue : scalarValue)(node, inner, binder);
+  if (node.kind === "array") return arrayOfRows(node, inner, binder);
+  if (node.kind === "any") return holdsForAny(node, values[0] as Scalar, inner, binder);
   if (correlation.hasEmptyGroup)
     throw new StatementError(
       node,
@@ -113,9 +116,9 @@ function mayMatch(
     const isNotFalse = computedScalar("IS NOT FALSE", booleanType, equalities, (results) => !results.includes(false));
     return columnScalar(hasMatch(binder, relation, [...conditions, isNotFalse]));
   }
-  const value = computedScalar(`${single.right.text} IS NULL`, booleanType, [single.right], ([each]) => each === null);
-  const column: Column = { name: `bool_or(${value.text})`, type: booleanType };
-  const summary = aggregate(relation, keys, [{ column, value, accumulator: integerSumFold((sum) => sum > 0n) }]);
+  const nulls = anyNullCall(single.right);
+  const { column } = nulls;
+  const summary = aggregate(relation, keys, [nulls]);
   binder.relation = join("left", binder.relation, summary, conditions);
   const parts = [single.left, columnScalar(column)];
   return computedScalar(

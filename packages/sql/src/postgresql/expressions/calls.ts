@@ -36,8 +36,8 @@ for (const overload of [
 ].flat())
   for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
 
-export function isSetFunction(name: string): boolean {
-  return standardFunctions.has(`SETOF ${name}`);
+export function isSetFunction(name: string, context: Pick<CompilerContext, "version">): boolean {
+  return standardFunctions.get(`SETOF ${name}`)?.some((each) => isPostgresql(context) || !each.isPostgresql) ?? false;
 }
 
 export function applyOperator(
@@ -73,7 +73,7 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
       compileRegistered(call, compiler)
     );
   if (overloads !== undefined) return applyOperator(name, compileArguments(), compiler.context);
-  if (isSetFunction(name)) throw new Error(`${name} returns several rows. Call it in FROM.`);
+  if (isSetFunction(name, compiler.context)) throw new Error(`${name} returns several rows. Call it in FROM.`);
   if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
   throw new Error(`Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);

@@ -28,8 +28,8 @@ function ownName(node: Expression | undefined): string | undefined {
     case "array":
       return "array";
     case "subquery":
-      if (node.kind === "in") return undefined;
-      return node.kind === "exists" ? "exists" : firstColumnName(node.query);
+      if (node.kind === "in" || node.kind === "any") return undefined;
+      return node.kind === "scalar" ? firstColumnName(node.query) : node.kind;
     default:
       return undefined;
   }

@@ -9,13 +9,13 @@ import type { CountedValue, CountedValues, Fold } from "./accumulator.ts";
 /** A result must fit into a record with the rest of its row. */
 const listBytesMax = 1024 * 1024;
 
-/** Repeats each tuple by its count. Throws if their first items are too large for one value. */
-export function listedTuples(values: CountedValues, isDistinct: boolean): Row[] {
+/** Repeats each tuple by its count. Throws if their first `width` items are too large for one value. */
+export function listedTuples(values: CountedValues, isDistinct: boolean, width = 1): Row[] {
   const tuples: Row[] = [];
   let bytes = 0;
   for (const [tuple, count] of values)
     for (let left = isDistinct ? 1 : count; left > 0; left--) {
-      bytes += estimateBytes((tuple as Row)[0] ?? null);
+      for (let index = 0; index < width; index++) bytes += estimateBytes((tuple as Row)[index] ?? null);
       if (bytes > listBytesMax)
         throw new Error(`The group's values need more than the limit of ${listBytesMax} bytes.`);
       tuples.push(tuple as Row);

@@ -8,6 +8,7 @@ import { readCastTo } from "./casts.ts";
 import { negatedIf, operatorCall, rowItems } from "./nodes.ts";
 import { readStandardOperand } from "./operands.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
+import type { SubqueryExpression } from "./query-tree.ts";
 import { refuseUnsupported, standardReservedWords, takePhrase } from "./words.ts";
 
 export const standardDialect: Dialect = {
@@ -47,7 +48,7 @@ const operatorRows: readonly (readonly [string, number, OperationReader])[] = [
   ["IS ISNULL NOTNULL", precedences.is, readIs],
   ["= <> != < <= > >=", precedences.comparison, readComparison],
   ["NOT BETWEEN IN LIKE ILIKE", precedences.test, readTest],
-  ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ?", precedences.other, readInfix],
+  ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ? ?| ?&", precedences.other, readInfix],
   ["+ -", precedences.sum, readInfix],
   ["* / %", precedences.product, readInfix],
   ["^", precedences.power, readInfix],
@@ -134,6 +135,20 @@ function readComparison(reader: TokenReader, operation: Operation): Expression {
     });
 }
 
+/** ALL holds unless the opposite comparison holds for any row. */
+const quantifiedComparisons: Readonly<Record<string, SubqueryExpression["anyOf"]>> = {
+  "< ANY": ["<"],
+  "<= ANY": ["<="],
+  "> ANY": [">"],
+  ">= ANY": [">="],
+  "<> ANY": ["<", ">"],
+  "< ALL": [">="],
+  "<= ALL": [">"],
+  "> ALL": ["<="],
+  ">= ALL": ["<"],
+  "= ALL": ["<", ">"],
+};
+
 /** `ANY (…)` or `ALL (…)`. With an array it is a call whose last argument is the operator. */
 function takeQuantified(reader: TokenReader, { operator, left, start }: Operation): Expression | undefined {
   const quantifier = ["ANY", "SOME", "ALL"].find((word) => takePhrase(reader, word))?.replace("SOME", "ANY");
@@ -145,6 +160,9 @@ function takeQuantified(reader: TokenReader, { operator, left, start }: Operatio
   }
   const test = readIn(reader, left, start);
   if (operator === (quantifier === "ANY" ? "=" : "<>")) return negatedIf(quantifier === "ALL", test);
+  const anyOf = quantifiedComparisons[`${operator} ${quantifier}`];
+  if (reader.isPostgresql && anyOf !== undefined && test.type === "subquery" && test.values.length === 1)
+    return negatedIf(quantifier === "ALL", { ...test, kind: "any", anyOf });
   return reader.refuse(`${operator} ${quantifier} is not supported with a subquery. Use min, max or EXISTS`, start);
 }
 

@@ -74,8 +74,15 @@ function readTable(reader: TokenReader): FromItem {
   const given = readExpressions(reader);
   reader.expectSymbol(")");
   const call = operatorCall(name, given, reader.since(start));
+  const hasOrdinality = reader.isPostgresql && takePhrase(reader, "WITH ORDINALITY");
   refuseUnsupported(reader, ["WITH ORDINALITY"]);
-  return { type: "function", call, ...takeTableAlias(reader), at: reader.since(start) };
+  return {
+    type: "function",
+    call,
+    ...(hasOrdinality && { hasOrdinality }),
+    ...takeTableAlias(reader),
+    at: reader.since(start),
+  };
 }
 
 function readSource(reader: TokenReader): NamedTable | DerivedTable {

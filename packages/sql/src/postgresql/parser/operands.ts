@@ -80,6 +80,8 @@ function readCall(reader: TokenReader): Expression {
   if (word === "EXISTS")
     return { type: "subquery", kind: "exists", values: [], query: readSubquery(reader), at: reader.since(start) };
   if (word === "CAST") return { ...reader.inParentheses(() => readCast(reader, start)), at: reader.since(start) };
+  if (word === "ARRAY" && reader.isPostgresql)
+    return { type: "subquery", kind: "array", values: [], query: readSubquery(reader), at: reader.since(start) };
   if (word === "ARRAY" && readSubquery(reader)) reader.refuse("ARRAY(SELECT …) is not supported. Use array_agg", start);
   const inside = reader.inParentheses(() => (argumentReaders.get(word) ?? readArguments)(reader, name));
   refuseUnsupported(reader, ["IGNORE NULLS"]);

@@ -103,6 +103,7 @@ export interface WindowTable extends SyntaxNode {
 export interface FunctionTable extends SyntaxNode {
   readonly type: "function";
   readonly call: FunctionCall;
+  readonly hasOrdinality?: true;
   readonly alias?: TableAlias;
 }
 
@@ -115,11 +116,13 @@ export interface JoinedTable extends SyntaxNode {
   readonly using?: readonly Identifier[] | "natural";
 }
 
-/** `(query)`, `EXISTS (query)`, and `value IN (query)` or `(value, …) IN (query)`. NOT IN is a NOT around it. */
+/** `(query)`, `EXISTS (query)`, `ARRAY(query)`, and `value IN (query)` or `(value, …) IN (query)`. NOT IN is a NOT around it. */
 export interface SubqueryExpression extends SyntaxNode {
   readonly type: "subquery";
-  readonly kind: "scalar" | "exists" | "in";
-  /** The left side of IN. */
+  readonly kind: "scalar" | "exists" | "in" | "array" | "any";
+  /** The comparisons of `value > ANY (query)`, of which one must hold. `<>` has two. */
+  readonly anyOf?: readonly ("<" | "<=" | ">" | ">=")[];
+  /** The left side of IN or ANY. */
   readonly values: readonly Expression[];
   readonly query: Query;
 }

@@ -168,9 +168,57 @@ test("the standard dialect refuses the forms that 0.9 cannot plan", () => {
     "SELECT array_to_json(ARRAY[a]) FROM t",
     "SELECT cume_dist() OVER () FROM t",
     "SELECT (SELECT t.a) FROM t",
+    "SELECT ARRAY(SELECT a FROM u) FROM t",
+    "SELECT a > ALL (SELECT a FROM u) FROM t",
+    "SELECT json_object_agg(a, b) FROM t",
+    "SELECT json_object_keys(c) FROM t",
+    "SELECT c::jsonb ?| ARRAY['a'] FROM t",
+    "SELECT n FROM t, unnest(ARRAY[a]) WITH ORDINALITY x (item, n)",
     "SELECT 1 FROM t LEFT JOIN u ON u.a IN (SELECT a FROM s)",
   ]) {
     assert.throws(() => planOfView(standard, query), /not supported|only supported|does not|expected/, query);
     assert.doesNotThrow(() => planOfView(postgresql, query), query);
+  }
+});
+
+test("ARRAY, ANY and ALL of a subquery, and the functions of JSON objects, have PostgreSQL's values after a delete", () => {
+  for (const [expression, values] of [
+    ["ARRAY(SELECT c FROM t i WHERE i.id < t.id ORDER BY id DESC)", ["{}", "{x}", "{y,x}"]],
+    ["b > ALL (SELECT b FROM t i WHERE i.id < t.id)", ["true", null, null]],
+    ["b >= ALL (SELECT b FROM t)", ["false", null, null]],
+    ["id < ANY (SELECT a FROM t)", ["true", "false", "false"]],
+    ["a = ALL (SELECT a FROM t i WHERE i.id >= t.id)", ["false", "false", "true"]],
+    [
+      "SELECT json_object_agg(id, b ORDER BY id) FROM t i WHERE i.id < t.id",
+      [null, '{ "1" : 5 }', '{ "1" : 5, "2" : null }'],
+    ],
+    ["jsonb_object_agg(a, c) OVER (ORDER BY id)", ['{"1": "x"}', '{"1": "y"}', '{"1": "y", "2": "z"}']],
+    [
+      "SELECT key || ordinality FROM jsonb_each_text(to_jsonb(t)) WITH ORDINALITY WHERE value = '2'",
+      [null, "id4", "a1"],
+    ],
+    ["ARRAY(SELECT jsonb_object_keys(jsonb_strip_nulls(to_jsonb(t))))", ["{a,b,c,id}", "{a,c,id}", "{a,b,c,id}"]],
+    ["jsonb_set('{\"l\":[0,0]}', ARRAY['l', a::text], to_jsonb(b))", ['{"l": [0, 5]}', null, '{"l": [0, 0, 7]}']],
+    [
+      "ARRAY['[\"x\",\"y\"]'::jsonb ?| ARRAY[c, 'q'], '{\"x\":1}'::jsonb ?& ARRAY[c, 'x']]",
+      ["{t,t}", "{t,f}", "{f,f}"],
+    ],
+  ] as const) {
+    const view = viewOf(`SELECT id, (${expression})::text AS v FROM t`, sources);
+    for (const [id, row] of [
+      { a: 9, b: 9, c: "w" },
+      { a: 1, b: 5, c: "x" },
+      { a: 1, c: "y" },
+      { a: 2, b: 7, c: "z" },
+    ].entries())
+      send(view, "t", id, row);
+    view.settle();
+    send(view, "t", 0, null);
+    view.settle();
+    assert.deepEqual(
+      view.rows,
+      values.map((v, index) => JSON.stringify({ id: index + 1, v })),
+      expression,
+    );
   }
 });

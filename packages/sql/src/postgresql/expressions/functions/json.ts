@@ -148,6 +148,35 @@ function withoutKeys(json: string, keys: Row): string {
   return `[${items.filter((item) => !item.startsWith('"') || !keys.includes(unquotedJson(item))).join(", ")}]`;
 }
 
+function hasKey(json: string, key: string): boolean {
+  return splitJsonObject(json)?.has(key) ?? (splitJsonArray(json) ?? [json]).includes(JSON.stringify(key));
+}
+
+/** Arrays keep their nulls. */
+function withoutNulls(json: string, depth = 0): string {
+  if (depth > jsonDepthMax) fail(`The JSON has more than ${jsonDepthMax} levels.`);
+  const [fields, items] = [splitJsonObject(json), splitJsonArray(json)];
+  if (items !== undefined) return `[${items.map((item) => withoutNulls(item, depth + 1)).join()}]`;
+  if (fields === undefined) return json;
+  return objectText(
+    [...fields].filter(([, item]) => item !== "null").map(([key, item]) => [key, withoutNulls(item, depth + 1)]),
+  );
+}
+
+/** Only the last key of the path is created. An index beyond an array adds the value at that end. */
+function withValueAt(json: string, [first, ...rest]: Row, value: string, creates: boolean): string {
+  if (first === undefined) return json;
+  const key = String(first ?? fail("A key cannot be NULL."));
+  const [fields, items] = [splitJsonObject(json), splitJsonArray(json)];
+  if (items !== undefined && !/^[-+]?\d+$/.test(key)) fail(`'${key}' is not an index of an array.`);
+  const index = Number(key);
+  const old = fields?.get(key) ?? items?.at(index);
+  if (old === undefined && (!creates || rest.length > 0)) return json;
+  const item = old === undefined || rest.length === 0 ? value : withValueAt(old, rest, value, creates);
+  if (fields !== undefined) return objectText([...new Map(fields).set(key, item)]);
+  return items === undefined ? json : `[${items.toSpliced(index, old === undefined ? 0 : 1, item).join()}]`;
+}
+
 function toJson(value: Argument): CompiledExpression {
   return strict(types.json, [value], (each: SqlValue) => jsonOf(each, value.type));
 }
@@ -180,15 +209,26 @@ export const jsonFunctions: readonly Overload[] = [
   ),
   prepared("@>", "json json", containment),
   prepared("<@", "json json", (part, whole) => containment(whole, part)),
-  simple(
-    "?",
-    "json text",
-    "boolean",
-    (json: string, key: string) =>
-      splitJsonObject(json)?.has(key) ?? (splitJsonArray(json) ?? [json]).includes(JSON.stringify(key)),
-  ),
+  simple("?", "json text", "boolean", hasKey),
   simple("?", "map text", "boolean", (map: ReadonlyMap<SqlValue, SqlValue>, key: string) => map.has(key)),
   ...onlyPostgresql([
+    simple("?|", "json array", "boolean", (json: string, keys: Row) =>
+      keys.some((key) => key !== null && hasKey(json, String(key))),
+    ),
+    simple("?&", "json array", "boolean", (json: string, keys: Row) =>
+      keys.every((key) => key === null || hasKey(json, String(key))),
+    ),
+    simple("json_strip_nulls", "json", "json", (json: string) => withoutNulls(json)),
+    simple("jsonb_strip_nulls", "json", "jsonb", (json: string) => jsonbOf(withoutNulls(json))),
+    simple(
+      "jsonb_set",
+      "json array json boolean?",
+      "jsonb",
+      (json: string, path: Row, value: string, creates: boolean = true) =>
+        /^[[{]/.test(json)
+          ? jsonbOf(withValueAt(jsonbOf(json), path, value, creates))
+          : fail("A path can only be set in an object or an array."),
+    ),
     prepared("||", "json json", concatenation),
     simple("-", "jsonb text", "jsonb", (json: string, key: string) => withoutKeys(json, [key])),
     simple("-", "jsonb array", "jsonb", withoutKeys),

@@ -2,11 +2,13 @@
 
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import type { Interval } from "../../../values/intervals.ts";
-import { splitJsonArray } from "../../../values/json-parts.ts";
+import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
+import type { SqlType } from "../../../values/sql-type.ts";
+import type { SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
 import { shiftTimestamp } from "../intervals.ts";
-import { type Argument, type Overload, prepared } from "../overloads.ts";
+import { type Argument, type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 import { unquotedJson } from "./json.ts";
 
@@ -39,6 +41,29 @@ function jsonElements(name: "json" | "jsonb"): Overload[] {
   ];
 }
 
+function jsonEntries(name: "json" | "jsonb"): Overload[] {
+  const overload = (suffix: string, items: SqlType, itemOf: (entry: [string, string]) => SqlValue): Overload =>
+    prepared(`SETOF ${name}_${suffix}`, "any", (value) =>
+      strict({ kind: "ARRAY", items }, [cast(value, types[name])], (json: string) => {
+        const fields = splitJsonObject(json);
+        if (fields === undefined) throw new Error("The JSON is not an object.");
+        return [...fields].map(itemOf);
+      }),
+    );
+  const entryType = (type: SqlType): SqlType => ({
+    kind: "STRUCT",
+    fields: [
+      { name: "key", type: types.text },
+      { name: "value", type },
+    ],
+  });
+  return onlyPostgresql([
+    overload("object_keys", types.text, ([key]) => key),
+    overload("each", entryType(types[name]), (entry) => entry),
+    overload("each_text", entryType(types.text), ([key, json]) => [key, unquotedJson(json)]),
+  ]);
+}
+
 export const setFunctions: readonly Overload[] = [
   prepared("SETOF unnest", "any", (value) => {
     if (value.type.kind === "ARRAY") return value;
@@ -46,6 +71,8 @@ export const setFunctions: readonly Overload[] = [
   }),
   ...jsonElements("json"),
   ...jsonElements("jsonb"),
+  ...jsonEntries("json"),
+  ...jsonEntries("jsonb"),
   ...(["bigint", "integer"] as const).map((type) =>
     prepared("SETOF generate_series", `${type} ${type} integer?`, (...values) =>
       strict({ kind: "ARRAY", items: types[type] }, values, (first: number, last: number, step: number = 1) =>
