@@ -39,7 +39,7 @@ export interface CutSource {
 export interface ViewTaskOptions extends ViewDefinition {
   readonly cuts: CutSource;
   readonly watermarks: WatermarkOptions;
-  /** The least time from the start of a step to that of the next. */
+  /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
   readonly stepIntervalMs: number;
   /** It includes all that was committed when the task was opened. */
   readonly firstEpoch: number;
@@ -67,6 +67,8 @@ export class ViewTask implements WholeTaskProcessor {
   #step: number;
   #epoch: number;
   #nextStepMs = 0;
+  /** See `stepIntervalMs`. */
+  #aim: "shared" | "newest" = "shared";
   #endsSum = 0;
   /** The step that has its record `pending`. */
   #announcedStep = 0;
@@ -193,7 +195,11 @@ export class ViewTask implements WholeTaskProcessor {
     } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
       const cut = this.#nextCut();
       if (cut === undefined) return;
-      this.#nextStepMs = nowMs + stepIntervalMs;
+      // The records of a longer interval must not wait for a second one.
+      const needsSecondStep =
+        stepIntervalMs > 0 && this.#aim === "shared" && !isSameCut(cut, this.#possibleCuts().at(-1) ?? cut);
+      this.#aim = needsSecondStep ? "newest" : "shared";
+      if (!needsSecondStep) this.#nextStepMs = nowMs + stepIntervalMs;
       this.#enter({ name: "reading", cut });
     }
   }
@@ -212,8 +218,7 @@ export class ViewTask implements WholeTaskProcessor {
     const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
     this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
     const later = possible.slice(sameIndex + 1);
-    // The records of a longer interval must not wait for a second one.
-    if (this.#options.stepIntervalMs === 0) later.sort((one, other) => rankOf(one.epoch) - rankOf(other.epoch));
+    if (this.#aim === "shared") later.sort((one, other) => rankOf(one.epoch) - rankOf(other.epoch));
     const { inputs } = this.#context;
     const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
     return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);

@@ -39,13 +39,17 @@ export async function awaitFresh(
       await epochs.kafka.admin().groups.caughtUp(writer.applicationId, deadline.remaining);
     }),
   );
+  const earlier: readonly ViewProgress[] = views.flatMap(({ steps }) => steps);
   const [written, bounded] = await Promise.all([
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
     epochs.boundaries.fresh(topics, deadline),
   ]);
   const needed: TopicEnds = new Map([...written, ...bounded]);
+  // An earlier step is beyond the end of a topic only if that was created again or has lost records.
+  const isOutdated = (step: ViewProgress): boolean =>
+    earlier.includes(step) && [...step.sources].some(([topic, ends]) => !coversEnds(written.get(topic) ?? ends, ends));
   const isFresh = (step: ViewProgress | undefined): boolean =>
-    step !== undefined && [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
+    step !== undefined && !isOutdated(step) && [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
   const areFresh = (): true | undefined => epochs.commonSteps(views)?.every(isFresh) || undefined;
   if (views.length === sources.length && areFresh()) return;
   await awaitStable(needed, context);

@@ -127,7 +127,7 @@ test("PARTITIONS, TASKS and the compatibility with 0.9 decide whether a view has
   await run(["e", "d", "c", "b", "a"].map((name) => `DROP MATERIALIZED VIEW ${name};`).join(""), older);
 });
 
-test("a view counts each record once after its group's offsets were deleted, and follows a recreated source", async (t) => {
+test("a view counts each record once after its group's offsets were deleted, and follows a recreated source", async () => {
   const { applicationId } = runningOf("quiet");
   assert.equal(await select("SELECT * FROM quiet"), "3");
   await service[Symbol.asyncDispose]();
@@ -138,8 +138,22 @@ test("a view counts each record once after its group's offsets were deleted, and
   await kafka.admin().topics.delete(["numbers"]);
   await kafka.admin().topics.create([{ name: "numbers", partitions: 1 }]);
   await kafka.producer().send("numbers", { value: '{"n":1}' });
-  await t.waitFor(async () => assert.match(await select("SELECT * FROM quiet", {}), /^5/), {
-    ...waiting,
-    interval: 50,
-  });
+  assert.match(await select("SELECT * FROM quiet"), /^5/);
+});
+
+test("views with long commit intervals have epochs in common under steady input", async (t) => {
+  await run("CREATE STREAM ticks (n INT) WITH (KAFKA_TOPIC = 'ticks', FORMAT = 'JSON', PARTITIONS = 1);");
+  const create = (name: string) =>
+    run(`SET 'commit.interval.ms' = '1000'; CREATE MATERIALIZED VIEW ${name} AS SELECT count(*) AS n FROM ticks;`);
+  const sendUntil = (condition: () => boolean) =>
+    t.waitFor(async () => {
+      await producer.send("ticks", { value: { n: 1 } });
+      assert(condition());
+    }, waiting);
+  await create("one");
+  await sendUntil(() => (runningOf("one").view?.steps.length ?? 0) > 1);
+  await create("other");
+  await run("CREATE MATERIALIZED VIEW gap AS SELECT one.n - other.n AS n FROM one, other;");
+  await sendUntil(() => (runningOf("gap").view?.steps.length ?? 0) > 2);
+  assert.equal(await select("SELECT * FROM gap", postgresql), "0");
 });
