@@ -30,7 +30,7 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
   const loading = within(restoreWaitMsMax);
-  if (!(await epochs.until(() => views.every(({ tail }) => isLoaded(tail)) || undefined, loading)))
+  if (!(await epochs.until(() => views.every(({ tail }) => isLoaded(tail)) || undefined, loading, views)))
     throw timeoutError(
       loading,
       explainWait(views, epochs, ({ tail }) => !isLoaded(tail)),
@@ -51,7 +51,7 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
     let steps = await epochs.until(() => pin(fitting()), within(briefMs));
     if (steps === undefined) {
       const deadline = within(waitTimeoutOf(properties));
-      steps = await epochs.until(fitting, deadline);
+      steps = await epochs.until(fitting, deadline, views);
       if (steps === undefined) throw timeoutError(deadline, explainLag(views, epochs));
       pin(steps);
     }
@@ -87,7 +87,7 @@ async function chooserOf(
   const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
   if (isPostgresql({ version: versionOfSession(properties) })) {
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
-    await epochs.until(() => arePublished() || views.some(isStopped) || undefined, deadline);
+    await epochs.until(() => arePublished() || views.some(isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
     return common;
   }

@@ -49,12 +49,14 @@ export async function awaitFresh(
   const isOutdated = (step: ViewProgress): boolean =>
     earlier.includes(step) && [...step.sources].some(([topic, ends]) => !coversEnds(written.get(topic) ?? ends, ends));
   const isFresh = (step: ViewProgress | undefined): boolean =>
-    step !== undefined && !isOutdated(step) && [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
+    step !== undefined &&
+    !isOutdated(step) &&
+    [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
   const areFresh = (): true | undefined => epochs.commonSteps(views)?.every(isFresh) || undefined;
   if (views.length === sources.length && areFresh()) return;
   await awaitStable(needed, context);
   epochs.request(0);
-  if (await epochs.until(areFresh, deadline)) return;
+  if (await epochs.until(areFresh, deadline, views)) return;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
   throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
 }

@@ -87,11 +87,18 @@ export class ServiceEpochs {
     return undefined;
   }
 
-  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. */
-  async until<Result>(find: () => Result | undefined, deadline: Deadline): Promise<Result | undefined> {
+  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. Rejects if a view is dropped. */
+  async until<Result>(
+    find: () => Result | undefined,
+    deadline: Deadline,
+    views: readonly TrackedView[] = [],
+  ): Promise<Result | undefined> {
     for (;;) {
       const found = find();
       if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
+      const dropped = views.find((view) => this.views.get(view.topic) !== view);
+      if (dropped !== undefined)
+        throw new Error(`The view ${dropped.running.target.name} was dropped, or this server is stopping.`);
       await this.#nextChange(deadline);
     }
   }

@@ -152,6 +152,7 @@ export class TrackedView implements CutSource {
   close(): void {
     this.#epochs.tails.remove(this.tail);
     if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
+    this.#epochs.notify();
   }
 
   /** A step of this server's task arrives twice. */

@@ -83,6 +83,11 @@ test("a timeout names the paused view, and a SELECT before the first step warns 
   await assert.rejects(select("SELECT * FROM late", { ...postgresql, ...impatient }), /The view DEBITS is paused/);
   assert.match(await select("SELECT * FROM late", {}), /no rows before its first step/);
   assert.equal(await select("SELECT * FROM balance", {}), "0,41");
+  await run("CREATE MATERIALIZED VIEW doomed AS SELECT count(*) FROM debits;");
+  const ended = assert.rejects(select("SELECT * FROM doomed", postgresql), /DOOMED was dropped/);
+  await select("SELECT * FROM doomed", {});
+  await run("DROP MATERIALIZED VIEW doomed;");
+  await ended;
   await run(`RESUME ${id};`);
   assert.equal(await select("SELECT count, seen FROM late, balance"), "5,42");
 });
