@@ -1,5 +1,6 @@
 /** Reads the committed records of all partitions of a topic, for `ReplayedTopic`. */
 import { sleep } from "@samsa/env";
+import type { OffsetsOptions } from "../admin/records.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
@@ -9,13 +10,18 @@ import { TopicReader } from "./topic-reader.ts";
 export interface KafkaReplayOptions extends ReplayedTopicSettings {
   /** Throws if a topic that exists already is unsuitable. */
   readonly check?: (topic: { readonly partitions: number; readonly cleanupPolicy: string }) => void;
+  /** With `read_committed`, `open` does not wait for open transactions and the records after them. `ends` has those. */
+  readonly openIsolation?: OffsetsOptions["isolation"];
 }
 
 /** Brokers learn of a new topic a little later than the controller. */
 const newTopicTimeoutMs = 30_000;
 const newTopicPauseMs = 100;
 
-export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaReplayOptions): ReplaySource {
+export function createKafkaReplaySource(
+  kafka: Kafka,
+  { check, openIsolation, ...settings }: KafkaReplayOptions,
+): ReplaySource {
   const { name } = settings;
   let partitions: readonly number[] = [];
   let topicId: string | undefined;
@@ -34,7 +40,7 @@ export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: Ka
         topicId = topic.id;
         partitions = topic.partitions.map(({ partition }) => partition);
         if (!isNew) check?.({ partitions: partitions.length, cleanupPolicy: await cleanupPolicyOf(kafka, name) });
-        return offsetsOf(kafka, name, partitions, "latest");
+        return offsetsOf(kafka, name, partitions, "latest", openIsolation);
       });
     },
     ends: () => offsetsOf(kafka, name, partitions, "latest"),
@@ -78,9 +84,10 @@ async function offsetsOf(
   topic: string,
   partitions: readonly number[],
   position: "earliest" | "latest",
+  isolation: OffsetsOptions["isolation"] = "read_uncommitted",
 ): Promise<EndOffsets> {
   const requested = partitions.map((partition) => ({ topic, partition }));
-  const found = await kafka.admin().records.offsets(requested, position);
+  const found = await kafka.admin().records.offsets(requested, position, { isolation });
   return new Map(found.map((each) => [each.partition, first([each]).offset]));
 }
 

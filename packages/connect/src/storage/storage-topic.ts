@@ -23,6 +23,7 @@ export function createStorageTopic(
   logger: Logger,
   settings: StorageTopicSettings,
   state: StorageTopicReplayTarget,
+  openIsolation?: "read_committed",
 ): ReplayedTopic {
   const { name } = settings;
   const check = ({ cleanupPolicy }: { readonly cleanupPolicy: string }): void => {
@@ -33,7 +34,12 @@ export function createStorageTopic(
     );
   };
   return new ReplayedTopic({
-    source: createKafkaReplaySource(kafka, { ...settings, configs: { "cleanup.policy": "compact" }, check }),
+    source: createKafkaReplaySource(kafka, {
+      ...settings,
+      configs: { "cleanup.policy": "compact" },
+      check,
+      openIsolation,
+    }),
     clock: kafka.cluster.world.clock,
     logger,
     replay({ key, value, partition, timestampMs }) {

@@ -35,6 +35,8 @@ export class WorkerStorage {
   readonly configurations: ConfigStore;
   readonly offsets: SourceOffsetStore = new SourceOffsetStore();
   readonly statuses: StatusStore;
+  /** Resolves when the notes from before `open` are replayed, also those behind open transactions. */
+  notesLoaded: Promise<void> = Promise.resolve();
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #producer: Producer<string | null, string | null>;
@@ -53,16 +55,19 @@ export class WorkerStorage {
     this.configurations = new ConfigStore(events);
     this.statuses = new StatusStore(reported);
     this.#configsTopic = createStorageTopic(kafka, logger, topics.configs, this.configurations);
-    this.#offsetsTopic = createStorageTopic(kafka, logger, topics.offsets, this.offsets);
+    // The transaction of a killed task stays open until its successor fences it, which may need this worker.
+    this.#offsetsTopic = createStorageTopic(kafka, logger, topics.offsets, this.offsets, "read_committed");
     this.#statusesTopic = createStorageTopic(kafka, logger, topics.statuses, this.statuses);
     const caughtUp = () => this.#configsTopic.caughtUp();
     this.#writer = new ConfigurationWriter(kafka, { topic: topics.configs.name, groupId, requireLeader, caughtUp });
   }
 
-  /** Resolves when all topics are replayed. */
+  /** Resolves when all topics are replayed, that of the offsets up to its open transactions. */
   async open(): Promise<void> {
     await Promise.all([this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map((topic) => topic.open()));
     this.#offsetPartitions = await this.#countOffsetPartitions();
+    // An offline partition must not stop the sinks.
+    this.notesLoaded = this.#offsetsTopic.caughtUp().catch(() => {});
   }
 
   /** Changes configurations. They are decided one after the other. */

@@ -188,7 +188,7 @@ export class ConnectorTasks {
       report: (state, trace, sinceMs) => status.setState(state, trace, sinceMs),
       confirmed: (signal) => group.confirmed(signal, clock.monotonicMs()),
       left: (reason) => this.#logger.warn(reason, { task }),
-      run: (signal, progress) => {
+      run: async (signal, progress) => {
         status.problems.beginRun();
         const context: TaskContext = {
           kafka,
@@ -209,6 +209,8 @@ export class ConnectorTasks {
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
         if (connector.type === "sink") {
+          await Promise.race([storage.notesLoaded, whenAborted(signal)]);
+          signal.throwIfAborted();
           return runSinkTask(context, connector, {
             keys: createSinkStorage(this.#setup, keyFormatsConnectorName),
             own: createSinkStorage(this.#setup, this.#name),
