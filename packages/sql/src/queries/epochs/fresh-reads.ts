@@ -87,11 +87,14 @@ export function explainWait(
 /** A committed record can be behind another producer's open transaction. */
 async function awaitStable(needed: TopicEnds, { epochs, deadline }: FreshContext): Promise<void> {
   const topics = [...needed.keys()];
+  let reason = "is not available";
   for (let waitMs = pollMs.min; ; waitMs = Math.min(pollMs.max, 2 * waitMs)) {
     const stable = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: true, deadline });
     const open = topics.find((topic) => !coversEnds(stable.get(topic), needed.get(topic)));
     if (open === undefined) return;
+    // The deadline can cut the last request short.
+    if (stable.has(open)) reason = "has an open transaction";
     await deadline.sleep(waitMs);
-    deadline.throwIfEnded("The fresh read", new KafkaError("TIMED_OUT", `The topic ${open} has an open transaction.`));
+    deadline.throwIfEnded("The fresh read", new KafkaError("TIMED_OUT", `The topic ${open} ${reason}.`));
   }
 }
