@@ -80,6 +80,10 @@ export class FollowedSource {
     this.reader = new SourceProgressReader(kafka, topic, { logger: options.logger, failed: options.failed, published });
   }
 
+  get isSlow(): boolean {
+    return this.#pace === "slow";
+  }
+
   writes(topic: string): boolean {
     return this.reader.isLoading ? topic.startsWith(`${this.#topicPrefix}.`) : this.#progressOf(topic) !== undefined;
   }

@@ -104,6 +104,11 @@ export class SourceBoundaries {
     return ends;
   }
 
+  /** Whether `latest` has not waited for the topic's connector, so that other readers may know a later boundary. */
+  mayBeOutdated(topic: string): boolean {
+    return this.#writersOf([topic]).some(({ isSlow }) => isSlow);
+  }
+
   /** The connectors of these topics that have missed their heartbeats, by the last call of `latest`. */
   silentConnectorsOf(topics: readonly string[]): string[] {
     const oldestMs = this.#kafka.cluster.world.clock.nowMs() - missedHeartbeatsMax * sourceHeartbeatMs;

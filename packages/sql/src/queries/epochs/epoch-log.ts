@@ -4,6 +4,7 @@
  */
 import type { Kafka, Producer } from "@samsa/client";
 import {
+  coversEnds,
   createTopic,
   Deadline,
   fetchAvailableEnds,
@@ -77,9 +78,11 @@ export class EpochLog {
       completeMs.set(topic, newest.completeMs.get(topic) ?? newest.timeMs);
     }
     const boundaries = await this.#boundaries.latest(new Map(ends));
+    const outdated = this.#connectorsBehind(newest, boundaries);
     for (const [topic, boundary] of boundaries) {
-      if (boundary.ends === undefined) ends.delete(topic);
-      else ends.set(topic, boundary.ends);
+      const bounded = outdated.has(boundary.connector) ? newest?.ends.get(topic) : boundary.ends;
+      if (bounded === undefined) ends.delete(topic);
+      else ends.set(topic, bounded);
       completeMs.set(topic, Math.max(0, Math.floor(boundary.completeMs)));
     }
     this.sample = { timeMs, boundaries, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
@@ -103,6 +106,14 @@ export class EpochLog {
   /** An unsent epoch does not matter. */
   async close(): Promise<void> {
     await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  /** Another server has read later boundaries of these. An epoch goes back only if a source has lost records. */
+  #connectorsBehind(epoch: Epoch | undefined, boundaries: SourceSample["boundaries"]): Set<string> {
+    const behind = [...boundaries].filter(
+      ([topic, { ends }]) => !coversEnds(ends, epoch?.ends.get(topic)) && this.#boundaries.mayBeOutdated(topic),
+    );
+    return new Set(behind.map(([, { connector }]) => connector));
   }
 
   #take(value: string, offset: number): void {
