@@ -2,10 +2,12 @@
  * `npm run bench -- diskless`: the latency of a send and the requests at 1 MB/s, and a start with 1,000 partitions, with
  * a store that takes 100 ms for each PUT.
  */
+
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { DisklessHosts } from "@samsa/interop-tests/diskless-hosts";
+import { percentile } from "./report.ts";
 import { SlowBucket } from "./slow-bucket.ts";
 
 const putMs = 100;
@@ -55,10 +57,6 @@ export async function runDisklessBench(name: keyof typeof sizes): Promise<void> 
   const size = /Took over .* size="(.+?)"/.exec(daemon.output())?.[1];
   console.log(`a start with ${partitions} partitions and ${size}: ${Math.round(performance.now() - startedMs)} ms`);
   if (!(percentile(latencies, 0.99) <= p99MsMax)) process.exitCode = 1;
-}
-
-function percentile(sorted: readonly number[], share: number): number {
-  return Math.round(sorted[Math.floor(share * sorted.length)] ?? Number.NaN);
 }
 
 function printLatency(sorted: readonly number[], condition: string): void {

@@ -24,6 +24,7 @@
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- nexmark          materialized views beside Apache Flink; [--short], and see README.md
+ *   npm run bench -- freshness        from a commit in PostgreSQL to a view, a fresh read, and the writes of an idle view
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
  *   npm run bench -- lookups          the memory of a SQL server with a large table; [ROWS]
  *   npm run bench -- search           records a second that the console searches; [quick]
@@ -72,6 +73,11 @@ switch (name) {
     const { runNexmarkBench } = await import("./nexmark/nexmark.ts");
     useTemporaryDirectory();
     await runNexmarkBench(words);
+    break;
+  }
+  case "freshness": {
+    const { runFreshnessBench } = await import("./freshness.ts");
+    await runFreshnessBench();
     break;
   }
   case "zones": {
@@ -245,7 +251,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], freshness, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

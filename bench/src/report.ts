@@ -27,6 +27,10 @@ export interface BenchmarkResult {
   readonly verdict: "aim" | "needed" | "missed" | "";
 }
 
+export function percentile(sorted: readonly number[], share: number): number {
+  return Math.round(sorted[Math.floor(share * sorted.length)] ?? Number.NaN);
+}
+
 export function median(values: readonly number[]): number {
   const sorted = measured(values).sort((a, b) => a - b);
   const [below, above] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];

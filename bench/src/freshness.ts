@@ -1,0 +1,138 @@
+/** `npm run bench -- freshness`: how soon a view has a commit of PostgreSQL, and what it writes without input. */
+import assert from "node:assert/strict";
+import { appendFileSync, globSync, statSync } from "node:fs";
+import { cpus } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { json, Kafka } from "@samsa/client";
+import { install } from "@samsa/interop-tests/install";
+import { PostgresServer } from "@samsa/interop-tests/postgres-server";
+import { freePorts, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
+import { percentile } from "./report.ts";
+
+type Sql = ReturnType<PostgresServer["connect"]>;
+
+const commits = { warmUp: 500, measured: 1500, intervalMs: 10, p99MsMax: 250 };
+const freshReads = { warmUp: 10, measured: 101, pauseMs: 30, p99MsMax: 100 };
+const idleSeconds = 10;
+const timeoutMs = 60_000;
+const pollMs = 100;
+
+const schema = `CREATE TABLE customers (id int PRIMARY KEY, name text);
+  CREATE TABLE orders (id int PRIMARY KEY, customer int);
+  CREATE TABLE items (id int PRIMARY KEY, order_id int, cents int);
+  INSERT INTO customers SELECT id, md5(id::text) FROM generate_series(0, 999) id`;
+const view = `CREATE MATERIALIZED VIEW totals AS SELECT o.id, max(c.name) AS name, sum(i.cents) AS cents
+  FROM orders o JOIN customers c ON c.id = o.customer JOIN items i ON i.order_id = o.id GROUP BY 1;`;
+const orderOf = (id: number): string => `INSERT INTO orders VALUES (${id}, ${id % 1000});
+  INSERT INTO items VALUES (${2 * id}, ${id}, 1), (${2 * id + 1}, ${id}, 2)`;
+
+export async function runFreshnessBench(): Promise<void> {
+  install(["postgres-server"]);
+  await using stack = new AsyncDisposableStack();
+  const server = stack.adopt(await PostgresServer.start(), (each) => each.close());
+  const shop = stack.adopt(server.connect("postgres"), (sql) => sql.end());
+  await shop.unsafe(`${schema}; ${orderOf(0)}`);
+  const [connectPort = 0, sqlPort = 0] = await freePorts(2);
+  const setup = stack.adopt(await setUpNode(), removeSetup);
+  const settings = `\nsamsa.servers=connect,sql\nsamsa.connect.port=${connectPort}\nsamsa.sql.port=${sqlPort}\n`;
+  appendFileSync(setup.configFile, settings);
+  stack.adopt(await startBroker("samsa", setup), async (each) => void (await each.stop()));
+  const config = { "connector.class": "postgresql", url: server.url("postgres") };
+  await retry(() => post(connectPort, "connectors", { name: "shop", config }));
+  for (const name of ["customers", "orders", "items"])
+    await retry(() =>
+      post(sqlPort, "ksql", { ksql: `CREATE TABLE ${name} WITH (KAFKA_TOPIC = 'shop.public.${name}');` }),
+    );
+  await post(sqlPort, "ksql", { ksql: view });
+  await readFresh(sqlPort, 0);
+
+  report("from a commit to the view's reader", await measureCommits(shop, setup.bootstrap), commits);
+  report("a fresh read after a commit", await measureFreshReads(shop, sqlPort), freshReads);
+  await reportIdleBytes(setup.logDirectory);
+  console.log(`${cpus()[0]?.model}, Node ${process.version}`);
+}
+
+async function measureCommits(shop: Sql, brokers: string): Promise<number[]> {
+  await using kafka = new Kafka({ brokers });
+  const table = await kafka.table("totals", { value: json<{ id: number }>() });
+  const count = commits.warmUp + commits.measured;
+  const startMs = performance.now();
+  const dueMs = (id: number): number => startMs + id * commits.intervalMs;
+  const latencies: number[] = [];
+  async function write(): Promise<void> {
+    for (let id = 1; id <= count; id++) {
+      if (dueMs(id) > performance.now()) await sleep(Math.max(1, dueMs(id) - performance.now()));
+      await shop.unsafe(orderOf(id));
+    }
+  }
+  async function read(): Promise<void> {
+    for await (const { row } of table.changes({ signal: AbortSignal.timeout(timeoutMs) })) {
+      assert(row !== undefined && Number.isInteger(row.id));
+      if (latencies.push(performance.now() - dueMs(row.id)) === count) return;
+    }
+    assert.fail(`The view has ${latencies.length} of ${count} orders.`);
+  }
+  await Promise.all([read(), write()]);
+  return latencies;
+}
+
+async function measureFreshReads(shop: Sql, port: number): Promise<number[]> {
+  const latencies: number[] = [];
+  for (let read = 1; read <= freshReads.warmUp + freshReads.measured; read++) {
+    const id = commits.warmUp + commits.measured + read;
+    await shop.unsafe(orderOf(id));
+    const startMs = performance.now();
+    await readFresh(port, id);
+    latencies.push(performance.now() - startMs);
+    await sleep(freshReads.pauseMs);
+  }
+  return latencies;
+}
+
+async function readFresh(port: number, id: number): Promise<void> {
+  const query = { sql: `SELECT cents FROM totals WHERE id = ${id};`, properties: { "samsa.fresh": "on" } };
+  assert.match(await post(port, "query-stream", query), /^\[3\]$/m);
+}
+
+async function reportIdleBytes(directory: string): Promise<void> {
+  const bytesOf = (partitions: string): number =>
+    globSync(join(directory, partitions, "*.log")).reduce((sum, file) => sum + statSync(file).size, 0);
+  const folders = { "the view and its epochs": "{totals,_samsa-sql}-*", "all topics": "!(__cluster_metadata-0)" };
+  const counted = Object.entries(folders).map(([name, partitions]) => ({
+    name,
+    partitions,
+    before: bytesOf(partitions),
+  }));
+  await sleep(1000 * idleSeconds);
+  for (const { name, partitions, before } of counted) {
+    assert(before > 0, `No segments match ${partitions}.`);
+    console.log(`idle, ${name}: ${Math.ceil((bytesOf(partitions) - before) / idleSeconds)} bytes/s`);
+  }
+}
+
+function report(name: string, latencies: number[], { warmUp, p99MsMax }: typeof commits | typeof freshReads): void {
+  const sorted = latencies.slice(warmUp).sort((a, b) => a - b);
+  const p99 = percentile(sorted, 0.99);
+  if (p99 > p99MsMax) process.exitCode = 1;
+  const verdict = `${p99 > p99MsMax ? "missed" : "needed"}: ${p99MsMax} ms`;
+  console.log(`${name}: median ${percentile(sorted, 0.5)} ms, p99 ${p99} ms (${verdict})`);
+}
+
+async function post(port: number, path: string, body: object): Promise<string> {
+  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+  const response = await fetch(`http://127.0.0.1:${port}/${path}`, request);
+  const text = await response.text();
+  assert(response.ok, text);
+  return text;
+}
+
+async function retry(call: () => Promise<string>): Promise<string> {
+  for (const endMs = performance.now() + timeoutMs; ; await sleep(pollMs)) {
+    try {
+      return await call();
+    } catch (error) {
+      if (performance.now() > endMs) throw error;
+    }
+  }
+}
