@@ -29,11 +29,12 @@ test(`random views and their lookups equal PostgreSQL on both servers after each
   await using postgres = await openViewOracle();
   const { steps, random } = randomViewCase(seed, 2 * kills);
   const keyed = "SELECT id AS a, count(s.a)::int AS b, max(s.c) AS c FROM t LEFT JOIN s USING (b) GROUP BY id";
-  const queries = [keyed, ...Array.from({ length: 6 }, (_, index) => randomViewCase(seed + index).query)];
+  // Every second view runs in stages.
+  const queries = [keyed, keyed, ...Array.from({ length: 6 }, (_, index) => randomViewCase(seed + index).query)];
   await kafka.admin().topics.create(["s", "t", "u"].map((name) => ({ name, partitions: 3 })));
   await servers.execute(viewCaseSources);
   for (const [index, query] of queries.entries())
-    await servers.execute(`CREATE MATERIALIZED VIEW v${index} AS ${query};`);
+    await servers.execute(`CREATE MATERIALIZED VIEW v${index} WITH (TASKS = ${index % 2 === 0 ? 3 : 1}) AS ${query};`);
   const expected = async (query: string) =>
     (await expectedRows(postgres, query)).map((row) => JSON.stringify(Object.values(JSON.parse(row))));
   const [producer, startMs] = [kafka.producer(), Date.now()];
@@ -48,7 +49,8 @@ test(`random views and their lookups equal PostgreSQL on both servers after each
     for (const index of [0, 1]) await servers.ready(index);
     for (const [index, query] of queries.entries())
       await servers.agree(`SELECT * FROM v${index};`, await expected(query));
-    await servers.agree("SELECT * FROM v0 WHERE a IN (0, 1, 2, 3, 4, 5, 6, 7, 8);", await expected(keyed));
+    for (const view of ["v0", "v1"])
+      await servers.agree(`SELECT * FROM ${view} WHERE a IN (0, 1, 2, 3, 4, 5, 6, 7, 8);`, await expected(keyed));
   }
   for (const [index, query] of queries.entries())
     await servers.agree(`SELECT * FROM v${index} WHERE ROWOFFSET >= 0;`, await expected(query));
