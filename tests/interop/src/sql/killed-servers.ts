@@ -71,8 +71,8 @@ export class KillableSqlServers {
   }
 
   /** The rows of a query, sorted. */
-  async rows(index: number, sql: string): Promise<string[]> {
-    const { status, text } = await this.#send(index, "query-stream", { sql });
+  async rows(index: number, sql: string, properties: Readonly<Record<string, string>> = {}): Promise<string[]> {
+    const { status, text } = await this.#send(index, "query-stream", { sql, properties });
     assert.equal(status, 200, text);
     const [, ...rows] = text.trimEnd().split("\n");
     return rows.sort();
@@ -92,6 +92,11 @@ export class KillableSqlServers {
         if (Date.now() > endMs) assert.deepEqual(rows, sorted, `${sql}\n${this}`);
         await sleep(retryMs);
       }
+  }
+
+  /** Throws if a server has ended by itself. */
+  mustRun(): void {
+    for (const { program } of this.#servers) program.mustRun();
   }
 
   async close(): Promise<void> {

@@ -109,6 +109,26 @@ export const clientSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    [
+      "packages/sql/src/postgresql/epochs",
+      "packages/sql/src/queries/epochs",
+      "packages/streams/src/application/whole",
+      "packages/client/src/progress",
+      "packages/connect/src/tasks/boundaries",
+    ],
+    [
+      { name: "views-bank", needs: ["postgres-server"] },
+      {
+        name: "views-small-bank",
+        file: "views-bank",
+        needs: ["kafka", "postgres-server"],
+        brokers: both,
+        environment: { SAMSA_SMALL_BANK: "1" },
+      },
+      { name: "views-large-transaction", needs: ["postgres-server"] },
+    ],
+  ),
+  ...covering(
     ["packages/registry", "packages/values", "packages/servers/src/registry-server"],
     [
       { name: "registry-kills", needs: ["kafka"], brokers: both },
