@@ -1,3 +1,4 @@
+/** The start of a worker whose predecessor has left a transaction open. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";

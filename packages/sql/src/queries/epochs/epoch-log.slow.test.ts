@@ -1,3 +1,4 @@
+/** The epochs that a server appends for the boundaries that it has read. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
