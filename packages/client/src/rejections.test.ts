@@ -31,6 +31,7 @@ const throwing: ReadonlySet<string> = new Set([
   "setBatchBytes",
   "detectReplacedLogs",
   "allowIdling",
+  "hasTransactions",
   "requireDurableRecords",
 ]);
 const wrong: readonly unknown[] = [undefined, null, 5, "orders", {}, [null], [{}]];
