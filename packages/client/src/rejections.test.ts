@@ -31,6 +31,7 @@ const throwing: ReadonlySet<string> = new Set([
   "setBatchBytes",
   "detectReplacedLogs",
   "allowIdling",
+  "seekInTopic",
   "hasTransactions",
   "requireDurableRecords",
 ]);
