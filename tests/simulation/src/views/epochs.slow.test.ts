@@ -11,7 +11,7 @@ import { StreamsNode } from "../streams/streams-node.ts";
 import { boundariesTopic, SourceWriter } from "./source-writer.ts";
 import { SqlServers } from "./sql-servers.ts";
 
-const compacted = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0.01" };
+const compacted = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
 const nodeSettings = {
   "log.cleaner.backoff.ms": "200",
   "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
@@ -29,9 +29,10 @@ type Written = {
   readonly offset: number;
   readonly key: string;
   readonly row: string | undefined;
+  readonly compactedBefore: number;
 };
 
-/** It has each record before the cleaner can remove it. */
+/** It has each record before the cleaner can remove it, except after a restart of the broker. */
 function followTopic(kafka: Kafka, topic: string): Written[] {
   const written: Written[] = [];
   const arrived = (): void => {
@@ -39,7 +40,14 @@ function followTopic(kafka: Kafka, topic: string): Written[] {
       while (state.hasReady) {
         const { offset, key, value } = state.take() ?? {};
         const row = value ? JSON.stringify(Object.values(JSON.parse(String(value)))) : undefined;
-        if (offset !== undefined) written.push({ partition: state.partition, offset, key: String(key), row });
+        if (offset !== undefined)
+          written.push({
+            partition: state.partition,
+            offset,
+            key: String(key),
+            row,
+            compactedBefore: state.compactedBefore ?? 0,
+          });
       }
     reader.wake();
   };
@@ -48,6 +56,7 @@ function followTopic(kafka: Kafka, topic: string): Written[] {
     { arrived, outOfRange: () => assert.fail(topic), failed: assert.ifError },
   );
   const states = [0, 1].map((partition) => reader.add({ topic, partition, offset: 0 }));
+  for (const state of states) state.compactedBefore = 0;
   return written;
 }
 
@@ -83,6 +92,11 @@ async function checkSteps(
     );
     assert(source.isBoundary(sources), "no transaction of the database is split");
     assert.equal(new Set(own.map(({ key }) => key)).size, own.length, "a step writes each key once");
+    const nextRecords = ends.flatMap(
+      (end, partition) => written.find((each) => each.partition === partition && each.offset >= end) ?? [],
+    );
+    // The cleaner has removed records of this step before the test could read them.
+    if (nextRecords.some(({ offset, compactedBefore }) => offset < compactedBefore)) continue;
     assert.deepEqual(rows.sort(), await source.resultAt(query, sources), `step ${step} of ${query}`);
   }
 }
@@ -153,6 +167,40 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
 for (const seed of chosenSeeds([2, 3, 4]))
   test(`each published state of views on views is the query's result at an epoch, with transactions, compaction and crashes (seed ${seed})`, () =>
     StreamsNode.with({ s: 3, [boundariesTopic]: 1 }, (node) => runScenario(node, seed), nodeSettings));
+
+test("a view that resumes after its source was compacted skips the epochs whose records are gone", () =>
+  StreamsNode.with(
+    { s: 3, u: 3, [boundariesTopic]: 1 },
+    async (node) => {
+      await node.createTopic("t", 0, { partitions: 3, configs: compacted });
+      const [source, servers] = [new SourceWriter(node.kafka), new SqlServers(node)];
+      const row = (key: string, a: number) => ({ topic: "t", partition: 0, key, value: `{"a":${a}}`, timestamp: 0 });
+      await source.write([row("0", 0)], "boundary");
+      await servers.start("one");
+      await servers.execute(
+        "one",
+        `${viewCaseSources} CREATE MATERIALIZED VIEW v AS SELECT sum(a) AS total, count(*) AS n FROM t;`,
+      );
+      await servers.select("one", "SELECT * FROM v", "off");
+      await servers.execute("one", "PAUSE ALL;");
+      // The padding fills the fetch buffer, so that the later records are fetched after their compaction.
+      for (const key of ["3", "6", "9"])
+        await source.write([{ ...row(key, 0), value: "{}".padEnd(900_000) }], "boundary");
+      for (let count = 1; count <= 24; count++) {
+        await source.write([row("0", -count), row(String(9 + 3 * count), 1)], "boundary");
+        await node.sleep(300);
+      }
+      await servers.execute("one", "RESUME ALL;");
+      await node.sleep(3000);
+      assert.deepEqual(
+        (await node.values("v")).filter((value) => !value.startsWith('{"total":0,')),
+        [],
+      );
+      assert.deepEqual(await servers.select("one", "SELECT * FROM v", "off"), ["[0,28]"]);
+      await servers.stop("one");
+    },
+    nodeSettings,
+  ));
 
 test("views spread over the servers that join, stay there, and move when one is killed", () =>
   StreamsNode.with({ s: 3, t: 3, u: 3 }, async (node) => {
