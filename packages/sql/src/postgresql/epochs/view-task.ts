@@ -58,6 +58,9 @@ type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["nam
 const phaseKey = "!";
 const endsTimeoutMs = 30_000;
 
+/** The error of a snapshot whose store was closed. */
+export class ViewTaskMoved extends KafkaError {}
+
 export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
   readonly #options: ViewTaskOptions;
@@ -166,7 +169,7 @@ export class ViewTask implements WholeTaskProcessor {
 
   close(): void {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
-    this.circuit.result?.close(new KafkaError("REBALANCE_IN_PROGRESS", message, { retriable: true }));
+    this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
     this.#options.cuts.closed(this);
     this.#committing?.ended.resolve();
   }

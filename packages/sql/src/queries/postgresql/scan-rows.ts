@@ -4,6 +4,7 @@ import { printIdentifier, printTextLiteral } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import type { ReadStep } from "../../planning/steps.ts";
 import { allSteps, type ScanStep } from "../../postgresql/dataflow/steps.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -17,8 +18,26 @@ import { withEventLoopYields } from "../pull/time-slices.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
 
+/** A query starts again if the task of a view moves before its first row. */
+const triesMax = 3;
+
 /** Runs the query with a reader that has all its consistent views at one epoch. */
 export async function* withScanReader(
+  ...query: Parameters<typeof runAtOneEpoch>
+): AsyncGenerator<Row, void, undefined> {
+  for (let tries = 1, hasBegun = false; ; tries++)
+    try {
+      for await (const row of runAtOneEpoch(...query)) {
+        hasBegun = true;
+        yield row;
+      }
+      return;
+    } catch (error) {
+      if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
+    }
+}
+
+async function* runAtOneEpoch(
   plan: PlannedStandardSelect,
   options: EpochReadOptions,
   run: (read: ScanReader) => AsyncIterable<Row>,

@@ -1,9 +1,11 @@
 /** Views with epochs, on a node. */
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { json } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
 import { countTopicOffsets } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
@@ -60,6 +62,22 @@ test("a view on views and a SELECT from two views never show a wrong total, on e
     evolve: (count) => count + 1,
   });
   assert.deepEqual([...totals.rows.keys()], ["0"]);
+});
+
+test("a SELECT starts again if its view's task closes before the first row", async (t) => {
+  const result = await t.waitFor(
+    () => runningOf("balance").view?.task?.circuit.result ?? assert.fail("no task"),
+    waiting,
+  );
+  const snapshot = result.snapshot.bind(result);
+  const failing: typeof snapshot = (step, memory) => {
+    const opened = snapshot(step, memory);
+    opened?.fail(new ViewTaskMoved("REBALANCE_IN_PROGRESS", "moved"));
+    return opened;
+  };
+  const { mock } = t.mock.method(result, "snapshot", failing, { times: 1 });
+  assert.equal(await select("SELECT * FROM balance"), "0,40");
+  assert.equal(mock.callCount(), 1);
 });
 
 test("a quiet view is current, and writes no progress while other views change", async (t) => {
