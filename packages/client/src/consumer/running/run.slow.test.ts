@@ -143,11 +143,14 @@ test("a bad record that is too large or too old for the dead letter topic does n
       assert.equal(record.value, "good");
       break;
     }
+    const own: string[] = [];
     for await (const letter of kafka.consumer({ topics: deadLetterTopic, from: "earliest", key: text })) {
       const trace = letter.headers["trace-id"] === undefined ? "untraced" : "traced";
-      letters.push(`${letter.key} ${letter.value?.length} ${trace} ${letter.headers["dead-letter.offset"]}`);
-      if (letter.key === "old") break;
+      own.push(`${letter.key} ${letter.value?.length} ${trace} ${letter.headers["dead-letter.offset"]}`);
+      if (own.length === 2) break;
     }
+    // A letter that is refused and sent again can follow a later one.
+    letters.push(...own.sort());
   }
   assert.deepEqual(letters, [
     "large 2000004 traced 0",
