@@ -257,9 +257,10 @@ export class ExpressionBinder {
   /** Conditions with subqueries come last, so that their joins get only the rows that the others leave. */
   #conjunctsOf(condition: Expression): Expression[] {
     const written = conjunctsOf(condition);
-    const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
     // A one-off SELECT has no stored plan to keep.
-    if (!isPostgresql(this.context.plan)) return this.context.kind === "pull" ? all : written;
+    if (!isPostgresql(this.context.plan) && this.context.kind !== "pull") return written;
+    const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
+    if (!isPostgresql(this.context.plan)) return all;
     return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
   }
 
