@@ -156,9 +156,8 @@ export class WholeInputs {
   /** Must be called before each commit. */
   save(store: (name: string, input: StoredInput) => void): void {
     const { counts } = this.#parts.lateRecords;
-    const inputs = this.#inputs;
-    for (const input of inputs) store(input.state.name, input.stored);
-    this.savedOffsets = inputs.map((input) =>
+    for (const input of this.#inputs) store(input.state.name, input.stored);
+    this.savedOffsets = this.#inputs.map((input) =>
       input.offsetToCommit(input.state.partition === 0 ? counts.get(input.state.topic) : undefined),
     );
   }
