@@ -6,6 +6,7 @@ export { SqlError } from "./parser/sql-error.ts";
 export type { QueryForwarder } from "./queries/pull/forward-query.ts";
 export type { ConnectRequestSender } from "./service/connect-api.ts";
 export type {
+  PreparedStatement,
   PrintResult,
   QueryResult,
   ResultRow,
@@ -14,6 +15,7 @@ export type {
   SqlEngine,
   StatementChange,
   StatementChangeListener,
+  StatementRun,
 } from "./service/engine.ts";
 export type { CommandStatusEntity, Entity } from "./service/entities.ts";
 export { openSqlService } from "./service/open-service.ts";

@@ -8,6 +8,7 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
 import type { CompiledExpression } from "./compiled.ts";
+import type { QueryParameters } from "./parameters.ts";
 
 export interface CompilerContext {
   readonly functions: FunctionRegistry;
@@ -15,6 +16,8 @@ export interface CompilerContext {
   readonly resolveType: (dataType: DataType) => SqlType;
   /** Finds an enum that only the columns of a database's tables have. */
   readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
+  /** Set for a prepared statement. */
+  readonly parameters?: QueryParameters | undefined;
   readonly version?: SqlSemanticsVersion;
 }
 

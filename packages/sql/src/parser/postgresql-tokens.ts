@@ -1,8 +1,8 @@
-/** What only the dialect `postgresql` has: `E'\n'`, `$$text$$`, names in any script, and nested comments. */
+/** What only the dialect `postgresql` has: `E'\n'`, `$$text$$`, `$1`, names in any script, and nested comments. */
 import type { Token } from "./lexer.ts";
 import { SqlError } from "./sql-error.ts";
 
-const beginning = /[Ee]'|\$(?:[\p{L}_][\p{L}\d_]*)?\$|[\p{L}_](?:[\p{L}\p{M}\d_]|\$(?!\{))*/uy;
+const beginning = /[Ee]'|\$\d+|\$(?:[\p{L}_][\p{L}\d_]*)?\$|[\p{L}_](?:[\p{L}\p{M}\d_]|\$(?!\{))*/uy;
 const escapeOrQuote = /(?:\\(?:[0-7]{1,3}|x[\dA-Fa-f]{1,2}))+|\\u[\dA-Fa-f]{4}|\\U[\dA-Fa-f]{8}|\\.|''?/gs;
 const controlCharacters: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };
 
@@ -17,6 +17,7 @@ export function tryReadPostgresqlToken(text: string, start: number): Token | und
   if (found.endsWith("'")) return readEscapedText(text, start);
   const end = start + found.length;
   if (!found.startsWith("$")) return { kind: "word", value: found.toUpperCase(), start, end };
+  if (!found.endsWith("$")) return { kind: "symbol", value: found, start, end };
   const closing = text.indexOf(found, end);
   if (closing === -1) throw new SqlError(text, start, `the closing ${found} is missing`);
   return { kind: "text", value: text.slice(end, closing), start, end: closing + found.length };

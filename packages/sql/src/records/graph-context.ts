@@ -51,6 +51,8 @@ export interface ProcessingError {
   readonly reason: string;
   /** One by default. Negative if a view has retracted rows with that error. */
   readonly rows?: number;
+  /** What an expression in standard SQL has thrown. */
+  readonly cause?: unknown;
 }
 
 export function processorNameGenerator(): TopologyContext["nameOf"] {

@@ -23,6 +23,12 @@ export interface SqlEngine extends AsyncDisposable {
   execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]>;
   /** Runs one SELECT or PRINT until it ends or `signal` aborts it. Rejects with an SqlError if it is invalid. */
   query(text: string, session: Session, options: { readonly signal: AbortSignal }): Promise<QueryResult | PrintResult>;
+  /** Plans one statement of the dialect `postgresql`, which can have parameters. Missing types are inferred. */
+  prepare?(
+    text: string,
+    session: Session,
+    parameterTypes?: readonly (SqlType | undefined)[],
+  ): Promise<PreparedStatement>;
   /** Resolves when a view or a sink has everything that was committed before the call. */
   wait?(
     name: string,
@@ -37,6 +43,23 @@ export interface SqlEngine extends AsyncDisposable {
   /** Resolves when this server has replayed the statement log up to that statement. */
   caughtUp(commandSequenceNumber: number): Promise<void>;
 }
+
+export interface PreparedStatement {
+  readonly parameterTypes: readonly SqlType[];
+  /** Undefined if it returns no rows. Names can repeat. */
+  readonly columns: readonly QueryResultColumn[] | undefined;
+  run(values: Row, options: StatementRunOptions): StatementRun;
+}
+
+export interface StatementRunOptions {
+  /** The run rejects with its reason. */
+  readonly signal: AbortSignal;
+  readonly onNotice?: ((message: string) => void) | undefined;
+  readonly onChange?: StatementChangeListener | undefined;
+}
+
+/** Yields batches of rows, and returns PostgreSQL's command tag, such as `SELECT 3`. */
+export type StatementRun = AsyncGenerator<readonly Row[], string, undefined>;
 
 export interface QueryResult {
   readonly type: "rows";

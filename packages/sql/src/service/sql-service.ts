@@ -8,6 +8,7 @@ import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import type { Token } from "../parser/lexer.ts";
+import { SqlError } from "../parser/sql-error.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
@@ -27,12 +28,22 @@ import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
+import type { SqlType } from "../values/sql-type.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
-import type { PrintResult, QueryResult, RowInserter, Session, SqlEngine, StatementChangeListener } from "./engine.ts";
+import type {
+  PreparedStatement,
+  PrintResult,
+  QueryResult,
+  RowInserter,
+  Session,
+  SqlEngine,
+  StatementChangeListener,
+} from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
+import { PreparedSelect } from "./prepared-select.ts";
 import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
@@ -110,6 +121,17 @@ export class SqlService implements SqlEngine {
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
     return this.runQuery(this.#parse(text, session), session, signal);
+  }
+
+  async prepare(
+    text: string,
+    session: Session,
+    parameterTypes: readonly (SqlType | undefined)[] = [],
+  ): Promise<PreparedStatement> {
+    const [statement, second] = parseStatements(text, { dialect: "postgresql" });
+    if (statement?.type !== "standard select" || second !== undefined)
+      throw new SqlError(text, 0, "only one SELECT can be prepared");
+    return PreparedSelect.create(statement, parameterTypes, { ...this.#parts, session, text });
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */

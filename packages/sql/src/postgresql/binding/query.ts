@@ -5,6 +5,7 @@ import type { Query, QueryBody, QuerySelect } from "../parser/query-tree.ts";
 import { firstRows } from "../relations/build.ts";
 import { columnScalar, comparisonScalar, constantScalar } from "../relations/scalar.ts";
 import { filter } from "../rules/push-down-filter.ts";
+import { plannedRowCount } from "./row-counts.ts";
 import {
   type BindContext,
   type BoundQuery,
@@ -17,7 +18,7 @@ import { bindSelect } from "./select.ts";
 import { bindSetOperation, bindValues } from "./set-operations.ts";
 
 export function bindQuery(query: Query, outer: BindContext): BoundQuery {
-  const { limit, offset = 0 } = query;
+  const [limit, offset = 0] = [query.limit, query.offset].map((count) => plannedRowCount(count, outer.plan));
   let context = outer;
   for (const table of query.with)
     context = {

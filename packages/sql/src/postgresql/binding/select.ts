@@ -5,6 +5,7 @@ import type { SyntaxNode } from "../../parser/tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
+import { parameterIndexOf } from "../parser/nodes.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
 import { aggregate, firstRows } from "../relations/build.ts";
 import type { SortColumn } from "../relations/relation.ts";
@@ -170,7 +171,10 @@ function itemsOf(item: QueryItem, binder: ExpressionBinder): Item[] {
     return [{ ...spelling(named), nestedNames: field?.nestedNames, value }];
   }
   const written = defaultColumnName(value);
-  const literal = value.type === "null" || value.type === "text" ? binder.bind(value) : undefined;
+  const literal =
+    value.type === "null" || value.type === "text" || parameterIndexOf(value) !== undefined
+      ? binder.bind(value)
+      : undefined;
   return [{ ...spelling(alias ?? { name: written.toUpperCase(), written }), literal, value }];
 }
 

@@ -16,6 +16,7 @@ export interface RowErrors {
   readonly doing: string;
   reason: string;
   rows: number;
+  cause?: unknown;
 }
 
 export class Circuit {
@@ -80,10 +81,11 @@ export class Circuit {
     return errors;
   }
 
-  readonly #report: StepContext["report"] = (doing, reason, weight) => {
+  readonly #report: StepContext["report"] = (doing, reason, weight, cause) => {
     const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
     errors.rows += weight;
     if (weight > 0) errors.reason = reason;
+    if (cause !== undefined) errors.cause = cause;
     this.#errors.set(doing, errors);
   };
 

@@ -72,7 +72,7 @@ export function evaluator(scalar: Scalar, flow: Pick<Flow, "layout">, { report }
       if (losses.length > 0) for (const loss of losses) report(doing, loss, weight);
       return value;
     } catch (error) {
-      report(doing, messageOf(error), weight);
+      report(doing, messageOf(error), weight, error);
       return null;
     }
   };

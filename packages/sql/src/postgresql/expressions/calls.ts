@@ -1,4 +1,5 @@
 /** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
+
 import { messageOf } from "@samsa/env";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
@@ -8,6 +9,7 @@ import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { parameterIndexOf } from "../parser/nodes.ts";
 import { collated } from "./collation.ts";
 import { arrayFunctions } from "./functions/arrays.ts";
 import { conditionalFunctions } from "./functions/conditionals.ts";
@@ -63,6 +65,11 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   if (call.over ?? call.filter ?? call.isDistinct ?? call.orderBy ?? call.withinGroup)
     throw new Error(`${name} cannot be used as an aggregate or window function here.`);
   if (nodes.length > argumentsMax) throw new Error(`A function can have at most ${argumentsMax} arguments.`);
+  const parameter = parameterIndexOf(call);
+  if (parameter !== undefined) {
+    if (compiler.context.parameters === undefined) throw new Error(`There is no parameter ${name}.`);
+    return compiler.context.parameters.compile(parameter);
+  }
   if (isVolatile(call)) return compileVolatile(call, compiler);
   const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
   if (name === "COLLATE" && isPostgresql(compiler.context) && nodes[1]?.type === "text")

@@ -27,12 +27,18 @@ export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
 }
 
 export function cast(value: CompiledExpression, type: SqlType): CompiledExpression {
-  if (value.type === null) return compiledLiteral(type, null);
+  value.infer?.(typeOfParameter(type), "certain");
+  if (value.type === null || value.infer !== undefined) return compiledLiteral(type, null);
   const convert = findStandardCast(value.type, type);
   if (convert === undefined) throw new Error(`The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
   if (convert === identityConversion) return { ...value, type };
   const constant = constantOf(value);
   return typeof constant === "string" ? compiledLiteral(type, convert(constant)) : strict(type, [value], convert);
+}
+
+/** A parameter is neither rounded nor cut to fit the other operand. */
+function typeOfParameter(used: SqlType): SqlType {
+  return mapScalarSqlTypes(exactType(withoutModifiers(used)), (each) => (each.kind === "DECIMAL" ? numericType : each));
 }
 
 /** The type of `value::numeric`. */

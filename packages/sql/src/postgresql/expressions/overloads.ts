@@ -78,6 +78,11 @@ function costOf(value: CompiledExpression, parameter: string, given: readonly st
 
 function asArgument(value: CompiledExpression, parameter: string, isExact: boolean): Argument {
   const type = parameterType(value, parameter, isExact);
+  if (value.infer !== undefined && (parameter === "any" || parameter === "array")) {
+    // The function may still adapt it to its other arguments.
+    value.infer(type, "tentative");
+    return { ...value, type };
+  }
   return (type === value.type ? value : cast(value, isExact ? exactType(type) : type)) as Argument;
 }
 

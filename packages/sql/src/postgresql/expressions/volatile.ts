@@ -35,7 +35,9 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   if (call.name.name === "GEN_RANDOM_UUID" && isPostgresql(compiler.context)) return cast(callOf("UUID"), types.uuid);
   if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
   const now =
-    startTimes.get(compiler.context) ?? compiledLiteral(types.timestamp, callOf("UNIX_TIMESTAMP").evaluate([]));
+    compiler.context.parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([])) ??
+    startTimes.get(compiler.context) ??
+    compiledLiteral(types.timestamp, callOf("UNIX_TIMESTAMP").evaluate([]));
   startTimes.set(compiler.context, now);
   return cast(now, type);
 }

@@ -33,7 +33,7 @@ export interface ChangeContext {
   /** Counts memory that is kept until the next flush. */
   readonly buffer: (bytes: number) => void;
   /** The retraction of a row has the same error as its insertion, and withdraws it. */
-  readonly report: (doing: string, reason: string, weight: number) => void;
+  readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
 }
 
 /** A column whose values follow the watermark: no row changes once the watermark is above its value plus `lagMs`. */

@@ -9,6 +9,12 @@ export function operatorCall(name: string, operands: readonly Expression[], at: 
   return { type: "call", name: { name, at }, arguments: operands, at };
 }
 
+/** `$1` is a call, and has the index 0. */
+export function parameterIndexOf(node: Expression): number | undefined {
+  const isParameter = node.type === "call" && node.name.name.startsWith("$") && node.name.written === undefined;
+  return isParameter ? Number(node.name.name.slice(1)) - 1 : undefined;
+}
+
 export function negatedIf(isNegated: boolean, operand: Expression): Expression {
   return isNegated ? { type: "prefix", operator: "NOT", operand, at: operand.at } : operand;
 }

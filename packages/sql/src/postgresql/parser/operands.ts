@@ -19,6 +19,7 @@ export function readStandardOperand(reader: TokenReader): Expression {
   const { start, end } = reader.next;
   const word = reader.wordAhead(0);
   if (reader.symbolAhead(0) === "(" && !isAtLambda(reader)) return readParenthesised(reader);
+  if (reader.symbolAhead(0)?.startsWith("$")) return readParameter(reader);
   if (word === "E" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readEscapedText(reader);
   if (!reader.isName("a value") && word !== "LEFT" && word !== "RIGHT") return readOperand(reader);
   if (reader.symbolAhead(1) === "(" && word !== "MAP" && word !== "STRUCT") return readCall(reader);
@@ -32,6 +33,17 @@ export function readStandardOperand(reader: TokenReader): Expression {
     return { type: "column", source, name: { name: wholeRowName, at: source.at }, at: reader.since(start) };
   }
   return { type: "column", source, name: reader.readLabel(), at: reader.since(start) };
+}
+
+/** PostgreSQL's protocol counts them in 16 bits. */
+const parametersMax = 65_535;
+
+function readParameter(reader: TokenReader): Expression {
+  const { value, start, end } = reader.next;
+  const number = Number(value.slice(1));
+  if (number < 1 || number > parametersMax) reader.refuse(`a parameter has a number from 1 to ${parametersMax}`);
+  reader.advance();
+  return operatorCall(`$${number}`, [], { start, end });
 }
 
 function readParenthesised(reader: TokenReader): Expression {

@@ -8,8 +8,8 @@ export interface Query extends SyntaxNode {
   readonly with: readonly CommonTable[];
   readonly body: QueryBody;
   readonly orderBy: readonly SortItem[];
-  readonly limit?: number;
-  readonly offset?: number;
+  readonly limit?: number | Expression;
+  readonly offset?: number | Expression;
 }
 
 /** A whole `Query` is one in parentheses. */

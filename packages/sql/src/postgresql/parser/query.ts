@@ -123,27 +123,29 @@ function readItem(reader: TokenReader): QueryItem {
   return { type: "value", value, ...present("alias", reader.takeAlias()), at: reader.since(start) };
 }
 
-function takeOffset(reader: TokenReader): number | undefined {
+function takeOffset(reader: TokenReader): number | Expression | undefined {
   if (!reader.takeWord("OFFSET")) return undefined;
   const count = readCount(reader, "OFFSET");
   if (!reader.takeWord("ROWS")) reader.takeWord("ROW");
   return count;
 }
 
-function takeLimit(reader: TokenReader): number | undefined {
+function takeLimit(reader: TokenReader): number | Expression | undefined {
   if (reader.takeWord("LIMIT"))
     return takePhrase(reader, "ALL") || takePhrase(reader, "NULL") ? undefined : readCount(reader, "LIMIT");
   if (!takePhrase(reader, "FETCH")) return undefined;
   if (!reader.takeWord("NEXT")) reader.expectWord("FIRST");
-  const count = reader.next.kind === "number" ? readCount(reader, "FETCH") : 1;
+  const count = reader.next.kind === "word" ? 1 : readCount(reader, "FETCH");
   if (!reader.takeWord("ROW")) reader.expectWord("ROWS");
   refuseUnsupported(reader, ["WITH TIES"]);
   reader.expectWord("ONLY");
   return count;
 }
 
-function readCount(reader: TokenReader, clause: string): number {
+function readCount(reader: TokenReader, clause: string): number | Expression {
   const { kind, value } = reader.next;
+  if (reader.isPostgresql && (kind !== "number" || /[^;)]/.test(reader.symbolAhead(1) ?? "")))
+    return readStandardExpression(reader);
   if (kind !== "number" || !/^\d+$/.test(value)) reader.refuse(`${clause} must be a whole number`);
   reader.advance();
   return Math.min(Number(value), Number.MAX_SAFE_INTEGER);

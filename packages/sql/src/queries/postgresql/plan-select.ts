@@ -1,4 +1,5 @@
 /** Plans a one-off SELECT in standard SQL, and decides whether a SELECT is one. */
+
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { SelectStatement } from "../../ksqldb/parser/select.ts";
 import { planPullQuery } from "../../ksqldb/plan/plan-pull.ts";
@@ -6,6 +7,7 @@ import { planSelect } from "../../ksqldb/plan/plan-select.ts";
 import type { Token } from "../../parser/lexer.ts";
 import { SqlError } from "../../parser/sql-error.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
+import { plannedRowCount } from "../../postgresql/binding/row-counts.ts";
 import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
@@ -65,7 +67,10 @@ function cameFurther(standard: StatementError, ksql: StatementError): boolean {
   return (lacksFunction(ksql) && !lacksFunction(standard) ? standard.at.end : standard.at.start) > ksql.at.start;
 }
 
-function planStandardSelect(statement: StandardSelect, { text, plan: context }: SelectContext): PlannedStandardSelect {
+export function planStandardSelect(
+  statement: StandardSelect,
+  { text, plan: context }: SelectContext,
+): PlannedStandardSelect {
   const kind = statement.emit === undefined ? "pull" : "push";
   const { limit, ...unlimited } = statement.query;
   // Without an order any rows will do, so reading can stop early.
@@ -79,6 +84,6 @@ function planStandardSelect(statement: StandardSelect, { text, plan: context }: 
     statement,
     kind,
     root: buildQueryDataflow(plan, columns),
-    limit: kind === "pull" ? limit : statement.changesMax,
+    limit: kind === "pull" ? plannedRowCount(limit, context) : statement.changesMax,
   };
 }

@@ -1,0 +1,184 @@
+/** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { createPlanContext } from "../catalogue/apply-statement.ts";
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import { QueryParameters } from "../expressions/parameters.ts";
+import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
+import { type PlannedStandardSelect, planStandardSelect } from "../queries/postgresql/plan-select.ts";
+import { runStandardPull } from "../queries/postgresql/pull.ts";
+import { withScanReader } from "../queries/postgresql/scan-rows.ts";
+import type { QueryForwarder } from "../queries/pull/forward-query.ts";
+import type { QueryMemory } from "../queries/query-memory.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
+import { isFreshRead, waitTimeoutOf } from "../settings/settings.ts";
+import { postgresqlVersion } from "../settings/statement-version.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
+import type { StandardSelect } from "../statements/views.ts";
+import { requirePermissions } from "../users/require-permissions.ts";
+import type { AuthenticatedUser } from "../users/user.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
+import { isSameType, type SqlType } from "../values/sql-type.ts";
+import type { Row } from "../values/sql-value.ts";
+import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "./engine.ts";
+import { findViewErrors } from "./query-problems.ts";
+import type { SqlServiceState } from "./service-state.ts";
+import type { SelectOptions } from "./start-select.ts";
+
+export interface PreparedSelectContext {
+  readonly kafka: Kafka;
+  readonly functions: FunctionRegistry;
+  readonly memory: QueryMemory;
+  readonly state: SqlServiceState;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly user?: AuthenticatedUser;
+  readonly session: Session;
+  /** What the statement was parsed from. */
+  readonly text: string;
+}
+
+interface Plan {
+  readonly select: PlannedStandardSelect;
+  readonly parameters: QueryParameters;
+  /** The service's own, which is one object until it changes. */
+  readonly catalogue: Catalogue;
+  readonly visible: CatalogueAndQueries;
+  /** When the user's permissions were checked, by the monotonic clock. */
+  checkedMs: number;
+}
+
+/** A check costs a request to a broker, which is several times the work of a lookup. */
+const permissionsValidMs = 1000;
+
+export class PreparedSelect implements PreparedStatement {
+  readonly parameterTypes: readonly SqlType[];
+  readonly columns: readonly QueryResultColumn[];
+  readonly #statement: StandardSelect;
+  readonly #context: PreparedSelectContext;
+  /** Undefined while a run has it. */
+  #idle: Plan | undefined;
+
+  private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
+    this.parameterTypes = plan.parameters.types;
+    this.columns = plan.select.fields.map(({ written, type, isKey }) => ({ name: written, type, isKey }));
+    this.#statement = statement;
+    this.#context = context;
+    this.#idle = plan;
+  }
+
+  static async create(
+    statement: StandardSelect,
+    given: readonly (SqlType | undefined)[],
+    context: PreparedSelectContext,
+  ): Promise<PreparedSelect> {
+    let plan = await createPlan(statement, new QueryParameters(given), context);
+    const { types } = plan.parameters;
+    if (types.some((type, index) => type !== given[index]))
+      plan = await createPlan(statement, new QueryParameters(types), context, plan);
+    return new PreparedSelect(statement, context, plan);
+  }
+
+  /** Whether preparing the text again would have the same result. */
+  get isCurrent(): boolean {
+    return this.#idle?.catalogue === this.#context.state.catalogue;
+  }
+
+  async *run(values: Row, { signal, onNotice }: StatementRunOptions): StatementRun {
+    const {
+      kafka,
+      state,
+      user,
+      forwardQuery,
+      session: { properties },
+    } = this.#context;
+    const { clock } = kafka.cluster.world;
+    const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
+    const { select, visible } = plan;
+    const memory = this.#context.memory.openAccount();
+    const log = createStatementLog(onNotice);
+    const options: SelectOptions = {
+      kafka,
+      properties,
+      memory,
+      clock,
+      signal,
+      log,
+      forwardQuery,
+      isForwarded: false,
+      queries: state.queries,
+      epochs: state.epochs,
+    };
+    try {
+      if (user !== undefined && clock.monotonicMs() - plan.checkedMs > permissionsValidMs) {
+        await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+        plan.checkedMs = clock.monotonicMs();
+      }
+      for (const error of findViewErrors(select.sources, visible)) log(error);
+      if (isFreshRead(properties))
+        await awaitFresh(select.sources, {
+          ...options,
+          deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
+        });
+      let count = 0;
+      for await (const row of withScanReader(select, options, (read) => runStandardPull(select, read, options))) {
+        count++;
+        yield [row];
+      }
+      signal.throwIfAborted();
+      return `SELECT ${count}`;
+    } finally {
+      memory.close();
+      this.#idle = plan;
+    }
+  }
+
+  #takeIdlePlan(values: Row): Plan | undefined {
+    const plan = this.isCurrent && this.#idle?.parameters.bind(values) ? this.#idle : undefined;
+    this.#idle = undefined;
+    return plan;
+  }
+
+  /** Drivers keep the description of the rows, so it must stay valid. */
+  async #planAgain(values: Row): Promise<Plan> {
+    const plan = await createPlan(this.#statement, new QueryParameters(this.parameterTypes, values), this.#context);
+    const { fields } = plan.select;
+    const isSame = ({ name, type }: QueryResultColumn, index: number): boolean =>
+      fields[index]?.written === name && isSameType(fields[index].type, type);
+    if (fields.length === this.columns.length && this.columns.every(isSame)) return plan;
+    throw new Error("The columns of the prepared statement have changed. Prepare it again.");
+  }
+}
+
+async function createPlan(
+  statement: StandardSelect,
+  parameters: QueryParameters,
+  { state, user, functions, text, session: { properties } }: PreparedSelectContext,
+  earlier?: Plan,
+): Promise<Plan> {
+  const { catalogue } = earlier ?? state;
+  const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
+  const plan = { ...createPlanContext(visible.catalogue, functions, postgresqlVersion), parameters };
+  const select = withSqlErrors(text, () => {
+    if (statement.emit !== undefined)
+      throw new StatementError(
+        statement,
+        "EMIT is not supported here, because a driver waits for the last row. Use a live query.",
+      );
+    return planStandardSelect(statement, { text, properties, plan, catalogue: visible.catalogue });
+  });
+  return { select, parameters, catalogue, visible, checkedMs: Number.NEGATIVE_INFINITY };
+}
+
+/** An expression that fails ends the statement, as in PostgreSQL. Other problems give one notice for each operation. */
+function createStatementLog(onNotice: StatementRunOptions["onNotice"]): ProcessingLog {
+  const noticed: string[] = [];
+  return ({ doing, reason, cause, rows = 1 }) => {
+    if (rows < 0) return;
+    if (cause !== undefined) throw cause;
+    if (noticed.includes(doing)) return;
+    noticed.push(doing);
+    onNotice?.(`${doing}: ${reason}`);
+  };
+}
