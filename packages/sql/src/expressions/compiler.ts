@@ -3,6 +3,7 @@
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import type { Identifier } from "../parser/tree.ts";
+import type { Overload } from "../postgresql/expressions/overloads.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -18,6 +19,7 @@ export interface CompilerContext {
   readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
   /** Set for a prepared statement. */
   readonly parameters?: QueryParameters | undefined;
+  readonly findSystemFunction?: (name: string) => Overload | undefined;
   readonly version?: SqlSemanticsVersion;
 }
 

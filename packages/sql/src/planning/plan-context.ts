@@ -9,10 +9,12 @@ import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { Identifier } from "../parser/tree.ts";
+import type { Overload } from "../postgresql/expressions/overloads.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import type { SqlType } from "../values/sql-type.ts";
+import type { SqlType, StructField } from "../values/sql-type.ts";
+import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext {
@@ -22,6 +24,12 @@ export interface PlanContext {
   readonly resolveType: (type: DataType) => SqlType;
   /** Finds an enum that only the columns of a database's tables have. */
   readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
+  /** Only a one-off SELECT in the dialect `postgresql` has these two. */
+  readonly findSystemFunction?: (name: string) => Overload | undefined;
+  readonly findSystemRelation?: (
+    name: Identifier,
+    schema: string | undefined,
+  ) => { readonly columns: readonly StructField[]; readonly rows: readonly Row[] } | undefined;
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];

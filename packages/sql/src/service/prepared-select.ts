@@ -166,7 +166,13 @@ async function createPlan(
         statement,
         "EMIT is not supported here, because a driver waits for the last row. Use a live query.",
       );
-    return planStandardSelect(statement, { text, properties, plan, catalogue: visible.catalogue });
+    return planStandardSelect(statement, {
+      text,
+      properties,
+      plan,
+      catalogue: visible.catalogue,
+      principal: user?.principal,
+    });
   });
   return { select, parameters, catalogue, visible, checkedMs: Number.NEGATIVE_INFINITY };
 }

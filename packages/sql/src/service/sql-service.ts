@@ -149,6 +149,7 @@ export class SqlService implements SqlEngine {
         text,
         tokens,
         catalogue,
+        principal: user?.principal,
         properties: session.properties,
         plan: createPlanContext(catalogue, functions, versionOfSession(session.properties)),
       };

@@ -24,6 +24,10 @@ interface PostgresqlDetails {
   readonly name?: string;
   /** Those of an enum, in their order. */
   readonly labels?: readonly string[];
+  /** Set for the types of `pg_catalog` that only drivers tell from an integer or a text. */
+  readonly systemName?: "oid" | "char";
+  /** Set for `regclass` and its like. `normalize` returns the name for an OID or for any spelling. */
+  readonly objectName?: { normalize(value: string | number): string; oidOf?(name: string): number };
 }
 
 export interface PrimitiveSqlType extends PostgresqlDetails {

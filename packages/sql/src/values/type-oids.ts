@@ -6,7 +6,7 @@ import { exactType, postgresqlTypes as types } from "./postgresql-types.ts";
 import type { SqlType } from "./sql-type.ts";
 
 /** The name in `pg_type`, the OID, that of its arrays, its size in bytes or -1, and the type. */
-const rows = [
+const rows: readonly (readonly [string, number, number, number, SqlType])[] = [
   ["bool", 16, 1000, 1, types.boolean],
   ["bytea", 17, 1001, -1, types.bytea],
   ["int8", 20, 1016, 8, types.bigint],
@@ -26,13 +26,14 @@ const rows = [
   ["numeric", 1700, 1231, -1, types.numeric],
   ["uuid", 2950, 2951, 16, types.uuid],
   ["jsonb", 3802, 3807, -1, types.jsonb],
-  // Only parameters have these.
+  // Only parameters and `pg_catalog` have these.
+  ["char", 18, 1002, 1, { kind: "VARCHAR", systemName: "char" }],
   ["name", 19, 1003, 64, types.text],
-  ["oid", 26, 1028, 4, types.integer],
-] as const;
+  ["oid", 26, 1028, 4, { kind: "INT", systemName: "oid" }],
+];
 
 export interface DriverType {
-  readonly name: (typeof rows)[number][0];
+  readonly name: string;
   readonly oid: number;
   readonly arrayOid: number;
   readonly sizeBytes: number;
@@ -43,7 +44,8 @@ export const driverTypes: readonly DriverType[] = rows.map(([name, oid, arrayOid
   return { name, oid, arrayOid, sizeBytes, type };
 });
 
-const keyOf = ({ kind, variant }: SqlType): string => (kind === "DECIMAL" ? kind : (variant ?? kind));
+const keyOf = ({ kind, variant, systemName }: SqlType): string =>
+  kind === "DECIMAL" ? kind : systemName ? `pg_${systemName}` : (variant ?? kind);
 const byKey = new Map(driverTypes.toReversed().map((each) => [keyOf(each.type), each]));
 
 /** Whether a driver sees the type as an array. */

@@ -99,6 +99,8 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
   return {
     column: { name: binder.context.textOf(call), type: isPostgresql(binder.context.plan) ? exactType(type) : type },
     accumulator,
+    ...(name === "COUNT" && { nulls: "never" }),
+    ...(/^(?:SUM|AVG|MIN|MAX|ANY_VALUE|BOOL_AND|BOOL_OR|(?:ARRAY|JSONB?)_AGG)$/.test(name) && { nulls: "if empty" }),
     value: condition ? filtered(value, condition) : value,
   };
 }

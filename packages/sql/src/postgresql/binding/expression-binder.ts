@@ -15,6 +15,7 @@ import { isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isRow } from "../parser/nodes.ts";
 import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
+import { nullProofOf } from "../relations/not-null.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import {
   type Column,
@@ -213,6 +214,7 @@ export class ExpressionBinder {
           plan,
         ),
       shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns) : undefined,
+      isNotNull: nullProofOf(expression, columns),
       strictIn: strictColumnsOf(expression, columns),
     };
   }

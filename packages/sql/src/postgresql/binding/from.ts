@@ -34,6 +34,7 @@ import {
 } from "./scope.ts";
 import { bindFunctionTable } from "./set-functions.ts";
 import { bindSource } from "./sources.ts";
+import { tryBindSystemRelation } from "./system-relations.ts";
 import { withWholeRow } from "./whole-rows.ts";
 import { bindWindowTable } from "./window-tables.ts";
 
@@ -69,9 +70,11 @@ function lateralTo(preceding: readonly Field[], context: BindContext): BindConte
   return isPostgresql(context.plan) ? { ...context, outer: [preceding, ...context.outer] } : context;
 }
 
-function bindNamed({ name, hasSchema }: NamedTable, context: BindContext): BoundTable {
+function bindNamed(node: NamedTable, context: BindContext): BoundTable {
+  const { name, schema } = node;
   const [common] = matchingName(context.commonTables, name);
-  if (common === undefined || hasSchema) return bindSource(name, context);
+  if (common === undefined || schema !== undefined)
+    return tryBindSystemRelation(node, context) ?? bindSource(name, context);
   context.useTable(name);
   // Each reference gets its own steps, which keep only the rows and columns that it needs.
   return withAlias(requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH"), common.alias);

@@ -38,7 +38,8 @@ for (const overload of [
 ].flat())
   for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
 
-export function isSetFunction(name: string, context: Pick<CompilerContext, "version">): boolean {
+export function isSetFunction(name: string, context: Pick<CompilerContext, "version" | "findSystemFunction">): boolean {
+  if (context.findSystemFunction?.(`SETOF ${name}`) !== undefined) return true;
   return standardFunctions.get(`SETOF ${name}`)?.some((each) => isPostgresql(context) || !each.isPostgresql) ?? false;
 }
 
@@ -46,8 +47,8 @@ export function applyOperator(
   name: string,
   values: readonly CompiledExpression[],
   context: CompilerContext,
+  overloads: readonly Overload[] = standardFunctions.get(name) ?? [],
 ): CompiledExpression {
-  const overloads = standardFunctions.get(name) ?? [];
   const result = applyOverloads(overloads, values, context);
   if (result !== undefined) return result;
   const shown = overloads
@@ -80,6 +81,8 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
       compileRegistered(call, compiler)
     );
   if (overloads !== undefined) return applyOperator(name, compileArguments(), compiler.context);
+  const system = compiler.context.findSystemFunction?.(name);
+  if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
   if (isSetFunction(name, compiler.context)) throw new Error(`${name} returns several rows. Call it in FROM.`);
   if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);

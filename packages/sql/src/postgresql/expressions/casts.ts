@@ -26,6 +26,9 @@ export function findStandardCast(from: SqlType, to: SqlType): ValueConversion | 
 }
 
 function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
+  if (to.objectName !== undefined) return to.objectName.normalize as ValueConversion;
+  if (from.objectName !== undefined && to.kind.endsWith("INT"))
+    return from.objectName.oidOf as ValueConversion | undefined;
   const convert = castOfPlain(from, to);
   if (convert === undefined) return undefined;
   const steps = [leavingVariant(from, to), convert, enteringVariant(from, to)] as (ValueConversion | undefined)[];

@@ -52,6 +52,7 @@ export function numericTypeOf(value: CompiledExpression, isExact = false): SqlTy
 /** The type of a computed value, which has no declared length or precision. */
 export function withoutModifiers(type: SqlType): SqlType {
   return mapScalarSqlTypes(type, (each) => {
+    if (each.systemName === "char") return types.text;
     if (each.variant === "decimal") return { ...each, variant: undefined };
     return each.modifier === undefined ? each : { ...each, modifier: undefined };
   });
@@ -75,6 +76,7 @@ function wider(one: SqlType, other: SqlType): SqlType {
   // A table that was declared later can have more labels.
   if (one.labels && other.labels) return one.labels.length < other.labels.length ? other : one;
   const both = [one, other];
+  if (one.objectName ?? other.objectName) return both.find(({ kind }) => kind.endsWith("INT")) ?? types.text;
   if (one.kind !== "DECIMAL" && one.variant !== undefined && one.variant === other.variant) return exactType(one);
   if (both.every(isJsonType)) return postgresqlTypes.jsonb;
   if (both.every(isCharacterType)) return one;

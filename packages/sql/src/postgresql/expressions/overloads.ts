@@ -89,7 +89,7 @@ function asArgument(value: CompiledExpression, parameter: string, isExact: boole
 function parameterType(value: CompiledExpression, parameter: string, isExact: boolean): SqlType {
   const { type } = value;
   if (type !== null && typeName(type) === parameter) {
-    if (!type.isExact) return type;
+    if (!type.isExact && type.systemName === undefined) return type;
     // A result can have the type of its argument, but neither its length nor its precision.
     return parameter === "text" || parameter === "double" ? types[parameter] : withoutModifiers(type);
   }

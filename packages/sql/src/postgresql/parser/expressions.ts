@@ -1,4 +1,5 @@
 /** Parses expressions with PostgreSQL's operators and their precedence. */
+
 import type { Expression, InfixOperator } from "../../parser/expression-tree.ts";
 import { nestingDepthMax } from "../../parser/limits.ts";
 import { readTextLiteral } from "../../parser/names.ts";
@@ -9,7 +10,7 @@ import { negatedIf, operatorCall, rowItems } from "./nodes.ts";
 import { readStandardOperand } from "./operands.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
 import type { SubqueryExpression } from "./query-tree.ts";
-import { refuseUnsupported, standardReservedWords, takePhrase } from "./words.ts";
+import { refuseUnsupported, standardReservedWords, takePhrase, takeSchema } from "./words.ts";
 
 export const standardDialect: Dialect = {
   reservedWords: standardReservedWords,
@@ -49,6 +50,7 @@ const operatorRows: readonly (readonly [string, number, OperationReader])[] = [
   ["= <> != < <= > >=", precedences.comparison, readComparison],
   ["NOT BETWEEN IN LIKE ILIKE", precedences.test, readTest],
   ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ? ?| ?&", precedences.other, readInfix],
+  ["OPERATOR", precedences.other, readQualifiedOperator],
   ["+ -", precedences.sum, readInfix],
   ["* / %", precedences.product, readInfix],
   ["^", precedences.power, readInfix],
@@ -98,6 +100,7 @@ function nextOperator(reader: TokenReader, left: Expression): string {
   reader.expecting("an operator", operatorWords);
   const operator = reader.symbolAhead(0) ?? reader.wordAhead(0);
   if (operator === "AT" && reader.wordAhead(1) !== "TIME") return "";
+  if (operator === "OPERATOR" && !(reader.isPostgresql && reader.symbolAhead(1) === "(")) return "";
   if (operator !== "->") return operator === "!=" ? "<>" : operator;
   if (reader.symbolAhead(1) === "*") reader.refuse("->* is not supported in standard SQL");
   // ksqlDB's `struct->field` binds as tightly as a dot. In `struct->'a'->b` it does not belong to the literal.
@@ -119,6 +122,18 @@ function readInfix(reader: TokenReader, { operator, precedence, left, start }: O
   const at = reader.since(start);
   if (operator in infixPrecedences) return { type: "infix", operator: operator as InfixOperator, left, right, at };
   return negatedIf(operator.startsWith("!"), operatorCall(operator.replace("!", ""), [left, right], at));
+}
+
+/** `OPERATOR(pg_catalog.~)`. */
+function readQualifiedOperator(reader: TokenReader, operation: Operation): Expression {
+  reader.expectSymbol("(");
+  takeSchema(reader);
+  const operator = reader.symbolAhead(0)?.replace("!=", "<>") ?? "";
+  const read = operators.get(operator)?.read;
+  if (read === undefined || ![readInfix, readComparison].includes(read)) return reader.fail("an operator");
+  reader.advance();
+  reader.expectSymbol(")");
+  return read(reader, { ...operation, operator });
 }
 
 /** The equality of rows becomes that of their items, which a join can use as its key. */

@@ -66,6 +66,7 @@ function readTable(reader: TokenReader): FromItem {
   }
   if (reader.isSymbol("(") && !isAtSubquery(reader))
     return reader.nested(() => reader.inParentheses(() => readJoins(reader)));
+  if (reader.symbolAhead(3) === "(") takeSchema(reader);
   if (reader.next.kind !== "word" || reader.symbolAhead(1) !== "(") return readSource(reader);
   const { name } = reader.readName();
   reader.advance();
@@ -89,14 +90,15 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
   const { start } = reader.next;
   if (reader.isSymbol("("))
     return { type: "derived", query: readSubquery(reader), ...takeTableAlias(reader), at: reader.since(start) };
-  const hasSchema = takeSchema(reader);
+  const schema = reader.next.value.toLowerCase();
+  const hasSchema = takeSchema(reader, /^(?:public|pg_catalog|information_schema)$/i);
   const name = hasSchema ? reader.readLabel() : reader.readName();
   if (reader.symbolAhead(0) === "." && reader.advance())
     reader.refuse(
       `a schema ${reader.isPostgresql ? "other than public " : ""}is not supported. Write only the name of the stream, table or view`,
       start,
     );
-  return { type: "named", name, ...(hasSchema && { hasSchema }), ...takeTableAlias(reader), at: reader.since(start) };
+  return { type: "named", name, ...(hasSchema && { schema }), ...takeTableAlias(reader), at: reader.since(start) };
 }
 
 function readWindowTable(reader: TokenReader, kind: WindowTable["kind"], start: number): WindowTable {

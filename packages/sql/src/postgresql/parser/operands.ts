@@ -14,6 +14,8 @@ import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 const callsWithoutParentheses = ["CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP"];
 
+const sessionCalls = ["CURRENT_CATALOG", "CURRENT_ROLE", "CURRENT_SCHEMA", "CURRENT_USER", "SESSION_USER"];
+
 export function readStandardOperand(reader: TokenReader): Expression {
   if (reader.symbolAhead(3) === "." || reader.symbolAhead(3) === "(") takeSchema(reader);
   const { start, end } = reader.next;
@@ -23,7 +25,7 @@ export function readStandardOperand(reader: TokenReader): Expression {
   if (word === "E" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readEscapedText(reader);
   if (!reader.isName("a value") && word !== "LEFT" && word !== "RIGHT") return readOperand(reader);
   if (reader.symbolAhead(1) === "(" && word !== "MAP" && word !== "STRUCT") return readCall(reader);
-  if (callsWithoutParentheses.includes(word))
+  if (callsWithoutParentheses.includes(word) || (reader.isPostgresql && sessionCalls.includes(word)))
     return { type: "call", name: reader.readName(), arguments: [], at: { start, end } };
   if (reader.symbolAhead(1) !== ".") return tryReadTypedLiteral(reader) ?? readOperand(reader);
   const source = reader.readName();

@@ -71,7 +71,7 @@ export type FromItem = NamedTable | DerivedTable | WindowTable | FunctionTable |
 export interface NamedTable extends SyntaxNode {
   readonly type: "named";
   /** `public.name` is never a WITH query. */
-  readonly hasSchema?: true;
+  readonly schema?: string;
   readonly name: Identifier;
   readonly alias?: TableAlias;
 }

@@ -22,7 +22,7 @@ export function refuseUnsupported(reader: TokenReader, phrases: readonly string[
 }
 
 /** Skips `public.` or `pg_catalog.`, since all names are in one schema. */
-export function takeSchema(reader: TokenReader): boolean {
+export function takeSchema(reader: TokenReader, schemas: RegExp = /^(?:public|pg_catalog)$/i): boolean {
   if (!reader.isPostgresql || reader.symbolAhead(1) !== ".") return false;
-  return /^(?:public|pg_catalog)$/i.test(reader.next.value) && reader.advance() && reader.advance();
+  return schemas.test(reader.next.value) && reader.advance() && reader.advance();
 }

@@ -97,6 +97,8 @@ export interface AggregateCall {
   /** NULL leaves the row out. */
   readonly value: Scalar;
   readonly accumulator: Accumulator;
+  /** When the result is NULL, if that is known. */
+  readonly nulls?: "never" | "if empty";
   /** Replaces an accumulator for rows that are only inserted, if a rule joins these with rows that change. */
   readonly withRetractions?: Accumulator | undefined;
 }

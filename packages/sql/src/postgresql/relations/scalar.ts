@@ -23,6 +23,9 @@ export interface Column {
 /** Returns the position of a column in the rows of a step. */
 export type IndexOf = (column: Column) => number;
 
+/** Whether a value is never NULL if these columns are not. */
+export type NullProof = (notNull: readonly Column[]) => boolean;
+
 export interface Scalar {
   readonly text: string;
   readonly type: SqlType;
@@ -34,6 +37,7 @@ export interface Scalar {
   readonly shift?: { readonly column: Column; readonly ms: number } | undefined;
   /** NULL in one of these columns makes the value NULL. */
   readonly strictIn?: readonly Column[] | undefined;
+  readonly isNotNull?: NullProof | undefined;
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
@@ -80,7 +84,16 @@ export function columnScalar(column: Column): Scalar {
     const index = indexOf(column);
     return { type, evaluate: (row) => row[index] ?? null };
   };
-  return { text, type, inputs: [column], compile, column, shift: { column, ms: 0 }, strictIn: [column] };
+  return {
+    text,
+    type,
+    inputs: [column],
+    compile,
+    column,
+    shift: { column, ms: 0 },
+    strictIn: [column],
+    isNotNull: (known) => known.includes(column),
+  };
 }
 
 export function constantScalar(type: SqlType, value: SqlValue): Scalar {
@@ -107,7 +120,8 @@ export function computedScalar(
 }
 
 export function tupleScalar(parts: readonly Scalar[]): Scalar {
-  return computedScalar(`(${parts.map(({ text }) => text).join(", ")})`, tupleType, parts, (values) => values);
+  const tuple = computedScalar(`(${parts.map(({ text }) => text).join(", ")})`, tupleType, parts, (values) => values);
+  return { ...tuple, isNotNull: () => true };
 }
 
 export function comparisonScalar(comparison: Comparison<Scalar>): Scalar {
@@ -149,12 +163,13 @@ export function convertScalar(node: SyntaxNode, scalar: Scalar, type: SqlType): 
     ? findStandardCast(scalar.type, type) === identityConversion
     : isSameType(scalar.type, type) || (scalar.type.kind === "INT" && type.kind === "BIGINT");
   if (hasSameValues) return { ...scalar, type };
-  const { text, inputs, strictIn } = scalar;
+  const { text, inputs, strictIn, isNotNull } = scalar;
   const converted: Scalar = {
     text,
     type,
     inputs,
     strictIn,
+    isNotNull,
     compile: (indexOf) => convertTo(node, scalar.compile(indexOf), type),
   };
   // This refuses an invalid conversion now.

@@ -23,12 +23,17 @@ export function joinScalarAggregate(outer: Relation, node: Aggregate): Relation 
   );
   const groups = decorrelate(withFacts({ ...node, input, groupBy: [exists], dependent: [exists], calls }), outer);
   let joined = join("left", outer, groups.relation, groups.conditions);
-  for (const [index, { column, accumulator }] of node.calls.entries()) {
+  for (const [index, { column, accumulator, nulls }] of node.calls.entries()) {
     const empty = emptyResult(accumulator);
     if (empty === null) continue;
     const parts = [exists, calls[index]?.column as Column].map(columnScalar);
     const definition = computedScalar(column.name, column.type, parts, ([has, value = null]) => (has ? value : empty));
-    joined = withFacts({ type: "extend", input: joined, column, definition });
+    joined = withFacts({
+      type: "extend",
+      input: joined,
+      column,
+      definition: { ...definition, isNotNull: () => nulls === "never" },
+    });
   }
   return joined;
 }

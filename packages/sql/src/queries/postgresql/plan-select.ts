@@ -12,8 +12,10 @@ import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts"
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
 import { isStandardDialect } from "../../settings/settings.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { readAsStandardSelect, type StandardSelect } from "../../statements/views.ts";
+import { withSystemCatalog } from "../../system-catalog/system-catalog.ts";
 
 export interface PlannedStandardSelect extends StandardPlan {
   readonly statement: StandardSelect;
@@ -31,6 +33,7 @@ export interface SelectContext {
   readonly properties: ReadonlyMap<string, string>;
   readonly catalogue: Catalogue;
   readonly plan: PlanContext;
+  readonly principal?: string | undefined;
 }
 
 /** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */
@@ -69,9 +72,11 @@ function cameFurther(standard: StatementError, ksql: StatementError): boolean {
 
 export function planStandardSelect(
   statement: StandardSelect,
-  { text, plan: context }: SelectContext,
+  { text, plan: given, catalogue, properties, principal }: SelectContext,
 ): PlannedStandardSelect {
   const kind = statement.emit === undefined ? "pull" : "push";
+  const context =
+    kind === "pull" && isPostgresql(given) ? withSystemCatalog(given, catalogue, { properties, principal }) : given;
   const { limit, ...unlimited } = statement.query;
   // Without an order any rows will do, so reading can stop early.
   const takesAny =

@@ -1,0 +1,107 @@
+/** The streams, tables, views and indexes of a catalogue, as the classes of `pg_class`. */
+
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { defaultSpelling } from "../parser/names.ts";
+import { relationOfSource, windowColumnNames } from "../planning/read-source.ts";
+import { spellingOfColumn } from "../postgresql/binding/sources.ts";
+import { notNullColumns } from "../postgresql/relations/not-null.ts";
+import { type DataSource, isGeneratedKey } from "../sources/source.ts";
+import { bigintType, type SqlType } from "../values/sql-type.ts";
+
+export interface Class {
+  readonly schema: string;
+  readonly name: string;
+  /** A table or stream, a materialized view, an index, or a view of the system. */
+  readonly kind: "r" | "m" | "i" | "v";
+  readonly attributes: readonly Attribute[];
+  readonly source?: DataSource;
+  readonly query?: PersistentQuery | undefined;
+  readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
+}
+
+export interface Attribute {
+  readonly name: string;
+  readonly type: SqlType;
+  readonly isNotNull?: boolean;
+  readonly isIdentity?: boolean;
+  readonly isComputed?: boolean;
+  /** That of DEFAULT, or of a computed column. */
+  readonly expression?: string | undefined;
+  /** In an index, such as ` DESC`. */
+  readonly order?: string;
+}
+
+export function classesOf({ sources, queries }: Catalogue): Class[] {
+  const writers = new Map([...queries.values()].map((query) => [query.into, query]));
+  const known = new Map<string, readonly string[]>();
+  const notNullNamesOf = (name: string): readonly string[] => {
+    const source = sources.get(name);
+    const names = known.get(name) ?? (source ? findNotNullNames(source, writers.get(name), notNullNamesOf) : []);
+    known.set(name, names);
+    return names;
+  };
+  return [...sources.values()].flatMap((source) => {
+    const table: Class = {
+      schema: "public",
+      name: defaultSpelling(source.name),
+      kind: source.view === undefined ? "r" : "m",
+      attributes: attributesOf(source, notNullNamesOf(source.name)),
+      source,
+      query: source.view && writers.get(source.name),
+    };
+    return [table, ...indexesOf(table, source)];
+  });
+}
+
+function findNotNullNames(
+  { kind, view, columns }: DataSource,
+  query: PersistentQuery | undefined,
+  namesOf: (source: string) => readonly string[],
+): string[] {
+  if (view === undefined)
+    return columns
+      .filter(({ isNotNull, role }) => isNotNull || (role === "key" && kind === "TABLE"))
+      .map(({ name }) => name);
+  if (query === undefined || !("fields" in query.plan)) return [];
+  const found = notNullColumns(query.plan.relation, ({ source, columns: scanned }) => {
+    const layout = relationOfSource(source, source.name).columns;
+    return scanned.filter((_, at) => namesOf(source.name).includes(layout[at]?.name ?? ""));
+  });
+  return query.plan.fields.flatMap(({ column }, at) => (found.includes(column) ? (columns[at]?.name ?? []) : []));
+}
+
+function attributesOf(source: DataSource, notNullNames: readonly string[]): Attribute[] {
+  const own = source.columns
+    .filter(({ name }) => !isGeneratedKey(source, name))
+    .map(({ name, type, role, default: initial }) => {
+      const computed = source.declaration?.columns.find((each) => each.name.name === name)?.computed;
+      return {
+        name: spellingOfColumn(source, name),
+        type,
+        isNotNull: notNullNames.includes(name),
+        isIdentity: initial === "identity",
+        isComputed: role === "computed",
+        expression: initial === "identity" ? undefined : (computed ?? initial)?.text,
+      };
+    });
+  const bounds = windowNamesOf(source).map((name) => ({ name: name.toLowerCase(), type: bigintType, isNotNull: true }));
+  return [...own, ...bounds];
+}
+
+const windowNamesOf = ({ window }: DataSource): readonly string[] => (window === undefined ? [] : windowColumnNames);
+
+/** The key of a view can have NULL, so it is no primary key. */
+function indexesOf(table: Class, source: DataSource): Class[] {
+  const attributeOf = (column: string, order = ""): Attribute[] =>
+    table.attributes.flatMap(({ name, type }) =>
+      name === spellingOfColumn(source, column) ? { name, type, order } : [],
+    );
+  const index = (name: string, kind: "primary" | "unique" | "plain", attributes: Attribute[]): Class[] =>
+    attributes.length === 0 ? [] : [{ schema: "public", name, kind: "i", attributes, source, index: { table, kind } }];
+  if (source.kind === "STREAM") return [];
+  const keyNames = source.columns.filter(({ role }) => role === "key").map(({ name }) => name);
+  const key = [...keyNames, ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
+  if (source.view === undefined) return index(`${table.name}_pkey`, "primary", key);
+  return index(`${table.name}_key`, "unique", key);
+}

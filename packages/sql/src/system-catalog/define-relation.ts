@@ -1,0 +1,40 @@
+/** Defines a relation of the system by its columns and a function for its rows. */
+
+import { postgresqlTypes } from "../values/postgresql-types.ts";
+import type { SqlType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { driverTypes } from "../values/type-oids.ts";
+import type { Class } from "./classes.ts";
+import type { SystemObjects } from "./system-objects.ts";
+
+export interface SystemClass extends Class {
+  readonly rowsOf: (objects: SystemObjects) => Row[];
+}
+
+/** Takes a name in `pg_type`, also with `[]`. */
+export function typeNamed(name = "text"): SqlType {
+  if (name.endsWith("[]")) return { kind: "ARRAY", items: typeNamed(name.slice(0, -2)) };
+  return driverTypes.find((each) => each.name === name)?.type ?? postgresqlTypes.text;
+}
+
+const absentValues: Readonly<Record<string, SqlValue>> = { bool: false, oid: 0, int2: 0, char: "" };
+
+/** A column is `name:type`, or the name of a text. One that a row lacks has its type's absent value, or else NULL. */
+export function defineRelation(
+  qualifiedName: string,
+  columns: string,
+  recordsOf: (objects: SystemObjects) => readonly Readonly<Record<string, SqlValue | undefined>>[] = () => [],
+): SystemClass {
+  const [name = "", schema = "pg_catalog"] = qualifiedName.split(".").reverse();
+  const parts = columns.split(/\s+/).map((column) => column.split(":") as [string, string?]);
+  return {
+    schema,
+    name,
+    kind: "v",
+    attributes: parts.map(([column, type]) => ({ name: column, type: typeNamed(type) })),
+    rowsOf: (objects) =>
+      recordsOf(objects).map((record) =>
+        parts.map(([column, type = ""]) => record[column] ?? absentValues[type] ?? null),
+      ),
+  };
+}

@@ -1,0 +1,60 @@
+/** The types `regclass`, `regtype` and `regnamespace`: the name of an object, which converts to and from its OID. */
+
+import { postgresqlTypes } from "../values/postgresql-types.ts";
+import type { SqlType } from "../values/sql-type.ts";
+import { formatType, type SystemObjects, schemaOids } from "./system-objects.ts";
+import { quoteName } from "./type-names.ts";
+
+interface NamedObject {
+  readonly oid: number;
+  readonly schema?: string;
+  readonly name: string;
+  readonly shown: string;
+}
+
+const kinds = {
+  REGCLASS: ({ classes }: SystemObjects): NamedObject[] =>
+    [...classes].map(([oid, { schema, name }]) => {
+      return { oid, schema, name, shown: (schema === "information_schema" ? `${schema}.` : "") + quoteName(name) };
+    }),
+  REGTYPE: ({ types }: SystemObjects): NamedObject[] =>
+    [...types.values()].map((type) => ({ ...type, shown: formatType(type) })),
+  REGNAMESPACE: (): NamedObject[] => [...schemaOids].map(([name, oid]) => ({ oid, name, shown: name })),
+};
+
+const nouns = { REGCLASS: "Stream or table", REGTYPE: "Type", REGNAMESPACE: "Schema" };
+
+export type NameKind = "REGCLASS" | "REGTYPE" | "REGNAMESPACE";
+
+export const isNameKind = (name: string): name is NameKind => Object.hasOwn(kinds, name);
+
+export interface ObjectNames {
+  readonly type: SqlType;
+  /** The text is a name as in a statement. */
+  readonly find: (text: string) => NamedObject | undefined;
+}
+
+export function objectNamesOf(kind: NameKind, objects: SystemObjects): ObjectNames {
+  const all = kinds[kind](objects);
+  const find = (text: string): NamedObject | undefined => {
+    const [name, schema] = (text.trim().match(/(?:"[^"]*")+|[^."]+/g) ?? [])
+      .map((part) => (part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part.toLowerCase()))
+      .reverse();
+    const isInPath = (each: NamedObject) => (schema ? each.schema === schema : each.schema !== "information_schema");
+    return all.find((each) => each.shown === text || (isInPath(each) && (each.name === name || each.shown === name)));
+  };
+  const oidOf = (text: string): number => {
+    const oid = /^\d{1,10}$/.test(text) ? Number(text) : find(text)?.oid;
+    if (oid === undefined) throw new Error(`${nouns[kind]} ${text} does not exist.`);
+    return oid;
+  };
+  const nameOf = (oid: number): string => all.find((each) => each.oid === oid)?.shown ?? String(oid);
+  const normalize = (value: string | number): string => nameOf(typeof value === "string" ? oidOf(value) : value);
+  return { find, type: { ...postgresqlTypes.varchar, objectName: { normalize, oidOf } } };
+}
+
+/** Functions have no OIDs here, so a `regproc` is only compared by its name. */
+export const functionNameType: SqlType = {
+  ...postgresqlTypes.varchar,
+  objectName: { normalize: (value) => String(value).replace(/^pg_catalog\./, "") },
+};

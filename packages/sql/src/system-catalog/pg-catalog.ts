@@ -1,0 +1,191 @@
+/** The relations of `pg_catalog`, with the columns that psql and drivers read. */
+
+import { modifierOfType } from "../values/type-oids.ts";
+import { defineRelation, type SystemClass } from "./define-relation.ts";
+import { databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
+
+const btreeOid = 403;
+export const utf8Encoding = 6;
+
+const ownerOid = (objects: SystemObjects, principal?: string): number => objects.oidOf("role", roleOf(principal));
+
+const attributesIn = ({ classes }: SystemObjects) =>
+  [...classes].flatMap(([oid, { attributes }]) => attributes.map((each, at) => ({ ...each, oid, number: at + 1 })));
+
+const indexesIn = (objects: SystemObjects) =>
+  [...objects.classes].flatMap(([oid, each]) => {
+    if (each.index === undefined) return [];
+    const { table, kind } = each.index;
+    const numbers = each.attributes.map(({ name }) => table.attributes.findIndex((own) => own.name === name) + 1);
+    return { oid, own: each, table, kind, tableOid: objects.oidOfClass(table), numbers };
+  });
+
+/** `pg_tables` and `pg_matviews`. */
+const listOf = (noun: string, kind: string): SystemClass =>
+  defineRelation(`pg_${noun}s`, `schemaname ${noun}name ${noun}owner`, ({ classes }) =>
+    [...classes.values()]
+      .filter((each) => each.kind === kind)
+      .map(({ schema, name, source }) => ({
+        schemaname: schema,
+        [`${noun}name`]: name,
+        [`${noun}owner`]: roleOf(source?.author?.principal),
+      })),
+  );
+
+export const pgCatalog: readonly SystemClass[] = [
+  defineRelation("pg_namespace", "oid:oid nspname nspowner:oid nspacl:text[]", (objects) =>
+    [...schemaOids].map(([nspname, oid]) => ({ oid, nspname, nspowner: ownerOid(objects) })),
+  ),
+  defineRelation(
+    "pg_class",
+    `oid:oid relname relnamespace:oid reloftype:oid relowner:oid relam:oid reltablespace:oid reltoastrelid:oid
+    relhasindex:bool relpersistence:char relkind:char relchecks:int2 relhasrules:bool relhastriggers:bool
+    relrowsecurity:bool relforcerowsecurity:bool relreplident:char relispartition:bool reloptions:text[] relpartbound`,
+    (objects) => {
+      const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
+      return [...objects.classes].map(([oid, { schema, name, kind, source, index }]) => ({
+        oid,
+        relname: name,
+        relnamespace: schemaOids.get(schema),
+        relowner: ownerOid(objects, source?.author?.principal),
+        relam: index && btreeOid,
+        relhasindex: indexed.has(oid),
+        relpersistence: "p",
+        relkind: kind,
+        relreplident: "d",
+      }));
+    },
+  ),
+  defineRelation(
+    "pg_attribute",
+    `attrelid:oid attname atttypid:oid attlen:int2 attnum:int2 atttypmod:int4 attstorage:char attcompression:char
+    attnotnull:bool atthasdef:bool attidentity:char attgenerated:char attisdropped:bool attcollation:oid attstattarget:int4`,
+    (objects) =>
+      attributesIn(objects).map((each) => ({
+        attrelid: each.oid,
+        attname: each.name,
+        atttypid: objects.typeOf(each.type).oid,
+        attlen: objects.typeOf(each.type).sizeBytes,
+        attnum: each.number,
+        atttypmod: modifierOfType(each.type),
+        attstorage: "p",
+        attnotnull: each.isNotNull,
+        atthasdef: each.expression !== undefined,
+        attidentity: each.isIdentity ? "d" : "",
+        attgenerated: each.isComputed ? "s" : "",
+      })),
+  ),
+  defineRelation("pg_attrdef", "adrelid:oid adnum:int2 adbin", (objects) =>
+    attributesIn(objects).flatMap(({ oid, number, expression }) =>
+      expression === undefined ? [] : { adrelid: oid, adnum: number, adbin: expression },
+    ),
+  ),
+  defineRelation(
+    "pg_type",
+    `oid:oid typname typnamespace:oid typlen:int2 typtype:char typcategory:char typdelim:char typrelid:oid typelem:oid
+    typarray:oid typinput typnotnull:bool typbasetype:oid typtypmod:int4 typcollation:oid`,
+    ({ types }) =>
+      [...types.values()].map(({ oid, name, schema, sizeBytes, item, arrayOid, labels }) => ({
+        oid,
+        typname: name,
+        typnamespace: schemaOids.get(schema),
+        typlen: sizeBytes,
+        typtype: labels ? "e" : "b",
+        typcategory: item ? "A" : labels ? "E" : categoryOf(name),
+        typdelim: ",",
+        typelem: item?.oid,
+        typarray: arrayOid,
+        typinput: `${item ? "array" : labels ? "enum" : name}_in`,
+        typtypmod: -1,
+      })),
+  ),
+  defineRelation("pg_enum", "enumtypid:oid enumsortorder:float4 enumlabel", ({ types }) =>
+    [...types].flatMap(([enumtypid, { labels = [] }]) =>
+      labels.map((enumlabel, at) => ({ enumtypid, enumsortorder: at + 1, enumlabel })),
+    ),
+  ),
+  defineRelation(
+    "pg_index",
+    `indexrelid:oid indrelid:oid indnkeyatts:int2 indisunique:bool indnullsnotdistinct:bool indisprimary:bool
+    indimmediate:bool indisclustered:bool indisvalid:bool indisreplident:bool indkey:int2[] indpred`,
+    (objects) =>
+      indexesIn(objects).map(({ oid, tableOid, kind, numbers }) => ({
+        indexrelid: oid,
+        indrelid: tableOid,
+        indnkeyatts: numbers.length,
+        indisunique: kind !== "plain",
+        indnullsnotdistinct: kind === "unique",
+        indisprimary: kind === "primary",
+        indimmediate: true,
+        indisvalid: true,
+        indkey: numbers,
+      })),
+  ),
+  defineRelation(
+    "pg_constraint",
+    `oid:oid conname contype:char condeferrable:bool condeferred:bool convalidated:bool conrelid:oid conindid:oid
+    conparentid:oid confrelid:oid conislocal:bool coninhcount:int2 connoinherit:bool conperiod:bool conkey:int2[]`,
+    (objects) =>
+      indexesIn(objects)
+        .filter(({ kind }) => kind === "primary")
+        .map(({ oid, own, tableOid, numbers }) => ({
+          oid,
+          conname: own.name,
+          contype: "p",
+          convalidated: true,
+          conrelid: tableOid,
+          conindid: oid,
+          conislocal: true,
+          conkey: numbers,
+        })),
+  ),
+  defineRelation("pg_am", "oid:oid amname", () => [{ oid: btreeOid, amname: "btree" }]),
+  defineRelation("pg_roles", "oid:oid rolname", ({ roles }) => [...roles].map(([oid, rolname]) => ({ oid, rolname }))),
+  defineRelation(
+    "pg_database",
+    "datname datdba:oid encoding:int4 datlocprovider:char datcollate datctype daticulocale datlocale daticurules datacl:text[]",
+    (objects) => [
+      {
+        datname: databaseName,
+        datdba: ownerOid(objects),
+        encoding: utf8Encoding,
+        datlocprovider: "c",
+        datcollate: "C",
+        datctype: "C.UTF-8",
+      },
+    ],
+  ),
+  listOf("table", "r"),
+  listOf("matview", "m"),
+  defineRelation("pg_indexes", "schemaname tablename indexname indexdef", (objects) =>
+    indexesIn(objects).map(({ own, table }) => ({
+      schemaname: own.schema,
+      tablename: table.name,
+      indexname: own.name,
+      indexdef: indexDefinitionOf(own),
+    })),
+  ),
+
+  // A service has no such objects, but psql asks for those of each table.
+  defineRelation("pg_collation", "oid:oid collname"),
+  defineRelation("pg_description", "objoid:oid classoid:oid objsubid:int4 description"),
+  defineRelation("pg_inherits", "inhrelid:oid inhparent:oid inhseqno:int4 inhdetachpending:bool"),
+  defineRelation(
+    "pg_policy",
+    "polname polrelid:oid polcmd:char polpermissive:bool polroles:oid[] polqual polwithcheck",
+  ),
+  defineRelation("pg_publication", "oid:oid pubname puballtables:bool"),
+  defineRelation("pg_publication_namespace", "pnpubid:oid pnnspid:oid"),
+  defineRelation("pg_publication_rel", "prpubid:oid prrelid:oid prqual prattrs:int2[]"),
+  defineRelation("pg_statistic_ext", "oid:oid stxrelid:oid stxname stxnamespace:oid stxstattarget:int2 stxkind:char[]"),
+];
+
+const categories = Object.entries({
+  B: /^bool$/,
+  D: /^(?:date$|time)/,
+  N: /^(?:int\d|float\d|numeric|oid)$/,
+  S: /^(?:text|name|\w+char)$/,
+  T: /^interval$/,
+});
+
+const categoryOf = (type: string): string => categories.find(([, names]) => names.test(type))?.[0] ?? "U";

@@ -1,0 +1,134 @@
+/** The functions that describe the session and the objects of `pg_catalog`. */
+
+import { cast } from "../postgresql/expressions/conversions.ts";
+import { lenient, strict } from "../postgresql/expressions/evaluation.ts";
+import { type Overload, prepared } from "../postgresql/expressions/overloads.ts";
+import { syntaxOf } from "../settings/statement-version.ts";
+import { parseStatements } from "../statements/read-statements.ts";
+import type { SqlValue } from "../values/sql-value.ts";
+import { typeNamed } from "./define-relation.ts";
+import { type NameKind, objectNamesOf } from "./object-names.ts";
+import { utf8Encoding } from "./pg-catalog.ts";
+import {
+  databaseName,
+  formatType,
+  indexDefinitionOf,
+  indexedColumnsOf,
+  roleOf,
+  type SystemObjects,
+  schemaOids,
+} from "./system-objects.ts";
+import { quoteName } from "./type-names.ts";
+
+export interface SystemSession {
+  readonly principal: string | undefined;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly objects: SystemObjects;
+}
+
+type Definition = readonly [names: string, overloadOf: (session: SystemSession) => Overload];
+
+/** The result is NULL if the first argument is. A call is never a constant, since a prepared statement runs again. */
+function define(
+  names: string,
+  parameters: string,
+  result: string,
+  call: (session: SystemSession, ...values: never[]) => SqlValue | undefined,
+): Definition {
+  const overloadOf = (session: SystemSession): Overload => ({
+    names: [],
+    parameters: parameters.replaceAll("oid", "any").split(" ").filter(Boolean),
+    compile(...given) {
+      const values = given.map((each, at) =>
+        parameters.split(" ")[at] === "oid" ? cast(each, typeNamed("oid")) : each,
+      );
+      return {
+        type: typeNamed(result),
+        evaluate(row) {
+          const all = values.map(({ evaluate }) => evaluate(row));
+          return all[0] === null ? null : (call(session, ...(all as never[])) ?? null);
+        },
+      };
+    },
+  });
+  return [names, overloadOf];
+}
+
+function lookup(kind: NameKind): Definition {
+  const overloadOf = ({ objects }: SystemSession): Overload => {
+    const { type, find } = objectNamesOf(kind, objects);
+    return prepared("", "text", (name) => strict(type, [name], (text: string) => find(text)?.shown ?? null));
+  };
+  return [`to_${kind}`, overloadOf];
+}
+
+function viewDefinitionOf({ objects }: SystemSession, view: string | number): string | undefined {
+  const oid = Number(view) || objectNamesOf("REGCLASS", objects).find(String(view))?.oid;
+  const query = objects.classes.get(oid ?? 0)?.query;
+  const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
+  return create?.type === "create view" ? ` ${create.queryText};` : undefined;
+}
+
+function formatSize(bytes: number): string {
+  const units = ["bytes", "kB", "MB", "GB", "TB", "PB"];
+  let size = bytes;
+  for (; Math.round(Math.abs(size)) >= 10_240 && units.length > 1; size /= 1024) units.shift();
+  return `${Math.round(size)} ${units[0]}`;
+}
+
+const definitions: readonly Definition[] = [
+  define("current_database,current_catalog", "", "text", () => databaseName),
+  define("current_schema", "", "text", () => "public"),
+  define("current_schemas", "boolean", "text[]", (_, all: boolean) => (all ? ["pg_catalog", "public"] : ["public"])),
+  define("current_user,current_role,session_user", "", "text", ({ principal }) => roleOf(principal)),
+  define("pg_is_in_recovery", "", "bool", () => false),
+  define("quote_ident", "text", "text", (_, name: string) => quoteName(name)),
+  define("pg_size_pretty", "double", "text", (_, bytes: number) => formatSize(bytes)),
+  define("pg_encoding_to_char", "integer", "text", (_, id: number) => (id === utf8Encoding ? "UTF8" : "")),
+  lookup("REGCLASS"),
+  lookup("REGTYPE"),
+  [
+    "pg_typeof",
+    ({ objects }) =>
+      prepared("", "any", ({ type }) =>
+        lenient(objectNamesOf("REGTYPE", objects).type, [], () => formatType(objects.typeOf(type))),
+      ),
+  ],
+  define("format_type", "oid integer", "text", ({ objects }, oid: number, modifier: number | null) => {
+    const type = objects.types.get(oid);
+    return type === undefined ? "???" : formatType(type, modifier ?? -1);
+  }),
+  define("has_schema_privilege", "text text", "bool", (_, schema: string, privilege: string) =>
+    /^usage$/i.test(privilege) ? schemaOids.has(schema) : schema === "public",
+  ),
+  define("pg_table_is_visible", "oid", "bool", ({ objects }, oid: number) => {
+    const found = objects.classes.get(oid);
+    return found && found.schema !== "information_schema";
+  }),
+  define("pg_get_userbyid", "oid", "text", ({ objects }, oid: number) => objects.roles.get(oid)),
+  define("pg_get_expr", "text oid boolean?", "text", (_, expression: string) => expression),
+  define("pg_get_viewdef", "any boolean?", "text", viewDefinitionOf),
+  define("pg_get_indexdef", "oid integer? boolean?", "text", ({ objects }, oid: number, column: number) => {
+    const index = objects.classes.get(oid);
+    const name = index?.attributes[column - 1]?.name;
+    return column ? name && quoteName(name) : index && indexDefinitionOf(index);
+  }),
+  define("pg_get_constraintdef", "oid boolean?", "text", ({ objects }, oid: number) => {
+    const key = objects.classes.get(oid);
+    return key?.index?.kind === "primary" ? `PRIMARY KEY ${indexedColumnsOf(key)}` : null;
+  }),
+
+  // A service has no comments, sequences, statistics, publications, partitioned tables or advisory locks.
+  define("obj_description,col_description,pg_get_statisticsobjdef_columns", "oid any?", "text", () => null),
+  define("pg_get_serial_sequence", "text text", "text", () => null),
+  define("pg_table_size", "oid", "int8", () => null),
+  define("pg_relation_is_publishable", "oid", "bool", () => false),
+  define("SETOF pg_partition_ancestors", "oid", "oid[]", () => []),
+  define("pg_advisory_unlock_all", "", "text", () => ""),
+];
+
+export const systemFunctions: ReadonlyMap<string, Definition[1]> = new Map(
+  definitions.flatMap(([names, overloadOf]) =>
+    names.split(",").map((name) => [name.toUpperCase(), overloadOf] as const),
+  ),
+);

@@ -1,0 +1,34 @@
+/** How PostgreSQL writes the names of types and other objects. */
+
+import { standardReservedWords } from "../postgresql/parser/words.ts";
+
+export function quoteName(name: string): string {
+  const isBare = /^[a-z_][a-z\d_]*$/.test(name) && !standardReservedWords.has(name.toUpperCase());
+  return isBare ? name : `"${name.replaceAll('"', '""')}"`;
+}
+
+/** `%` is the place of a modifier, unless that is last. */
+const longNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    bool: "boolean",
+    int2: "smallint",
+    int4: "integer",
+    int8: "bigint",
+    float4: "real",
+    float8: "double precision",
+    char: '"char"',
+    bpchar: "character",
+    varchar: "character varying",
+    time: "time% without time zone",
+    timestamp: "timestamp% without time zone",
+    timestamptz: "timestamp% with time zone",
+  }),
+);
+
+/** `name` is that in `pg_type`, and `modifier` that of `modifierOfType`. */
+export function formatBuiltInType(name: string, modifier: number): string {
+  const [before, after = ""] = (longNames.get(name) ?? name).split("%");
+  if (modifier < 0) return `${before}${after}`;
+  if (name === "numeric") return `numeric(${(modifier - 4) >> 16},${(modifier - 4) & 0xffff})`;
+  return `${before}(${name.endsWith("char") ? modifier - 4 : modifier & 0xffff})${after}`;
+}
