@@ -1,5 +1,6 @@
 /** The connected operators of one task, or of a whole query that runs in one process. */
 import type { ChangeOperator, Emit, Work } from "../operators/operator.ts";
+import { Backlog, type TransactionBudget } from "../state/backlog.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
 
@@ -9,6 +10,8 @@ export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate">
   readonly isWhole: boolean;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
+  /** Set if a flush may leave work to the next one. */
+  readonly budget?: TransactionBudget;
 }
 
 /** `rows` is negative if more rows with an error were retracted than inserted. */
@@ -19,6 +22,12 @@ export interface RowErrors {
   cause?: unknown;
 }
 
+interface FlushedOperator {
+  readonly operator: ChangeOperator;
+  readonly store: OperatorStore | undefined;
+  readonly backlog: Backlog | undefined;
+}
+
 export class Circuit {
   /** Where changes enter. */
   readonly inlets: Map<ScanStep | RepartitionStep, Emit> = new Map();
@@ -27,7 +36,8 @@ export class Circuit {
   bufferedBytes = 0;
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
-  readonly #operators: { readonly operator: ChangeOperator; readonly store: OperatorStore | undefined }[] = [];
+  readonly #operators: FlushedOperator[] = [];
+  readonly #backlogs: Backlog[] = [];
   readonly #errors = new Map<string, RowErrors>();
 
   constructor(host: CircuitHost) {
@@ -36,10 +46,11 @@ export class Circuit {
 
   /** Adds a step and its inputs. */
   add(step: DataflowStep, emit: Emit): void {
-    const { isWhole, openStore, isFinal, reportLate } = this.#host;
+    const { isWhole, openStore, isFinal, reportLate, budget } = this.#host;
     if (step.type === "operator") {
       const store = step.state && openStore(step);
       if (store !== undefined) this.stores.push(store);
+      let backlog: Backlog | undefined;
       const operator = step.create({
         emit,
         store: store as OperatorStore,
@@ -47,9 +58,14 @@ export class Circuit {
         isFinal,
         reportLate,
         buffer: this.#buffer,
+        openBacklog: () => {
+          backlog = budget && new Backlog(budget, this.#backlogs.length);
+          if (backlog !== undefined) this.#backlogs.push(backlog);
+          return backlog;
+        },
       });
       for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
-      if (operator.flush !== undefined) this.#operators.push({ operator, store });
+      if (operator.flush !== undefined) this.#operators.push({ operator, store, backlog });
     } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
     else this.inlets.set(step, emit);
   }
@@ -58,20 +74,41 @@ export class Circuit {
     return this.bufferedBytes > this.#host.bufferBytesMax();
   }
 
-  /** Processes all buffered changes, and releases the state that the watermark has passed. */
-  *flush(watermarkMs?: number, first = 0): Work {
+  /** Whether the last flush has left work. No input may be added until that is done. */
+  get hasBacklog(): boolean {
+    return this.#backlogs.some(({ hasWork }) => hasWork);
+  }
+
+  /** Processes or defers all buffered changes, and releases the state that the watermark has passed. */
+  *flush(watermarkMs?: number): Work {
+    const { budget } = this.#host;
+    if (budget !== undefined) budget.isSpent = false;
+    for (const backlog of this.#backlogs) backlog.beginTransaction();
+    // The last backlog comes first, because the earlier ones would add to it.
+    for (let index = this.#operators.length - 1; index > 0; index--)
+      if (this.#operators[index]?.backlog?.hasWork) yield* this.#flushFrom(index);
+    yield* this.#flushFrom(0, watermarkMs);
+    budget?.store.save();
+  }
+
+  *#flushFrom(first: number, watermarkMs?: number): Work {
     for (const [index, { operator, store }] of this.#operators.entries()) {
       if (index < first) continue;
       this.bufferedBytes = 0;
-      for (const work of [operator.flush?.(), watermarkMs === undefined ? undefined : operator.expire?.(watermarkMs)])
+      for (const work of [operator.flush?.(), this.#expire(operator, watermarkMs)])
         for (const _ of work ?? []) {
           // One change can have very many results.
-          if (this.isFull) yield* this.flush(undefined, index + 1);
+          if (this.isFull) yield* this.#flushFrom(index + 1);
           yield;
         }
       store?.save();
     }
     this.bufferedBytes = 0;
+  }
+
+  /** Deferred changes still need the state. */
+  *#expire(operator: ChangeOperator, watermarkMs: number | undefined): Work {
+    if (watermarkMs !== undefined && !this.hasBacklog) yield* operator.expire?.(watermarkMs) ?? [];
   }
 
   /** Returns the errors since the last call, one for each expression. */

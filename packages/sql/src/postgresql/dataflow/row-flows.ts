@@ -1,9 +1,10 @@
 /** The steps of sources, and of the relations that take one row at a time. */
 
 import type { Row } from "../../values/sql-value.ts";
+import { expandOperator } from "../operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
 import { concatRows } from "../operators/operator.ts";
-import type { Expand, Extend, Filter, RelationFacts, Rename, Scan, Union } from "../relations/relation.ts";
+import type { Expand, Extend, Filter, Relation, RelationFacts, Rename, Scan, Union } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { layoutSignature, scalarSignature } from "./fingerprint.ts";
@@ -107,6 +108,13 @@ export function expandFlow(
     times: withBaseTime(times, added, window?.time),
   });
   const signature = scalarSignature(tuples, indexIn(flow));
+  // Whether a row is late is only known while its record is read.
+  if (window === undefined && times.length === 0)
+    return withOperator(flow, [...flow.layout, ...added], {
+      text: tuples.text,
+      signature,
+      create: (own) => expandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
+    });
   return withRowStep(flow, [...flow.layout, ...added], { text: tuples.text, signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
@@ -122,6 +130,10 @@ export function expandFlow(
       for (const tuple of window?.hasPanes ? asPanes(all) : all) context.emit(concatRows(row, tuple), weight);
     };
   });
+}
+
+function expansionsOf(node: Relation): number {
+  return "input" in node ? Number(node.type === "expand") + expansionsOf(node.input) : 0;
 }
 
 export function unionFlow(union: Union, demand: Demand, { flowOf }: FlowContext): Flow {

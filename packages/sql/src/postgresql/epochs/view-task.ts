@@ -145,6 +145,7 @@ export class ViewTask implements WholeTaskProcessor {
       const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
       if (isComplete) this.#enter({ name: "publishing", cut, afterKey: "" });
       await circuit.flush();
+      if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
     }
     if (this.#phase.name === "publishing") {
       const { cut } = this.#phase;
@@ -177,7 +178,7 @@ export class ViewTask implements WholeTaskProcessor {
   get #needsCommit(): boolean {
     const { name } = this.#phase;
     if (name === "published") return this.circuit.result?.needsClearing === true;
-    return name === "publishing" || this.circuit.isFull() || this.#context.inputs.isAtEnd;
+    return name === "publishing" || this.circuit.isFull() || this.circuit.hasBacklog || this.#context.inputs.isAtEnd;
   }
 
   #enter(phase: Phase): void {

@@ -1,5 +1,5 @@
 /** All operators of a consistent view, from the records of its sources to those of its topic. */
-import { foregroundSliceMs, messageOf, TimeSlice } from "@samsa/env";
+import { messageOf } from "@samsa/env";
 import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
 import type { PlannedView } from "../../catalogue/persistent-query.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
@@ -9,6 +9,7 @@ import type { Row } from "../../values/sql-value.ts";
 import type { ViewDataflow } from "../dataflow/build-dataflow.ts";
 import { Circuit } from "../dataflow/circuit.ts";
 import { storeNames } from "../dataflow/steps.ts";
+import { CommitWork } from "../graph/commit-work.ts";
 import {
   createSourceFeeder,
   createTimeExtractor,
@@ -17,15 +18,17 @@ import {
   type ScanInlet,
   scansBySource,
 } from "../graph/source-feeder.ts";
+import type { ViewHost } from "../graph/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../graph/view-records.ts";
 import type { Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
+import type { TransactionBudget } from "../state/backlog.ts";
 import { OperatorStore } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 
-export interface ViewDefinition {
+export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly plan: PlannedView;
   readonly dataflow: ViewDataflow;
   readonly target: DataSource;
@@ -43,8 +46,8 @@ export interface CircuitStart {
 const bufferBytesMax = 16 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
 const publishing = { rowsMax: 50_000, bytesMax: 16 * 1024 * 1024 };
-/** Steps of work between two looks at the clock. */
-const stepsPerCheck = 64;
+/** What one transaction computes of a large step. The rows are those of one operator. */
+const computing = { rowsMax: 250_000, msMax: 5000 };
 
 export class WholeCircuit {
   /** Undefined if the rows never change. They are written to the topic at once then. */
@@ -57,6 +60,7 @@ export class WholeCircuit {
   readonly #view: ViewDefinition;
   readonly #context: WholeTaskContext;
   readonly #circuit: Circuit;
+  readonly #budget: TransactionBudget;
   /** The last reading of the clock, which a backlog does not need for each row. */
   #nowMs = 0;
 
@@ -73,7 +77,10 @@ export class WholeCircuit {
         this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
       this.stores.set(name, this.result ?? new OperatorStore(section));
     }
+    const store = new OperatorStore(openSection(shared, sections.backlogs));
+    this.#budget = { store, rowsMax: computing.rowsMax, isSpent: false };
     this.#circuit = new Circuit({
+      budget: this.#budget,
       isWhole: true,
       bufferBytesMax: () => bufferBytesMax,
       openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
@@ -92,6 +99,11 @@ export class WholeCircuit {
 
   readonly isFull = (): boolean => this.#circuit.isFull;
 
+  /** Whether the last flush has left work to the next one. */
+  get hasBacklog(): boolean {
+    return this.#circuit.hasBacklog;
+  }
+
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
   get timestamp(): number {
     const {
@@ -109,9 +121,9 @@ export class WholeCircuit {
 
   async flush(): Promise<void> {
     const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
-    for (const store of this.stores.values()) store.timestamp = this.timestamp;
+    for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
-    this.watermarkMs = watermarkMs;
+    if (!this.hasBacklog) this.watermarkMs = watermarkMs;
     for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
   }
 
@@ -144,13 +156,15 @@ export class WholeCircuit {
   /** Lets the event loop run in between, and waits for room in the output. */
   async run<Result>(work: Generator<void, Result, undefined>): Promise<Result> {
     const { kafka, outputRoom } = this.#context;
-    const slice = new TimeSlice(kafka.cluster.world.clock, foregroundSliceMs);
-    for (let steps = 1; ; steps++) {
+    const { log, closing } = this.#view;
+    const pacing = new CommitWork({ clock: kafka.cluster.world.clock, outputRoom, log, closing });
+    for (;;) {
       const { done, value } = work.next();
       if (done) return value;
-      const pause =
-        steps % stepsPerCheck > 0 ? undefined : (outputRoom() ?? (slice.isOver ? slice.pause() : undefined));
-      if (pause !== undefined) await pause;
+      const pause = pacing.afterStep();
+      if (pause === undefined) continue;
+      await pause;
+      if (pacing.elapsedMs > computing.msMax) this.#budget.isSpent = true;
     }
   }
 

@@ -1,8 +1,3 @@
-/**
- * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
- * busy key is read and written once in each commit, and a failure of a store ends the transaction.
- */
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -10,12 +5,19 @@ import { Circuit } from "../dataflow/circuit.ts";
 import type { DataflowStep } from "../dataflow/steps.ts";
 import type { Emit, Work } from "../operators/operator.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
+import { CommitWork } from "./commit-work.ts";
 import { createSourceFeeder, type FedRecord, type SourceFeeder, scansBySource } from "./source-feeder.ts";
 import { inletsOf, type Stage } from "./stages.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
 import type { ViewStore } from "./view-store.ts";
 
-export interface ViewParts {
+/** What a view gets from the service that runs it. */
+export interface ViewHost {
+  /** Aborts when the view is dropped, or its server stops. */
+  readonly closing?: AbortSignal;
+}
+
+export interface ViewParts extends ViewHost {
   readonly stages: readonly Stage[];
   readonly storeNames: ReadonlyMap<DataflowStep, string>;
   readonly format: ViewRecordFormat;
@@ -24,8 +26,6 @@ export interface ViewParts {
 
 /** A task that has buffered this much commits early. */
 const bufferBytesMax = 8 * 1024 * 1024;
-/** Steps of work between two looks at the clock. */
-const stepsPerCheck = 64;
 
 /** The sink of a stage to another one, or without one to the view's topic. */
 export function sinkName(from: Stage, to: Stage | undefined): string {
@@ -41,7 +41,7 @@ export class StageOperator implements Operator {
   #inlets: readonly Emit[] = [];
   /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
   #needsFlush = true;
-  #flush: Work | undefined;
+  #flush: { readonly steps: Work; readonly pacing: CommitWork } | undefined;
   #watermarkMs: number | undefined;
   /** The last reading of the clock, which a backlog does not need for each row. */
   #nowMs = 0;
@@ -104,11 +104,10 @@ export class StageOperator implements Operator {
   beforeCommit(): void {
     if (this.#flush === undefined && !this.#needsFlush) return;
     const { clock, outputRoom, hold } = this.#context;
-    const slice = new TimeSlice(clock, foregroundSliceMs);
-    this.#flush ??= this.#flushAll();
-    for (let steps = 1; !this.#flush.next().done; steps++) {
-      const pause =
-        steps % stepsPerCheck > 0 ? undefined : (outputRoom() ?? (slice.isOver ? slice.pause() : undefined));
+    const { log, closing } = this.#parts;
+    this.#flush ??= { steps: this.#flushAll(), pacing: new CommitWork({ clock, outputRoom, log, closing }) };
+    while (!this.#flush.steps.next().done) {
+      const pause = this.#flush.pacing.afterStep();
       if (pause === undefined) continue;
       const resume = hold();
       // The commit reports a failure of the output.

@@ -15,7 +15,7 @@ import { type ResultKey, resultStoreKey } from "../operators/result-rows.ts";
 import { keyBytes } from "../state/operator-store.ts";
 import type { ChangeBatch } from "./change-batches.ts";
 import { createTimeExtractor } from "./source-feeder.ts";
-import { StageOperator, sinkName, type ViewParts } from "./stage-operator.ts";
+import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";
 import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
 import { viewRecordFormat } from "./view-records.ts";
 import { viewStoreDefinition } from "./view-store.ts";
@@ -27,11 +27,12 @@ export function buildViewTopology(
   plan: PlannedView,
   target: DataSource,
   log: ProcessingLog,
+  host: ViewHost,
 ): QueryTopology {
   const { root, key, storedBy } = buildViewDataflow(plan, viewTasksOf(properties));
   const stages = stagesOf(root);
   const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
-  const parts: ViewParts = { stages, storeNames: storeNames(root), format, log };
+  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log };
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(

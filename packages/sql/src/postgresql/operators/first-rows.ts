@@ -61,7 +61,7 @@ export function firstRowOperator(
   return {
     inputs: [bufferedInput(buffered, context)],
     *flush() {
-      for (const group of buffered.takeGroups(partitionBy, prefixOf)) {
+      for (const group of yield* buffered.takeGroups(partitionBy, prefixOf)) {
         const old = store.get(group.key);
         let first = old ?? group.row;
         for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;

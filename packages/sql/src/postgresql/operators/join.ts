@@ -6,6 +6,8 @@
  */
 
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { estimateBytes } from "../../values/value-bytes.ts";
+import type { Backlog } from "../state/backlog.ts";
 import { type Change, ChangeSet, consolidate } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefixOf } from "../state/operator-store.ts";
@@ -67,12 +69,16 @@ export interface JoinOptions {
 
 type Side = 0 | 1;
 type StoredRow = readonly [weight: number, matches: number, row: Row];
+/** Changes that have met the stored rows before `fromKey`, and found that many matches. */
+type DeferredScan = readonly [side: Side, key: string, fromKey: string, changes: readonly StoredRow[]];
 
 /** The side is one digit in a key. */
 const sideLength = 1;
 
 /** Changes with similar bounds that share one scan. */
 const changesPerScan = 32;
+/** A larger scan is deferred change by change, so that each fits a record of the changelog. */
+const deferredBytesMax = 64 * 1024;
 
 /** An entry's key has the join's key, the side, the sort value and the row's identity. */
 export class JoinOperator implements ChangeOperator {
@@ -81,25 +87,32 @@ export class JoinOperator implements ChangeOperator {
   readonly #context: ChangeContext;
   readonly #changes = [new ChangeSet(), new ChangeSet()] as const;
   readonly #expiry: ExpiryIndex;
+  readonly #backlog: Backlog | undefined;
 
   constructor(options: JoinOptions, context: ChangeContext) {
     this.#options = options;
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
+    this.#backlog = context.openBacklog();
     this.inputs = this.#changes.map((changes) => bufferedInput(changes, context));
   }
 
   *flush(): Work {
+    if (this.#backlog?.hasWork) yield* this.#backlog.resume((scan) => this.#resume(scan as DeferredScan));
     // The right side comes first, so that a left row is not padded just before its match arrives.
     for (const side of [1, 0] as const) {
       const { keys, required, window } = this.#options.sides[side];
       const canMatch = ({ row }: Change): boolean => required.every((index) => row[index] !== null);
-      for (const { key, changes: all } of this.#changes[side].takeGroups(keys, groupPrefixFunction(keys, window))) {
+      for (const { key, changes: all } of yield* this.#changes[side].takeGroups(
+        keys,
+        groupPrefixFunction(keys, window),
+      )) {
         const changes = all.every(canMatch) ? all : all.filter(canMatch);
         if (changes !== all)
           for (const each of all) if (!canMatch(each)) this.#emitPreserved(side, each.row, each.weight, 0);
-        if (changes.length > 0) for (const some of this.#inScans(side, changes)) yield* this.#join(side, key, some);
-        yield;
+        if (changes.length > 0)
+          for (const some of this.#inScans(side, changes)) yield this.#defer(yield* this.#join(side, key, some));
+        else yield;
       }
     }
   }
@@ -117,23 +130,53 @@ export class JoinOperator implements ChangeOperator {
   #inScans(side: Side, changes: Change[]): Change[][] {
     const { lowest, highest } = this.#options.sides[side];
     const bound = lowest ?? highest;
-    if (bound === undefined || changes.length <= changesPerScan) return [changes];
-    const { index } = bound;
-    const sorted = consolidate(changes).sort((one, other) =>
-      compareSortValues(one.row[index] ?? null, other.row[index] ?? null),
-    );
+    if (changes.length <= changesPerScan) return [changes];
+    const sorted =
+      bound === undefined
+        ? changes
+        : consolidate(changes).sort((one, other) =>
+            compareSortValues(one.row[bound.index] ?? null, other.row[bound.index] ?? null),
+          );
     const length = Math.ceil(sorted.length / changesPerScan);
     return Array.from({ length }, (_, scan) => sorted.slice(scan * changesPerScan, (scan + 1) * changesPerScan));
   }
 
-  *#join(side: Side, key: string, changes: readonly Change[]): Work {
+  #defer(scan: DeferredScan | undefined): void {
+    if (scan === undefined) return;
+    const [side, key, fromKey, changes] = scan;
+    if (estimateBytes(changes) <= deferredBytesMax) this.#backlog?.add(scan);
+    else for (const change of changes) this.#backlog?.add([side, key, fromKey, [change]] satisfies DeferredScan);
+  }
+
+  #resume([side, key, fromKey, rows]: DeferredScan): Generator<void, DeferredScan | undefined, undefined> {
+    const changes = rows.map(([weight, , row]) => ({ row, weight }));
+    return this.#join(
+      side,
+      key,
+      changes,
+      fromKey,
+      rows.map(([, matches]) => matches),
+    );
+  }
+
+  /** Returns what it leaves to the next transaction. */
+  *#join(
+    side: Side,
+    key: string,
+    changes: readonly Change[],
+    fromKey = "",
+    matches = changes.map(() => 0),
+  ): Generator<void, DeferredScan | undefined, undefined> {
+    const backlog = this.#backlog;
+    if (backlog?.mustDefer) return [side, key, fromKey, withMatches(changes, matches)];
     const { kind, conditions, sides } = this.#options;
     const { store, emit } = this.#context;
     const other = (1 - side) as Side;
     const prefix = key + other;
     const [first, last] = sortRangeOf(changes, sides[side]);
-    const matches = changes.map(() => 0);
-    for (const [storedKey, value] of first <= last || last === "" ? store.scan(prefix + first, prefix + last) : []) {
+    const start = fromKey > prefix + first ? fromKey : prefix + first;
+    for (const [storedKey, value] of first <= last || last === "" ? store.scan(start, prefix + last) : []) {
+      if (backlog?.mustDefer) return [side, key, storedKey, withMatches(changes, matches)];
       const [storedWeight, before, stored] = value as StoredRow;
       let after = before;
       for (let index = 0; index < changes.length; index++) {
@@ -143,6 +186,7 @@ export class JoinOperator implements ChangeOperator {
         if (kind !== "mark") emit(joined, weight * storedWeight);
         (matches[index] as number) += storedWeight;
         after += weight;
+        backlog?.countResults(1);
       }
       if (after !== before && this.#isPreserved(other)) {
         store.put(storedKey, [storedWeight, after, stored]);
@@ -154,6 +198,7 @@ export class JoinOperator implements ChangeOperator {
       yield;
     }
     this.#keep(side, key + side, changes, matches);
+    return undefined;
   }
 
   #keep(side: Side, prefix: string, changes: readonly Change[], matches: readonly number[]): void {
@@ -188,6 +233,10 @@ export class JoinOperator implements ChangeOperator {
       this.#context.emit(side === 0 ? concatRows(row, padding) : concatRows(padding, row), weight);
     }
   }
+}
+
+function withMatches(changes: readonly Change[], matches: readonly number[]): StoredRow[] {
+  return changes.map(({ row, weight }, index) => [weight, matches[index] ?? 0, row]);
 }
 
 /** The sort keys between which the changes have an effect. An empty one is no bound. */

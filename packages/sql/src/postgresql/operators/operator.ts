@@ -7,6 +7,7 @@
 
 import { newRow } from "../../values/new-row.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import type { Backlog } from "../state/backlog.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 
 export type Emit = (row: Row, weight: number) => void;
@@ -32,6 +33,8 @@ export interface ChangeContext {
   readonly store: OperatorStore;
   /** Counts memory that is kept until the next flush. */
   readonly buffer: (bytes: number) => void;
+  /** For an operator with many results for one change. Undefined where a flush cannot be continued later. */
+  readonly openBacklog: () => Backlog | undefined;
   /** The retraction of a row has the same error as its insertion, and withdraws it. */
   readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
 }

@@ -10,7 +10,8 @@ import { ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefixOf } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
-import { compareKeys, orderedKeyOfColumns, rowId, type SortIndex } from "../state/sort-keys.ts";
+import { sortInSteps } from "../state/sort-in-steps.ts";
+import { orderedKeyOfColumns, rowId, type SortIndex } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import {
   type ChangeContext,
@@ -66,10 +67,13 @@ export class OrderedOperator implements ChangeOperator {
   *flush(): Work {
     const { partitionBy, order } = this.#options;
     const idOf = this.#options.changes === "appending" ? (): string => "" : rowId;
-    for (const { key: prefix, changes: unsorted } of this.#changes.takeGroups(partitionBy)) {
-      const changes = unsorted
-        .map(({ row, weight }) => ({ row, weight, key: prefix + orderedKeyOfColumns(row, order) + idOf(row) }))
-        .sort((one, other) => compareKeys(other.key, one.key));
+    for (const { key: prefix, changes: unsorted } of yield* this.#changes.takeGroups(partitionBy)) {
+      const changes = yield* sortInSteps(unsorted.reverse(), ({ row, weight }) => ({
+        row,
+        weight,
+        key: prefix + orderedKeyOfColumns(row, order) + idOf(row),
+      }));
+      changes.reverse();
       this.#scheduleExpiry(prefix, changes);
       for (let doneKey = ""; changes.length > 0; )
         doneKey = yield* this.#recompute(new PartitionCursor(this.#context.store, prefix, changes), doneKey);

@@ -56,7 +56,7 @@ export function resultRowsOperator(resultKey: ResultKey, context: ChangeContext)
   return {
     inputs: [bufferedInput(buffered, context)],
     *flush() {
-      for (const { key, changes } of buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
+      for (const { key, changes } of yield* buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
         const entry = store.get(key);
         const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
         for (const { weight } of rows) requireWeight(weight);

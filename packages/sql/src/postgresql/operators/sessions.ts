@@ -64,7 +64,7 @@ export function sessionsOperator({ keyCount, calls, lagMs }: SessionsOptions, co
   return {
     inputs: [bufferedInput(partials, context)],
     *flush() {
-      for (const { key, changes } of partials.takeGroups(keys)) {
+      for (const { key, changes } of yield* partials.takeGroups(keys)) {
         const sorted = changes.map(({ row }) => row).sort((one, other) => startOf(one) - startOf(other));
         let session = sorted.shift() as Row;
         for (const next of sorted) {

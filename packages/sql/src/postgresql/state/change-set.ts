@@ -2,7 +2,8 @@
 import type { Row } from "../../values/sql-value.ts";
 import { groupPrefix } from "./operator-store.ts";
 import { identityId, isIdentical, RowMap } from "./row-map.ts";
-import { compareKeys, keyOfColumns } from "./sort-keys.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
+import { keyOfColumns } from "./sort-keys.ts";
 
 /** A positive weight inserts the row that many times, and a negative one retracts it. */
 export interface Change {
@@ -20,6 +21,7 @@ export interface ChangeGroup {
 
 /** Up to this many changes are compared with each other, which costs less than a map. */
 const fewChanges = 8;
+const changesPerStep = 256;
 
 export class ChangeSet {
   #changes: Change[] = [];
@@ -36,21 +38,26 @@ export class ChangeSet {
   }
 
   /** Like `take`, by these columns. The groups have the order of a store, so each of its pages is visited once. */
-  takeGroups(
+  *takeGroups(
     columns: readonly number[],
     keyOf = (row: Row): string => groupPrefix(keyOfColumns(row, columns)),
-  ): ChangeGroup[] {
+  ): Generator<void, ChangeGroup[], undefined> {
     const byColumns = new RowMap<ChangeGroup>(columns, (row) => ({ row, key: keyOf(row), changes: [] }));
-    for (const change of this.#changes) {
+    const all = this.#changes;
+    this.#changes = [];
+    for (let index = 0; index < all.length; index++) {
+      const change = all[index] as Change;
+      if ((index + 1) % changesPerStep === 0) yield;
       const group = byColumns.entryOf(change.row);
       // Most groups have one change, and `push` would reserve memory for 17.
       if (group.changes.length === 0) group.changes = [change];
       else group.changes.push(change);
     }
-    this.#changes = [];
-    const groups = byColumns.take();
-    for (const group of groups) group.changes = withoutCancelled(group.changes);
-    return groups.filter(({ changes }) => changes.length > 0).sort((one, other) => compareKeys(one.key, other.key));
+    const groups = yield* sortInSteps(byColumns.take(), (group) => {
+      group.changes = withoutCancelled(group.changes);
+      return group;
+    });
+    return groups.filter(({ changes }) => changes.length > 0);
   }
 }
 

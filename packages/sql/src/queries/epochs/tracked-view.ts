@@ -91,7 +91,7 @@ export class TrackedView implements CutSource {
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
     this.task = await ViewTask.open(
-      { ...this.graph.view, cuts: this, watermarks, stepIntervalMs, firstEpoch },
+      { ...this.graph.view, cuts: this, closing: this.running.closing, watermarks, stepIntervalMs, firstEpoch },
       context,
     );
     return this.task;

@@ -3,6 +3,7 @@ import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import { Circuit } from "../../postgresql/dataflow/circuit.ts";
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
+import type { Work } from "../../postgresql/operators/operator.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
 import { groupPrefixLength, OperatorStore } from "../../postgresql/state/operator-store.ts";
 import { rowText } from "../../postgresql/state/sort-keys.ts";
@@ -20,7 +21,7 @@ export interface LocalQueryContext {
 
 const bufferBytesMin = 4 * 1024 * 1024;
 /** Steps of work between two checks of the clock and the memory. */
-const stepsPerCheck = 64;
+const stepsPerCheck = 16;
 
 export class LocalCircuit {
   readonly circuit: Circuit;
@@ -51,11 +52,16 @@ export class LocalCircuit {
   }
 
   /** Yields whenever it has let the event loop run. Throws if the query needs too much memory. */
-  async *flush(): AsyncGenerator<void, void, undefined> {
+  flush(): AsyncGenerator<void, void, undefined> {
+    return this.run(this.circuit.flush());
+  }
+
+  /** Like `flush`, for other work. It ends early if the query is cancelled. */
+  async *run(work: Work): AsyncGenerator<void, void, undefined> {
     const { clock, signal } = this.#context;
     const slice = new TimeSlice(clock, foregroundSliceMs);
     let steps = 0;
-    for (const _ of this.circuit.flush()) {
+    for (const _ of work) {
       if (++steps % stepsPerCheck > 0) continue;
       this.account();
       if (!slice.isOver) continue;

@@ -1,10 +1,12 @@
 /** Runs a pull query in standard SQL: the operators of a view, over the current rows. */
 
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { ScanStep } from "../../postgresql/dataflow/steps.ts";
 import { scansBySource } from "../../postgresql/graph/source-feeder.ts";
-import { pickColumns } from "../../postgresql/operators/operator.ts";
+import { pickColumns, type Work } from "../../postgresql/operators/operator.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
-import { compareKeys, orderedKeyOfColumns } from "../../postgresql/state/sort-keys.ts";
+import { sortInSteps } from "../../postgresql/state/sort-in-steps.ts";
+import { orderedKeyOfColumns } from "../../postgresql/state/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
@@ -19,11 +21,15 @@ export async function* runStandardPull(
 ): AsyncGenerator<Row, void, undefined> {
   let left = plan.limit ?? Number.POSITIVE_INFINITY;
   if (left === 0) return;
+  const slice = new TimeSlice(context.clock, foregroundSliceMs);
   for await (const changes of resultsOf(plan, read, context))
     for (const { row, weight } of changes)
       for (let copy = 0; copy < weight; copy++) {
         yield plan.order.length === 0 ? row : row.slice(0, plan.fields.length);
         if (--left === 0) return;
+        if (!slice.isOverAfterStep()) continue;
+        await slice.pause();
+        if (context.signal.aborted) return;
       }
 }
 
@@ -46,11 +52,20 @@ async function* resultsOf(
           emit(pickColumns(row, columns), 1);
       local.account();
       if (local.circuit.isFull) for await (const _ of local.flush()) yield early();
+      if (context.signal.aborted) return;
       yield early();
     }
   for await (const _ of local.flush()) yield early();
   if (context.signal.aborted) return;
   const indexes = order.map((each, index) => ({ ...each, index: fields.length + index }));
-  const keyed = local.takeResults().map(({ row, weight }) => ({ row, weight, key: orderedKeyOfColumns(row, indexes) }));
-  yield keyed.sort((one, other) => compareKeys(one.key, other.key));
+  let results = local.takeResults();
+  function* sort(): Work {
+    results = yield* sortInSteps(results, ({ row, weight }) => ({
+      row,
+      weight,
+      key: orderedKeyOfColumns(row, indexes),
+    }));
+  }
+  if (order.length > 0) for await (const _ of local.run(sort()));
+  if (!context.signal.aborted) yield results;
 }

@@ -1,5 +1,6 @@
 /** Runs a push query in standard SQL: the current rows of its result first, and then their changes. */
 
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { createSourceFeeder, scansBySource } from "../../postgresql/graph/source-feeder.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
 import { keyOfColumns } from "../../postgresql/state/sort-keys.ts";
@@ -16,11 +17,16 @@ export async function* runStandardPush(
 ): AsyncGenerator<ResultRow, void, undefined> {
   let left = plan.limit ?? Number.POSITIVE_INFINITY;
   if (left === 0) return;
+  const slice = new TimeSlice(options.kafka.cluster.world.clock, foregroundSliceMs);
   const key = [...plan.fields.keys()].filter((index) => plan.fields[index]?.isKey);
   for await (const changes of changesOf(plan, options)) {
     const insertions = changes.filter(({ weight }) => weight > 0);
     // A new row replaces the one with its key. Without a key, the old row is deleted with all its columns.
-    const replaced = new Set(key.length === 0 ? [] : insertions.map(({ row }) => keyOfColumns(row, key)));
+    const replaced = new Set(
+      key.length === 0 || insertions.length === changes.length
+        ? []
+        : insertions.map(({ row }) => keyOfColumns(row, key)),
+    );
     const deletions = changes.filter(({ row, weight }) => weight < 0 && !replaced.has(keyOfColumns(row, key)));
     for (const { row, weight } of [...deletions, ...insertions])
       for (let copy = 0; copy < Math.abs(weight); copy++) {
@@ -31,6 +37,9 @@ export async function* runStandardPush(
             isDeletion: true,
           };
         if (--left === 0) return;
+        if (!slice.isOverAfterStep()) continue;
+        await slice.pause();
+        if (options.signal.aborted) return;
       }
   }
 }

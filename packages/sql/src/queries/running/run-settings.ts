@@ -1,10 +1,9 @@
 /** Converts the properties of a session to options of a streams application. */
 import type { InternalRunOptions } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { viewTransactionTimeoutMs } from "../../postgresql/graph/commit-work.ts";
 import { settingValueOf } from "../../settings/settings.ts";
 
-/** One change of a view can have very many results, which belong to one transaction. */
-const viewTransactionTimeoutMs = 60_000;
 /** A view with a backlog is out of date anyway, and catches up sooner with fewer commits. */
 const viewBacklogCommitIntervalMs = 1000;
 

@@ -97,9 +97,15 @@ export class RunningQuery {
     this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs) : undefined;
     this.graph =
       this.view?.graph ??
-      buildQueryTopology(query, target, this.problems.note, {
-        onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
-      });
+      buildQueryTopology(
+        query,
+        target,
+        this.problems.note,
+        {
+          onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
+        },
+        { closing: this.closing },
+      );
     this.completeness = new QueryCompleteness(this, environment.epochs, this.#closing.signal);
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
@@ -109,6 +115,11 @@ export class RunningQuery {
 
   get application(): Application | undefined {
     return this.#application;
+  }
+
+  /** Aborts when the query is terminated, or this server stops. */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
   }
 
   get applicationId(): string {

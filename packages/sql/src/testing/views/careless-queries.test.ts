@@ -1,0 +1,79 @@
+/** Queries with far more results than input. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { CommitWork } from "../../postgresql/graph/commit-work.ts";
+import { sortInSteps } from "../../postgresql/state/sort-in-steps.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { TestCircuit } from "./test-circuit.ts";
+
+const tables = ["s", "t"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, a int, pad text);`).join("");
+
+test("a flush that is cut into transactions, with restarts between them, has the result of a whole one", () => {
+  const { random } = createSimulation({ seed: 1 }).world("rows");
+  for (const query of [
+    "SELECT s.a, t.id FROM s, t",
+    "SELECT s.id, t.a FROM s FULL JOIN t ON s.a < t.a",
+    "SELECT s.id, length(s.pad || t.a) FROM s LEFT JOIN t ON s.a = t.a",
+    "SELECT s.a, count(u.id) FROM s LEFT JOIN t ON s.a = t.a LEFT JOIN s u ON u.a > t.a + 2 GROUP BY 1",
+    "SELECT id FROM s WHERE a > (SELECT avg(a) FROM t) AND NOT EXISTS (SELECT 1 FROM t WHERE t.a > s.id)",
+    "SELECT max(z), count(*) FROM s, generate_series(1, 2) x, generate_series(1, 1) y, generate_series(1, a) z",
+  ]) {
+    const [whole, cut] = [new TestCircuit(tables, query), new TestCircuit(tables, query, 5)];
+    for (let round = 0; round < 4; round++) {
+      for (let count = 0; count < 16; count++) {
+        const row: Row = [random.integer(10), random.integer(6), count % 8 === 0 ? "x".repeat(70_000) : ""];
+        for (const each of [whole, cut]) each.write(count % 2 === 0 ? "s" : "t", row, count % 7 === 6);
+      }
+      assert.deepEqual(cut.settle(), whole.settle(), query);
+    }
+    assert(cut.transactions > whole.transactions, query);
+  }
+});
+
+test("a cross join and nested series have few results between two pauses, and a bounded number in a transaction", () => {
+  for (const [query, size] of [
+    ["SELECT s.id, t.id FROM s, t WHERE t.id < 10", 500],
+    ["SELECT id, x, y FROM s, generate_series(1, 50) x, generate_series(1, 50) y", 2],
+  ] as const) {
+    const circuit = new TestCircuit(tables, query, 1000);
+    for (let id = 0; id < size; id++) for (const name of ["s", "t"]) circuit.write(name, [id, 0, ""]);
+    assert.equal(circuit.settle().length, 5000);
+    assert(circuit.resultsInStepMax <= 32, query);
+    assert(circuit.transactions >= 5, query);
+  }
+});
+
+test("a sort in steps is stable, and yields", () => {
+  const items = Array.from({ length: 3000 }, (_, index) => ({ index, key: String((index * 7) % 10) }));
+  const sorting = sortInSteps(items, (item) => item);
+  let [step, count] = [sorting.next(), 0];
+  for (; !step.done; count++) step = sorting.next();
+  assert.deepEqual(
+    step.value,
+    items.toSorted((one, other) => Number(one.key) - Number(other.key)),
+  );
+  assert(count > 20);
+});
+
+test("long work ends when its view closes, is reported at the transaction's timeout, and fails if it has written", async () => {
+  const run = async (closing: AbortSignal | undefined, writes: boolean): Promise<string> => {
+    let nowMs = 0;
+    const events: string[] = [];
+    const work = new CommitWork({
+      clock: { monotonicMs: () => nowMs, defer: queueMicrotask } as never,
+      outputRoom: () => (writes ? Promise.resolve() : undefined),
+      log: () => void events.push("reported"),
+      closing,
+    });
+    try {
+      for (; nowMs < 70_000; nowMs += 50) await work.afterStep();
+    } catch {
+      events.push(`failed at ${Math.floor(nowMs / 1000)} s`);
+    }
+    return events.join();
+  };
+  assert.equal(await run(AbortSignal.abort(), false), "failed at 0 s");
+  assert.equal(await run(undefined, false), "reported");
+  assert.equal(await run(undefined, true), "reported,failed at 61 s");
+});

@@ -1,0 +1,85 @@
+/** The operators of a consistent view, without topics. They start again from their stores after each transaction. */
+
+import { InMemoryStoreRows } from "@samsa/streams/internals";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import { Circuit } from "../../postgresql/dataflow/circuit.ts";
+import type { DataflowStep } from "../../postgresql/dataflow/steps.ts";
+import { pickColumns, requireWeight } from "../../postgresql/operators/operator.ts";
+import { planStandardQuery } from "../../postgresql/plan-query.ts";
+import { groupPrefixLength, OperatorStore } from "../../postgresql/state/operator-store.ts";
+import { syntaxOf } from "../../settings/statement-version.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
+import type { CreateView } from "../../statements/views.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { openTestService, runStatements } from "../open-test-service.ts";
+
+export class TestCircuit {
+  transactions = 0;
+  /** The most results between two yields. */
+  resultsInStepMax = 0;
+  readonly #root: DataflowStep;
+  readonly #rowsMax: number;
+  readonly #stores = new Map<unknown, InMemoryStoreRows>();
+  readonly #weights = new Map<string, number>();
+  #circuit: Circuit;
+  #resultsInStep = 0;
+
+  /** `rowsMax` is the budget of a transaction. The statements are in the dialect `postgresql`. */
+  constructor(sources: string, query: string, rowsMax: number = Number.POSITIVE_INFINITY) {
+    const service = openTestService();
+    runStatements(service, `SET 'samsa.sql.dialect' = 'postgresql'; ${sources}`);
+    const [create] = parseStatements(`CREATE MATERIALIZED VIEW v AS ${query};`, syntaxOf(service));
+    const plan = planStandardQuery(create as CreateView, service.context, "view");
+    this.#root = buildQueryDataflow(
+      plan,
+      plan.fields.map(({ column }) => column),
+    );
+    this.#rowsMax = rowsMax;
+    this.#circuit = this.#open();
+  }
+
+  /** The values are in the order of the declaration. The first is a table's key, or a stream's offset too. */
+  write(name: string, values: Row, isDeletion = false): void {
+    for (const [step, emit] of this.#circuit.inlets) {
+      if (step.type !== "scan" || step.source.topic !== name) continue;
+      const names = step.source.columns.map((column) => column.name);
+      const all = relationOfSource(step.source, name).columns.map(
+        (column) => values[Math.max(0, names.indexOf(column.name))] ?? null,
+      );
+      const row = pickColumns(all, step.columns);
+      emit(step.key === undefined ? row : [values.slice(0, 1), 0, 0, isDeletion ? null : row, []], 1);
+    }
+  }
+
+  /** Returns the rows as sorted texts. */
+  settle(): string[] {
+    for (let hasBacklog = true; hasBacklog; this.transactions++) {
+      for (const _ of this.#circuit.flush()) this.#resultsInStep = 0;
+      hasBacklog = this.#circuit.hasBacklog;
+      this.#circuit = this.#open();
+    }
+    return [...this.#weights].flatMap(([text, weight]) => new Array<string>(weight).fill(text)).sort();
+  }
+
+  #open(): Circuit {
+    const openStore = (owner: unknown): OperatorStore => {
+      const rows = this.#stores.get(owner) ?? new InMemoryStoreRows(groupPrefixLength);
+      this.#stores.set(owner, rows);
+      return new OperatorStore({ rows, writeChange: () => {} });
+    };
+    const circuit = new Circuit({
+      isWhole: true,
+      isFinal: () => false,
+      reportLate: () => {},
+      bufferBytesMax: () => (this.#rowsMax < 100 ? 1000 : Number.POSITIVE_INFINITY),
+      openStore,
+      budget: { store: openStore("backlogs"), rowsMax: this.#rowsMax, isSpent: false },
+    });
+    circuit.add(this.#root, (row, weight) => {
+      this.#weights.set(row.join(), requireWeight((this.#weights.get(row.join()) ?? 0) + weight));
+      this.resultsInStepMax = Math.max(this.resultsInStepMax, ++this.#resultsInStep);
+    });
+    return circuit;
+  }
+}
