@@ -6,6 +6,7 @@ const guides: Readonly<Record<string, string>> = {
   index: "testing",
   connect: "custom-connectors",
   sql: "sql-programs",
+  live: "live-queries",
 };
 
 /** The other entry points begin with a function. */

@@ -6,6 +6,7 @@
  *
  *   node packages/samsa/tools/build.mjs [--analyze] [--outdir DIRECTORY]
  */
+
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
@@ -18,6 +19,7 @@ import { buildClientForPages } from "./client-for-pages.mjs";
 import { asCommonJs } from "./common-js.mjs";
 import { library, publishedTypesOf } from "./declarations.mjs";
 import { billOfMaterialsOf, licencesOf } from "./licences.mjs";
+import { buildLiveForPages } from "./live-for-pages.mjs";
 import { withNamedChunks } from "./stack-traces.mjs";
 
 const { analyze, outdir } = parseArgs({
@@ -87,6 +89,7 @@ const [metafile, , pageSources, manualSources, clientSources] = await Promise.al
   buildPages(join(outdir, "console")),
   buildManual(join(outdir, "manual.br")),
   buildClientForPages(join(outdir, "page")),
+  buildLiveForPages(join(outdir, "page")),
   buildRefusalForPages(),
 ]);
 const sources = [...Object.keys(metafile.inputs), ...pageSources, ...manualSources];

@@ -1,0 +1,207 @@
+/**
+ * Serves an application's named queries to its pages. A stream ends after `recheckMs`, and its client opens the next
+ * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
+ */
+import { EventStream } from "./event-stream.ts";
+import type { LiveQuery } from "./live-query.ts";
+import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
+import {
+  type AddedQuery,
+  eventStreamHeaders,
+  type Failure,
+  failureOf,
+  failureStatus,
+  LiveError,
+  type LiveRequest,
+  type QueryText,
+  realTimers,
+} from "./protocol.ts";
+import { decodeRequest, encodeRows } from "./requests.ts";
+
+/** Returns the query for this user, or nothing to deny it. `input` is any JSON from the page, whatever its declared type. */
+export type NamedQuery<User> = (
+  user: User,
+  input: never,
+) => LiveQuery<unknown> | null | undefined | Promise<LiveQuery<unknown> | null | undefined>;
+
+/** The options of `createLiveHandler`. */
+export interface LiveHandlerOptions<User, Queries, Context = unknown> {
+  /** Returns the request's user. Any falsy value denies it. `context` is that of `fetch`, or the request of `node`. */
+  readonly authenticate: (
+    request: Request,
+    context: Context,
+  ) => User | false | null | undefined | Promise<User | false | null | undefined>;
+  /** The queries that pages can use, by name. */
+  readonly queries: Queries & Record<string, NamedQuery<User>>;
+  /** `authenticate` and the queries' functions are called again within this time. 60 seconds by default. */
+  readonly recheckMs?: number;
+  /** Gets the errors whose messages pages do not see. It is `console.error` by default. */
+  readonly onError?: (error: unknown) => void;
+}
+
+/** Answers the POST requests of `connectLive`. Its functions need no `this`. */
+export interface LiveHandler<Queries, Context = unknown> {
+  readonly queries: Queries;
+  /** For Next.js, Hono and other frameworks with `Request` and `Response`. */
+  readonly fetch: (request: Request, context?: Context) => Promise<Response>;
+  /** For `node:http`, Express and Fastify. Resolves when the response has ended. */
+  readonly node: (request: NodeRequest, response: NodeResponse) => Promise<void>;
+  /** Ends all streams and refuses new ones, so that the HTTP server can close. */
+  readonly close: () => void;
+}
+
+/** The only errors whose messages a page sees. */
+class Refusal extends LiveError {}
+
+const queriesMax = 100;
+const bodyBytesMax = 256 * 1024;
+/** A query whose function has thrown is tried again after this time. */
+const retryMs = 5000;
+
+/**
+ * Returns a handler for named queries. A page sends only a name and an input, and the application writes the SQL.
+ * @example
+ * const db = connectSql({ url: "http://127.0.0.1:8088" });
+ * const sessions = new Map<string | null, { id: number }>();
+ * const live = createLiveHandler({
+ *   authenticate: (request) => sessions.get(request.headers.get("authorization")),
+ *   queries: { orders: (user) => db.live`SELECT * FROM order_totals WHERE customer = ${user.id}` },
+ * });
+ */
+export function createLiveHandler<User, Queries, Context = unknown>(
+  options: LiveHandlerOptions<User, Queries, Context>,
+): LiveHandler<Queries, Context> {
+  const { authenticate, queries, recheckMs = 60_000, onError = console.error } = options;
+  if (typeof authenticate !== "function" || typeof queries !== "object")
+    throw new TypeError('createLiveHandler needs the function "authenticate" and the object "queries".');
+  if (!(recheckMs > 0 && recheckMs < 2 ** 31)) throw new RangeError('"recheckMs" must be between 1 ms and 24 days.');
+  const server = new NamedQueryServer<User, Context>({ authenticate, queries, recheckMs, onError });
+  return {
+    queries,
+    fetch: (request, context) => server.respond(request, context as Context),
+    node: (request, response) => serveNodeRequest(request, response, (own) => server.respond(own, request as Context)),
+    close: () => server.close(),
+  };
+}
+
+class NamedQueryServer<User, Context> {
+  readonly #options: Required<LiveHandlerOptions<User, unknown, Context>>;
+  /** The functions that end the open streams; undefined once the handler is closed. */
+  #streams: Set<() => void> | undefined = new Set();
+  #lastReported: { readonly message: string; readonly timeMs: number } | undefined;
+
+  constructor(options: Required<LiveHandlerOptions<User, unknown, Context>>) {
+    this.#options = options;
+  }
+
+  async respond(request: Request, context: Context): Promise<Response> {
+    if (request.method !== "POST") return new Response(null, { status: 405, headers: { allow: "POST" } });
+    try {
+      const body = await readRequest(request);
+      const user = await this.#options.authenticate(request, context);
+      if (!user) throw new Refusal("denied", "You are not logged in.");
+      if ("add" in body) return await this.#follow(body.add, user, request);
+      const { encoded } = await this.#resolve(body.read, user);
+      return await encoded.read({ fresh: body.fresh, signal: request.signal }).then(
+        (rows) => jsonResponse(200, encodeRows(rows)),
+        (error) => failureResponse(request.signal.aborted ? failureOf(error) : this.#conceal(error)),
+      );
+    } catch (error) {
+      return failureResponse(this.#failureOf(error));
+    }
+  }
+
+  close(): void {
+    for (const end of this.#streams ?? []) end();
+    this.#streams = undefined;
+  }
+
+  async #resolve(text: QueryText, user: User): Promise<LiveQuery<unknown>> {
+    const { queries } = this.#options;
+    if ("sql" in text) throw new Refusal("invalid", "A handler takes no SQL. Use connectLive and a query's name.");
+    if (!Object.hasOwn(queries, text.name)) throw new Refusal("invalid", `The query "${text.name}" does not exist.`);
+    const query = await queries[text.name]?.(user, text.input as never);
+    if (!query) throw new Refusal("denied", `You have no access to the query "${text.name}".`);
+    if (query.encoded === undefined) throw new TypeError(`The query "${text.name}" must return db.live\`…\`.`);
+    return query;
+  }
+
+  async #follow(added: readonly AddedQuery[], user: User, request: Request): Promise<Response> {
+    if (added.length > queriesMax) throw new Refusal("invalid", `A page can follow at most ${queriesMax} queries.`);
+    const resolved = await Promise.all(
+      added.map(({ query }) => this.#resolve(query, user).catch((error) => this.#failureOf(error))),
+    );
+    if (this.#streams === undefined || request.signal.aborted)
+      throw new Refusal("unavailable", "The server is shutting down.");
+    const stream = new EventStream(realTimers);
+    for (const [index, query] of resolved.entries())
+      stream.add(added[index] as AddedQuery, (listener) => {
+        if ("encoded" in query)
+          return query.encoded.follow((update) =>
+            listener("error" in update ? this.#conceal(new LiveError(update.error, update.message)) : update),
+          );
+        listener(query);
+        return () => {};
+      });
+    const { recheckMs } = this.#options;
+    const hasThrown = resolved.some((query) => "error" in query && query.error === "unavailable");
+    // Pages that have connected together drift apart.
+    const lifeMs = (hasThrown ? Math.min(recheckMs, retryMs) : recheckMs) * (1 - Math.random() / 4);
+    return new Response(this.#bodyOf(stream, lifeMs, request.signal), { headers: eventStreamHeaders });
+  }
+
+  #bodyOf(stream: EventStream, lifeMs: number, signal: AbortSignal): ReadableStream<Uint8Array> {
+    const end = (): void => {
+      clearTimeout(timer);
+      this.#streams?.delete(end);
+      stream.close();
+    };
+    const timer = setTimeout(end, lifeMs);
+    this.#streams?.add(end);
+    signal.addEventListener("abort", end);
+    const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+      const event = await stream.next();
+      controller.enqueue(new TextEncoder().encode(event ?? 'data: ["renew"]\n\n'));
+      if (event === undefined) controller.close();
+    };
+    return new ReadableStream({ pull, cancel: end }, { highWaterMark: 0 });
+  }
+
+  #failureOf(error: unknown): Failure {
+    return error instanceof Refusal ? failureOf(error) : this.#conceal(error);
+  }
+
+  /** A message can quote SQL, addresses and values. An outage fails all queries at once, and is reported once. */
+  #conceal(thrown: unknown): Failure {
+    const { error, message } = failureOf(thrown);
+    if (message !== this.#lastReported?.message || Date.now() > this.#lastReported.timeMs + retryMs) {
+      this.#lastReported = { message, timeMs: Date.now() };
+      this.#options.onError(thrown);
+    }
+    return { error, message: "The query has failed. The server's log has the reason." };
+  }
+}
+
+function jsonResponse(status: number, body: string): Response {
+  return new Response(body, { status, headers: { "content-type": "application/json", "cache-control": "no-store" } });
+}
+
+function failureResponse(failure: Failure): Response {
+  return jsonResponse(failureStatus[failure.error], JSON.stringify(failure));
+}
+
+async function readRequest({ body }: Request): Promise<LiveRequest> {
+  const [reader, decoder] = [body?.getReader(), new TextDecoder()];
+  let text = "";
+  try {
+    for (let bytes = 0; bytes <= bodyBytesMax; ) {
+      const chunk: Uint8Array | undefined = (await reader?.read())?.value;
+      if (chunk === undefined) return decodeRequest(JSON.parse(text));
+      bytes += chunk.length;
+      text += decoder.decode(chunk, { stream: true });
+    }
+  } catch {
+    throw new Refusal("invalid", "The body is not a request of samsa/live.");
+  }
+  throw new Refusal("invalid", `The request has more than ${bodyBytesMax} bytes.`);
+}

@@ -1,0 +1,15 @@
+/** Live queries over HTTP, for Node and for web pages. */
+
+export {
+  type ConnectOptions,
+  type ConnectSqlOptions,
+  connectLive,
+  connectSql,
+  type LiveClient,
+  type QueryValue,
+  type SqlClient,
+} from "./clients.ts";
+export { createLiveHandler, type LiveHandler, type LiveHandlerOptions, type NamedQuery } from "./handler.ts";
+export type { LiveQuery, ReadOptions } from "./live-query.ts";
+export { LiveError } from "./protocol.ts";
+export type { LiveSnapshot } from "./shared-queries.ts";

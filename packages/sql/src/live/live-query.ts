@@ -1,0 +1,61 @@
+/** A query that can be followed or read. It has no state of its own, so it can be created in each render. */
+import type { QueryText, ResultRows, Update } from "./protocol.ts";
+import { type LiveSnapshot, loadingSnapshot, type SharedQueries } from "./shared-queries.ts";
+import { decodeRow } from "./values.ts";
+
+/** The options of a read. */
+export interface ReadOptions {
+  /** Waits until the rows have everything that was committed before the call. False by default. */
+  readonly fresh?: boolean | undefined;
+  /** Aborts the read. There is none by default. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A SELECT from one view. It runs while it has subscribers. Its functions need no `this`. */
+export interface LiveQuery<Row> {
+  /** Calls `listener` with each new snapshot, and at once if the query is loaded. Returns the function that ends this. */
+  readonly subscribe: (listener: (rows: readonly Row[], snapshot: LiveSnapshot<Row>) => void) => () => void;
+  /** Returns the current state, as React's `useSyncExternalStore` needs it. */
+  readonly getSnapshot: () => LiveSnapshot<Row>;
+  /** Returns the state `loading`, for rendering on a server. */
+  readonly getServerSnapshot: () => LiveSnapshot<Row>;
+  /** Returns the rows once, without a subscription. Rejects with a `LiveError`. */
+  readonly read: (options?: ReadOptions) => Promise<Row[]>;
+  /** The rows have everything that the view's sources had committed at this time; undefined before the first rows. */
+  readonly completeMs: number | undefined;
+  /** @internal */
+  readonly encoded: {
+    follow(listener: (update: Update) => void): () => void;
+    read(options: ReadOptions): Promise<ResultRows>;
+  };
+}
+
+export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): LiveQuery<Row> {
+  const key = JSON.stringify(text);
+  const getSnapshot = (): LiveSnapshot<Row> =>
+    (queries.active.get(key)?.snapshot ?? loadingSnapshot) as LiveSnapshot<Row>;
+  const encoded: LiveQuery<Row>["encoded"] = {
+    follow: (listener) => queries.follow(key, listener),
+    read: ({ fresh = false, signal }) => queries.source.read(text, fresh, signal),
+  };
+  return {
+    encoded,
+    getSnapshot,
+    getServerSnapshot: () => loadingSnapshot,
+    subscribe(listener) {
+      let last: LiveSnapshot<Row> | undefined;
+      return encoded.follow(() => {
+        if (last === getSnapshot()) return;
+        last = getSnapshot();
+        listener(last.rows, last);
+      });
+    },
+    async read(options = {}) {
+      const { columns, rows } = await encoded.read(options);
+      return rows.map((row) => decodeRow(row, columns));
+    },
+    get completeMs() {
+      return queries.active.get(key)?.result?.completeMs;
+    },
+  };
+}

@@ -1,0 +1,40 @@
+/** The streams of one user at a SQL server, whose queries change while they are open. */
+import { EventStream } from "./event-stream.ts";
+import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";
+
+export class OpenStreams {
+  readonly #source: LiveSource;
+  readonly #timers: Timers;
+  readonly #streams = new Map<string, EventStream>();
+
+  constructor(source: LiveSource, timers: Timers) {
+    this.#source = source;
+    this.#timers = timers;
+  }
+
+  /** Returns the id of the stream that has taken the request; undefined if this server has none of the client's. */
+  change({ add, streams }: FollowRequest): string | undefined {
+    for (const [id, removed] of Object.entries(streams)) {
+      const stream = this.#streams.get(id);
+      if (stream === undefined) continue;
+      for (const each of removed) stream.remove(each);
+      for (const each of add) stream.add(each, (listener) => this.#source.follow(each.query, listener));
+      return id;
+    }
+    return undefined;
+  }
+
+  /** The new stream closes when `signal` aborts. */
+  open(id: string, { add }: FollowRequest, signal: AbortSignal): Pick<EventStream, "next"> {
+    const stream = new EventStream(this.#timers);
+    const close = (): void => {
+      this.#streams.delete(id);
+      stream.close();
+    };
+    this.#streams.set(id, stream);
+    if (signal.aborted) close();
+    else signal.addEventListener("abort", close, { once: true });
+    this.change({ add, streams: { [id]: [] } });
+    return stream;
+  }
+}

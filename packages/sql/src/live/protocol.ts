@@ -1,0 +1,137 @@
+/**
+ * What clients, handlers and SQL servers exchange. A request is a POST of JSON. The response to `add` is an event
+ * stream, whose events are lists of frames; docs/reference/live-queries.md#protocol has an example.
+ */
+
+/** SQL for a SQL server: the pieces of a template, and the values between them. */
+export interface SqlText {
+  readonly sql: readonly string[];
+  readonly values: readonly unknown[];
+}
+
+export type QueryText = SqlText | { readonly name: string; readonly input?: unknown };
+
+/** How the JSON of a value, or of each item of an array, becomes a JavaScript value. */
+export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes";
+
+export type ResultColumn = readonly [name: string, form: ValueForm];
+
+export interface ResultRows {
+  readonly columns: readonly ResultColumn[];
+  /** Each is the JSON of an array, so equal rows are `===`. */
+  readonly rows: readonly string[];
+}
+
+export interface ResultProgress {
+  /** The id of the view's topic. Only steps of the same one can be compared. */
+  readonly view: string;
+  readonly step: number;
+  readonly completeMs: number;
+}
+
+/** Its `rows` and `columns` are the same arrays as long as they do not change. */
+export type LiveResult = ResultRows & ResultProgress;
+
+export interface Failure {
+  readonly error: LiveError["code"];
+  readonly message: string;
+}
+
+export type Update = LiveResult | Failure;
+
+/** The engine, or a connection to it. */
+export interface LiveSource {
+  /** It tries again after each failure, until the returned function is called. */
+  follow(query: QueryText, listener: (update: Update) => void): () => void;
+  read(query: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows>;
+}
+
+export interface AddedQuery {
+  readonly id: number;
+  readonly query: QueryText;
+  /** The `digestOf` the rows that the client has. They are not sent again. */
+  readonly digest?: string | undefined;
+}
+
+export interface FollowRequest {
+  readonly add: readonly AddedQuery[];
+  /** The client's open streams, each with the queries to remove. A server that has one of them adds to that. */
+  readonly streams: Readonly<Record<string, readonly number[]>>;
+}
+
+export type LiveRequest = FollowRequest | { readonly read: QueryText; readonly fresh: boolean };
+
+/** A new row, or a run of the previous rows. */
+export type RowEdit = readonly unknown[] | { readonly from: number; readonly count: number };
+
+export type ResultFrame = ResultProgress & {
+  readonly columns?: readonly ResultColumn[];
+  readonly rows?: readonly RowEdit[];
+};
+
+/** `renew` ends a stream whose client must log in again. */
+export type Frame = ({ readonly id: number } & (ResultFrame | Failure)) | "renew";
+
+/** The part of `Clock` that also a page has. */
+export interface Timers {
+  setTimer(delayMs: number, callback: () => void): { cancel(): void };
+}
+
+export const realTimers: Timers = {
+  setTimer(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
+export const heartbeatMs = 3000;
+
+/** It has the id of a stream to which queries can be added. */
+export const streamHeader = "samsa-stream";
+
+/** They stop nginx and compressing middleware from holding events back. */
+export const eventStreamHeaders: Readonly<Record<string, string>> = {
+  "content-type": "text/event-stream",
+  "cache-control": "no-store, no-transform",
+  "x-accel-buffering": "no",
+};
+
+export const failureStatus = { invalid: 400, denied: 403, unavailable: 503 } as const;
+
+/** Why a live query or a read has failed. */
+export class LiveError extends Error {
+  override readonly name = "LiveError";
+  /** `invalid`: the query is wrong. `denied`: the login or a permission is missing. `unavailable`: it may pass. */
+  readonly code: "invalid" | "denied" | "unavailable";
+
+  constructor(code: "invalid" | "denied" | "unavailable", message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+export function failureOf(error: unknown): Failure {
+  const { name, code, message = String(error), cause } = Object(error) as Partial<LiveError>;
+  if (name === "LiveError" && code !== undefined) return { error: code, message };
+  // Node's `fetch` has its reason there.
+  return { error: "unavailable", message: cause === undefined ? message : `${message}: ${failureOf(cause).message}` };
+}
+
+/** Two multiplicative hashes of 32 bits. */
+export function digestOf({ columns, rows }: ResultRows): string {
+  let [low, high] = [1, 1];
+  for (const text of [JSON.stringify(columns), ...rows])
+    for (let at = 0; at < text.length; at++) {
+      low = Math.imul(low ^ (low >>> 15) ^ text.charCodeAt(at), 0x9e3779b1);
+      high = Math.imul(high ^ (high >>> 13) ^ text.charCodeAt(at), 0x85ebca6b);
+    }
+  return `${low}:${high}`;
+}
+
+export function haveSameItems(one: readonly unknown[], other: readonly unknown[]): boolean {
+  return one === other || (one.length === other.length && one.every((item, index) => item === other[index]));
+}
+
+export function haveSameColumns(one: ResultRows | undefined, { columns }: ResultRows): one is ResultRows {
+  return one?.columns === columns || JSON.stringify(one?.columns) === JSON.stringify(columns);
+}

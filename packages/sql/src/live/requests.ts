@@ -1,0 +1,30 @@
+/** Decodes the requests of clients, and encodes the response to a read. */
+import { LiveError, type LiveRequest, type ResultRows } from "./protocol.ts";
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+
+const isListOf = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
+  Array.isArray(value) && value.every(isItem);
+
+function isQuery(query: unknown): boolean {
+  if (!isObject(query)) return false;
+  if (!("sql" in query)) return typeof query.name === "string";
+  return isListOf(query.sql, (piece) => typeof piece === "string") && Array.isArray(query.values);
+}
+
+/** Throws LiveError if the JSON has another form. */
+export function decodeRequest(body: unknown): LiveRequest {
+  const { read, fresh, add, streams = {} } = isObject(body) ? body : {};
+  if (isQuery(read)) return { read, fresh: fresh === true } as LiveRequest;
+  if (
+    isListOf(add, (each) => isObject(each) && Number.isSafeInteger(each.id) && isQuery(each.query)) &&
+    isObject(streams) &&
+    Object.values(streams).every((ids) => isListOf(ids, Number.isSafeInteger))
+  )
+    return { add, streams } as LiveRequest;
+  throw new LiveError("invalid", "The body is not a request of samsa/live.");
+}
+
+export function encodeRows({ columns, rows }: ResultRows): string {
+  return `{"columns":${JSON.stringify(columns)},"rows":[${rows}]}`;
+}
