@@ -15,7 +15,7 @@ export { SqlError } from "../parser/sql-error.ts";
 export type { Entity } from "../service/entities.ts";
 export type { SqlOptions } from "../service/options.ts";
 export { StatementFailed } from "../service/statement-failed.ts";
+export type { Parameter } from "../statements/template.ts";
 export type { SqlType } from "../values/sql-type.ts";
 export type { SqlValue } from "../values/sql-value.ts";
 export { type CallOptions, openSql, type PrintOptions, type ResultChange, Sql } from "./open-sql.ts";
-export type { Parameter } from "./template.ts";

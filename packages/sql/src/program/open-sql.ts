@@ -9,6 +9,10 @@
 
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
+import { createLiveQuery, type LiveQuery } from "../live/live-query.ts";
+import { realTimers } from "../live/protocol.ts";
+import { SharedQueries } from "../live/shared-queries.ts";
+import { sqlTextOf } from "../live/values.ts";
 import { printTextLiteral } from "../parser/names.ts";
 import type { Session } from "../service/engine.ts";
 import type { Entity } from "../service/entities.ts";
@@ -16,8 +20,8 @@ import { openSqlService } from "../service/open-service.ts";
 import type { SqlOptions } from "../service/options.ts";
 import type { SqlService } from "../service/sql-service.ts";
 import { waitTimeoutOf } from "../settings/settings.ts";
+import { type Parameter, parseSqlTemplate } from "../statements/template.ts";
 import { rowToObject } from "./rows.ts";
-import { type Parameter, parseSqlTemplate } from "./template.ts";
 
 /** The options that `with` sets for the calls of a `Sql`. */
 export interface CallOptions {
@@ -61,9 +65,15 @@ export async function openSql(options: SqlOptions): Promise<Sql> {
 export class Sql implements AsyncDisposable {
   readonly #service: SqlService;
   readonly #options: CallOptions;
+  readonly #live: SharedQueries;
 
   /** @internal */
-  constructor(service: SqlService, options: CallOptions) {
+  constructor(
+    service: SqlService,
+    options: CallOptions,
+    live: SharedQueries = new SharedQueries(service.live, realTimers),
+  ) {
+    this.#live = live;
     this.#service = service;
     this.#options = options;
   }
@@ -71,7 +81,7 @@ export class Sql implements AsyncDisposable {
   /** Returns the same service with these options for its calls. */
   with(options: CallOptions): Sql {
     const properties = { ...this.#options.properties, ...options.properties };
-    return new Sql(this.#service, { ...this.#options, ...options, properties });
+    return new Sql(this.#service, { ...this.#options, ...options, properties }, this.#live);
   }
 
   /** Runs statements, and returns the result of each. Rejects with an SqlError if one is invalid. */
@@ -117,6 +127,14 @@ export class Sql implements AsyncDisposable {
     } finally {
       ending.abort();
     }
+  }
+
+  /**
+   * Returns a query of one view that stays current. As in `samsa/live`, it has the dialect `postgresql` and the values
+   * of the driver `pg`, whatever the options are.
+   */
+  live<Row = Record<string, unknown>>(pieces: TemplateStringsArray, ...values: Parameter[]): LiveQuery<Row> {
+    return createLiveQuery(this.#live, sqlTextOf(pieces, values));
   }
 
   /** Returns all rows of a pull query. */
@@ -184,6 +202,7 @@ export class Sql implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.#live.close();
     return this.#service[Symbol.asyncDispose]();
   }
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { printStatement } from "../statements/print-statement.ts";
 import { parseStatements } from "../statements/read-statements.ts";
-import { type Parameter, parseSqlTemplate } from "./template.ts";
+import { type Parameter, parseSqlTemplate } from "../statements/template.ts";
 
 function written(pieces: TemplateStringsArray, ...values: Parameter[]): string {
   return parseSqlTemplate(pieces, values).statements.map(printStatement).join("; ");

@@ -1,6 +1,7 @@
 /** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
 
 import type { ProblemSource } from "@samsa/health/problems";
+import type { LiveSource } from "../live/protocol.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { Entity } from "./entities.ts";
@@ -34,6 +35,8 @@ export interface SqlEngine extends AsyncDisposable {
     name: string,
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
   ): Promise<void>;
+  /** Live queries. `ended` aborts when the engine closes. */
+  readonly live?: LiveSource & { readonly ended: AbortSignal };
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
   /** Those of the persistent queries on this server. */

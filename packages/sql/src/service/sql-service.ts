@@ -43,6 +43,7 @@ import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
+import { LiveQueries } from "./live-queries.ts";
 import { PreparedSelect } from "./prepared-select.ts";
 import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
@@ -75,6 +76,7 @@ export interface SqlServiceDependencies extends WriteContext {
 export class SqlService implements SqlEngine {
   readonly serviceId: string;
   readonly clusterId: string;
+  readonly live: LiveQueries;
   readonly #parts: SqlServiceDependencies;
   readonly #shown = new TransientQueries();
 
@@ -82,6 +84,7 @@ export class SqlService implements SqlEngine {
     this.#parts = parts;
     this.serviceId = parts.serviceId;
     this.clusterId = parts.clusterId;
+    this.live = new LiveQueries(parts);
   }
 
   execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
@@ -158,7 +161,7 @@ export class SqlService implements SqlEngine {
       const select = withSqlErrors(text, () => chooseDialect(statement, context));
       if (user !== undefined && "root" in select)
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
-      return withSqlErrors(text, () => this.#select(select, { state, session, signal }));
+      return withSqlErrors(text, () => this.#select(select, { state, session, signal, text }));
     }
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
     return withSqlErrors(text, () => {
@@ -242,6 +245,7 @@ export class SqlService implements SqlEngine {
   /** For a user, ends only the user's queries, since the service and the client belong to the caller. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#shown.endAll();
+    this.live.close();
     if (this.#parts.user !== undefined) return;
     await this.#parts.state.close();
     await this.#parts.stateLock?.release();
@@ -293,7 +297,7 @@ export class SqlService implements SqlEngine {
 
   #select(
     select: SelectStatement | PlannedStandardSelect,
-    { state, session: { properties }, signal }: Selecting,
+    { state, session: { properties }, signal, text }: Selecting,
   ): QueryResult {
     const { kafka, functions, logger, world } = this.#parts;
     const statement = "root" in select ? select.statement : select;
@@ -318,7 +322,7 @@ export class SqlService implements SqlEngine {
     };
     const { rows, ...result } =
       "root" in select
-        ? startStandardSelect(select, options)
+        ? startStandardSelect(select, options, this.live.changesOf(select, text, state, options))
         : startSelect(select, createPlanContext(state.catalogue, functions), options);
     return {
       type: "rows",
@@ -356,6 +360,7 @@ export class SqlService implements SqlEngine {
 }
 
 interface Selecting {
+  readonly text: string;
   readonly state: CatalogueAndQueries;
   readonly session: Session;
   readonly signal: AbortSignal;

@@ -12,7 +12,7 @@ import type { EpochReadOptions } from "../queries/epochs/common-epoch.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import type { PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { runStandardPull } from "../queries/postgresql/pull.ts";
-import { runStandardPush } from "../queries/postgresql/push.ts";
+import { runStandardPush, type SharedChanges } from "../queries/postgresql/push.ts";
 import { requireKeyLookups, withScanReader } from "../queries/postgresql/scan-rows.ts";
 import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
 import { runPullQuery } from "../queries/pull/pull-query.ts";
@@ -59,7 +59,11 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
   };
 }
 
-export function startStandardSelect(plan: PlannedStandardSelect, options: SelectOptions): Started {
+export function startStandardSelect(
+  plan: PlannedStandardSelect,
+  options: SelectOptions,
+  shared?: SharedChanges,
+): Started {
   const { kind, fields, limit, isAppendOnly } = plan;
   if (kind === "pull" && !isTableScanEnabled(options.properties)) requireKeyLookups(plan);
   // Without a key, a deletion names its row by all columns.
@@ -77,7 +81,7 @@ export function startStandardSelect(plan: PlannedStandardSelect, options: Select
           plan.sources,
           options,
         )
-      : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) });
+      : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) }, shared);
   const isTyped = dialectOf(options.properties) === "postgresql";
   return {
     columns,
@@ -89,7 +93,7 @@ export function startStandardSelect(plan: PlannedStandardSelect, options: Select
 }
 
 /** Programs get a row as an object, which would lose the second `count`. It becomes `count_2`. */
-function distinctNames(given: readonly string[]): string[] {
+export function distinctNames(given: readonly string[]): string[] {
   const taken = new Set(given);
   return given.map((name, index) => {
     let own = name;

@@ -60,7 +60,11 @@ export function namesOf(columns: readonly Column[]): string {
   return columns.map(({ name }) => name).join(", ");
 }
 
-export function evaluator(scalar: Scalar, flow: Pick<Flow, "layout">, { report }: ChangeContext): Evaluate {
+export function evaluator(
+  scalar: Scalar,
+  flow: Pick<Flow, "layout">,
+  { report }: Pick<ChangeContext, "report">,
+): Evaluate {
   const { evaluate } = scalar.compile(indexIn(flow));
   if (scalar.column !== undefined) return evaluate;
   const doing = `evaluating ${scalar.text}`;

@@ -16,6 +16,7 @@ import type { ViewRead } from "./view-read.ts";
 export interface EpochReadOptions extends SourceRowsOptions {
   readonly epochs: ServiceEpochs;
   readonly properties: ReadonlyMap<string, string>;
+  readonly onPinned?: (steps: Steps) => void;
 }
 
 /** By view; undefined for one that has published nothing. */
@@ -57,7 +58,8 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
     }
     let restore: Error | undefined;
     for (const read of reads) restore ??= await read.load();
-    if (restore === undefined && steps.every((step, index) => reads[index]?.fits(step))) return;
+    if (restore === undefined && steps.every((step, index) => reads[index]?.fits(step)))
+      return options.onPinned?.(steps);
     if (restore !== undefined && restoring.isOver) throw restore;
     await restoring.sleep(restore === undefined ? 0 : restorePollIntervalMs);
   }

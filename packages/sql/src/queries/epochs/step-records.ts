@@ -11,12 +11,15 @@ const bufferBytes = 8 * 1024 * 1024;
 export class StepRecords {
   readonly #kafka: Kafka;
   readonly #topic: string;
+  readonly #starts: readonly number[];
   readonly #reader: PartitionReader;
   readonly #cursors: StepCursor[] = [];
   #arrival = Promise.withResolvers<void>();
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(kafka: Kafka, topic: string) {
+  /** A partition without an offset in `starts` is read from its beginning. */
+  constructor(kafka: Kafka, topic: string, starts: readonly number[] = []) {
+    this.#starts = starts;
     this.#kafka = kafka;
     this.#topic = topic;
     const failed = (error: unknown): void => {
@@ -65,7 +68,8 @@ export class StepRecords {
 
   async #addPartitions(): Promise<void> {
     const ranges = await partitionRangesOf(this.#kafka, new Map([[this.#topic, "earliest"]]));
-    for (const { topic, partition, startOffset: offset } of ranges.slice(this.#cursors.length)) {
+    for (const { topic, partition, startOffset } of ranges.slice(this.#cursors.length)) {
+      const offset = this.#starts[partition] ?? startOffset;
       const state = Object.assign(this.#reader.add({ topic, partition, offset }), { isMerged: true, isDraining: true });
       this.#cursors.push(new StepCursor(state, () => this.#reader.wake()));
     }

@@ -11,15 +11,19 @@ import { readTopicRecords } from "../topic-records.ts";
 import { LocalCircuit } from "./local-circuit.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
+/** The changes from the feed of a view. It returns false, without any, if the query must read the topic itself. */
+export type SharedChanges = AsyncGenerator<readonly Change[], boolean, undefined>;
+
 export async function* runStandardPush(
   plan: PlannedStandardSelect,
   options: Omit<PushQueryOptions, "limit">,
+  shared?: SharedChanges,
 ): AsyncGenerator<ResultRow, void, undefined> {
   let left = plan.limit ?? Number.POSITIVE_INFINITY;
   if (left === 0) return;
   const slice = new TimeSlice(options.kafka.cluster.world.clock, foregroundSliceMs);
   const key = [...plan.fields.keys()].filter((index) => plan.fields[index]?.isKey);
-  for await (const changes of changesOf(plan, options)) {
+  for await (const changes of changesOf(plan, options, shared)) {
     const insertions = changes.filter(({ weight }) => weight > 0);
     // A new row replaces the one with its key. Without a key, the old row is deleted with all its columns.
     const replaced = new Set(
@@ -47,7 +51,9 @@ export async function* runStandardPush(
 async function* changesOf(
   { root, isAppendOnly, sources }: PlannedStandardSelect,
   options: Omit<PushQueryOptions, "limit">,
+  shared?: SharedChanges,
 ): AsyncGenerator<readonly Change[], void, undefined> {
+  if (shared !== undefined && (yield* shared)) return;
   const { kafka, from, log, signal } = options;
   const local = new LocalCircuit(root, isAppendOnly, { ...options, clock: kafka.cluster.world.clock });
   const feeders = Array.from(scansBySource(local.circuit), ([source, scans]) => ({

@@ -4,9 +4,9 @@
  */
 import { readTokens, type Token } from "../parser/lexer.ts";
 import { SqlError } from "../parser/sql-error.ts";
-import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
-import type { Statement } from "../statements/statement.ts";
 import { isDate } from "../values/time-text.ts";
+import { type ParseOptions, parseStatements } from "./read-statements.ts";
+import type { Statement } from "./statement.ts";
 
 /** The types of values that become literals. An array is an ARRAY, or a list after IN. */
 export type Parameter = string | number | bigint | boolean | null | Uint8Array | DateParameter | readonly Parameter[];
