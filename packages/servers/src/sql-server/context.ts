@@ -11,6 +11,8 @@ export interface SqlServerContext {
   readonly callerOf: (request: FastifyRequest) => SqlCallerContext;
   /** Returns the listener that records the statements of a request in the audit trail. */
   readonly auditOf: (request: FastifyRequest) => StatementChangeListener;
+  /** Returns the body as it was sent. */
+  readonly textOf: (request: FastifyRequest) => string;
   readonly limits: SqlServerLimits;
   readonly responses: StreamingResponses;
 }

@@ -13,6 +13,7 @@ import { serveInfo } from "./endpoints/info.ts";
 import { serveInsertsStream } from "./endpoints/inserts-stream.ts";
 import { serveIsValidProperty } from "./endpoints/is-valid-property.ts";
 import { serveKsql } from "./endpoints/ksql.ts";
+import { serveLive } from "./endpoints/live.ts";
 import { serveProblems } from "./endpoints/problems.ts";
 import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
@@ -49,13 +50,14 @@ const endpoints = [
   serveIsValidProperty,
   serveProblems,
   serveWait,
+  serveLive,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const { engine, authenticate, certificate, limits: ownLimits = {} } = options;
   const limits = { ...defaultSqlServerLimits, ...ownLimits };
   const responses = new StreamingResponses(limits);
-  const { server, sessionOf, recordChange } = createApiServer({
+  const { server, sessionOf, textOf, recordChange } = createApiServer({
     ...options,
     realm: "ksql",
     limits,
@@ -82,6 +84,7 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const context: SqlServerContext = {
     engine,
     callerOf,
+    textOf,
     limits,
     responses,
     auditOf: (request) => (change) => recordChange(request, describeSqlChange(change)),

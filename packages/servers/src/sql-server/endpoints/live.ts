@@ -1,0 +1,49 @@
+/** `POST /samsa/live`: the live queries and one-off reads of `samsa/live`. */
+import { randomUUID } from "node:crypto";
+import {
+  decodeRequest,
+  encodeRows,
+  eventStreamHeaders,
+  failureOf,
+  failureStatus,
+  OpenStreams,
+  realTimers,
+  streamHeader,
+} from "@samsa/sql/live-internals";
+import type { FastifyInstance } from "fastify";
+import type { SqlServerContext } from "../context.ts";
+import { RequestRefused } from "../request-refused.ts";
+
+export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
+  /** A user cannot change the streams of another one. */
+  const streamsByUser = new WeakMap<object, OpenStreams>();
+  server.post("/samsa/live", async (request, reply) => {
+    const { live } = callerOf(request).engine;
+    if (live === undefined) throw new RequestRefused(404, "This server has no live queries.");
+    const body = await refusingFailures(async () => decodeRequest(JSON.parse(textOf(request) || "{}")));
+    if ("read" in body) {
+      const { signal } = responses.open(request, reply);
+      const rows = await refusingFailures(() => live.read(body.read, body.fresh, signal));
+      return reply.type("application/json").send(encodeRows(rows));
+    }
+    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers);
+    streamsByUser.set(live, streams);
+    const changed = streams.change(body);
+    if (changed !== undefined) return reply.code(204).header(streamHeader, changed).send();
+    // The client has disconnected during the login, so no event would end its stream.
+    if (reply.raw.destroyed) return reply.hijack();
+    const [id, response] = [randomUUID(), responses.open(request, reply)];
+    const stream = streams.open(id, body, AbortSignal.any([response.signal, live.ended]));
+    reply.hijack();
+    reply.raw.writeHead(200, { ...eventStreamHeaders, [streamHeader]: id });
+    for (let event = await stream.next(); event !== undefined; event = await stream.next()) await response.send(event);
+    return response.end("");
+  });
+}
+
+function refusingFailures<Result>(work: () => Promise<Result>): Promise<Result> {
+  return work().catch((thrown: unknown) => {
+    const { error, message } = failureOf(thrown);
+    throw new RequestRefused(failureStatus[error], message);
+  });
+}

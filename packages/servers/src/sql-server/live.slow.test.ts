@@ -1,0 +1,193 @@
+/** Live queries from a real node through the SQL server and a handler to their clients. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, type TestContext, test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { openSqlService } from "@samsa/sql";
+import { connectLive, connectSql, createLiveHandler, type LiveQuery } from "@samsa/sql/live";
+import Fastify from "fastify";
+import { startNode } from "samsa";
+import { createSqlServer } from "./server.ts";
+
+const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-live-"));
+const node = await startNode({
+  properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
+});
+const engine = await openSqlService({
+  brokers: node.bootstrapServers,
+  stateDirectory,
+  dialect: "postgresql",
+  logger: silentLogger,
+});
+let server = createSqlServer({ engine });
+const url = await server.listen({ host: "127.0.0.1", port: 0 });
+const db = connectSql({ url });
+after(async () => {
+  db.close();
+  await server.close();
+  await engine[Symbol.asyncDispose]();
+  await node.stop();
+  await rm(stateDirectory, { recursive: true });
+});
+
+const run = (text: string) => engine.execute(text, { properties: new Map(), variables: new Map() });
+await run(`CREATE TABLE items (id int PRIMARY KEY, customer text, cents int);
+  CREATE MATERIALIZED VIEW orders AS SELECT * FROM items;
+  INSERT INTO items VALUES (1, 'ann', 10), (2, 'bob', 20), (3, 'ann', 30);`);
+
+const ordersOf = (customer: string) =>
+  db.live<{ id: number }>`SELECT id FROM orders WHERE customer = ${customer} ORDER BY cents DESC LIMIT ${2}`;
+
+/** The query stays subscribed until the test ends. */
+function becomes(t: TestContext, query: LiveQuery<unknown>, status: string, rows: unknown[] = []): Promise<void> {
+  t.after(query.subscribe(() => {}));
+  const check = (): void => {
+    const snapshot = query.getSnapshot();
+    assert.deepEqual(snapshot, { status, rows, error: snapshot.error });
+  };
+  return t.waitFor(check, { timeout: 30_000, interval: 10 });
+}
+
+test("a live query follows its rows, and keeps them and their objects through a restart of the server", async (t) => {
+  const query = ordersOf("eve");
+  assert.equal(query.getSnapshot().status, "loading");
+  await becomes(t, query, "live");
+  const beforeMs = Date.now();
+  await run("INSERT INTO items VALUES (11, 'eve', 1), (12, 'eve', 2), (13, 'eve', 3);");
+  assert.deepEqual(await query.read({ fresh: true }), [{ id: 13 }, { id: 12 }]);
+  await becomes(t, query, "live", [{ id: 13 }, { id: 12 }]);
+  await t.waitFor(() => assert(query.completeMs! >= beforeMs), { timeout: 30_000 });
+  assert.equal(ordersOf("eve").getSnapshot(), query.getSnapshot());
+  const kept = query.getSnapshot().rows[1];
+  await server.close();
+  await becomes(t, query, "reconnecting", [{ id: 13 }, { id: 12 }]);
+  await run("DELETE FROM items WHERE id = 13;");
+  server = createSqlServer({ engine });
+  await server.listen({ host: "127.0.0.1", port: Number(new URL(url).port) });
+  await becomes(t, query, "live", [{ id: 12 }, { id: 11 }]);
+  assert.equal(query.getSnapshot().rows[0], kept);
+});
+
+test("a query that cannot be live fails with advice, beside one that works", async (t) => {
+  for (const [query, message] of [
+    [db.live`SELECT count(*) FROM orders`, /into a materialized view/],
+    [db.live`SELECT a.id FROM orders a JOIN orders b USING (id)`, /into a materialized view/],
+    [db.live`SELECT * FROM items`, /ITEMS is none/],
+    [db.live`SELECT random() FROM orders`, /random/i],
+    [db.live`SELECT id FROM orders WHERE to_timestamp(cents) > now()`, /now\(\)/i],
+    [db.live`DELETE FROM items`, /one SELECT/],
+  ] as const) {
+    await becomes(t, query, "failed");
+    assert.match(query.getSnapshot().error!.message, message);
+  }
+  await becomes(t, ordersOf("bob"), "live", [{ id: 2 }]);
+  await becomes(t, ordersOf("' OR true --"), "live");
+  await assert.rejects(db.all`SELECT missing FROM orders`, { code: "invalid", message: /missing/i });
+});
+
+test("values and parameters are those of the driver pg", async () => {
+  const [at, bytes] = [new Date(2026, 6, 1, 12, 30), Buffer.from([0, 255])];
+  assert.deepEqual(
+    await db.one`SELECT ${2n ** 60n}::bigint AS big, 1.5::numeric(4, 2) AS price, ${Number.NaN}::float8 AS nan, ${1e-7}::float8 AS tiny,
+      ${at}::timestamptz AS instant, ${at}::timestamp AS plain, ${at}::date AS day, ${bytes}::bytea AS bytes,
+      '{"a": [1]}'::jsonb AS doc, ${[1, null]}::bigint[] AS list, interval '1 day 90 minutes' AS span, 1 = ANY(${[]}::int[]) AS has`,
+    {
+      big: "1152921504606846976",
+      price: "1.50",
+      nan: Number.NaN,
+      tiny: 1e-7,
+      instant: at,
+      plain: at,
+      day: new Date(2026, 6, 1),
+      bytes,
+      doc: { a: [1] },
+      list: ["1", null],
+      span: { days: 1, hours: 1, minutes: 30 },
+      has: false,
+    },
+  );
+});
+
+function createShop(t: TestContext, recheckMs = 60_000) {
+  const [users, errors] = [new Set(["ann", "bob"]), [] as unknown[]];
+  const handler = createLiveHandler({
+    recheckMs,
+    onError: (error) => errors.push(error),
+    authenticate: ({ headers }) => [...users].find((user) => user === headers.get("cookie")),
+    queries: {
+      orders: (user) => ordersOf(user),
+      order: async (user, id: number) => db.live`SELECT cents FROM orders WHERE customer = ${user} AND id = ${id}`,
+      all: (user) => (user === "admin" ? db.live`SELECT * FROM orders` : undefined),
+      broken: () => db.live`SELECT secret FROM orders`,
+    },
+  });
+  t.after(handler.close);
+  /** Without an address, the page calls the handler as Next.js and Hono do. */
+  const openPage = (cookie: string, address?: string) => {
+    const page = connectLive<typeof handler>({
+      url: address ?? url,
+      headers: () => ({ cookie }),
+      ...(address === undefined && { fetch: (to, init) => handler.fetch(new Request(to, init)) }),
+    });
+    t.after(page.close);
+    return page;
+  };
+  return { handler, users, errors, openPage };
+}
+
+test("each user gets only their own rows, with Request and Response, node:http and Fastify", async (t) => {
+  const { handler, openPage } = createShop(t);
+  const plain = createServer(handler.node).listen(0, "127.0.0.1");
+  await once(plain, "listening");
+  const fastify = Fastify({ forceCloseConnections: true }).post("/", handler.node);
+  t.after(() => Promise.all([plain.close().closeAllConnections(), fastify.close()]));
+  const addresses = [
+    `http://127.0.0.1:${(plain.address() as AddressInfo).port}`,
+    await fastify.listen({ host: "127.0.0.1", port: 0 }),
+  ];
+  for (const address of [undefined, ...addresses]) {
+    const [ann, bob] = [openPage("ann", address), openPage("bob", address)];
+    await becomes(t, ann.query("orders") satisfies LiveQuery<{ id: number }>, "live", [{ id: 3 }, { id: 1 }]);
+    const snapshot = ann.query("orders").getSnapshot();
+    await becomes(t, bob.query("orders"), "live", [{ id: 2 }]);
+    await becomes(t, ann.query("order", 2), "live");
+    assert.equal(ann.query("orders").getSnapshot(), snapshot, "a further query leaves the others alone");
+    assert.deepEqual(await bob.query("order", 2).read({ fresh: true }), [{ cents: 20 }]);
+    await assert.rejects(openPage("nobody", address).query("orders").read(), { code: "denied" });
+    await assert.rejects(ann.query("order", "x".repeat(270_000) as never).read(), /more than 262144 bytes/);
+  }
+});
+
+test("a handler refuses SQL, unknown names and denied queries, and hides the reasons of errors", async (t) => {
+  const { handler, errors, openPage } = createShop(t);
+  const ann = openPage("ann");
+  for (const name of ["all", "broken", "constructor"] as "all"[]) {
+    await becomes(t, ann.query(name), "failed");
+    assert.doesNotMatch(ann.query(name).getSnapshot().error!.message, /secret/i);
+    await assert.rejects(ann.query(name).read(), ({ message }) => !/secret/i.test(message));
+  }
+  assert.match(String(errors), /secret/i);
+  for (const body of ["", "null", '{"add":[null]}', '{"read":{"name":"orders","sql":["SELECT 1"],"values":[]}}'])
+    assert.equal(
+      (await handler.fetch(new Request(url, { method: "POST", headers: { cookie: "ann" }, body }))).status,
+      400,
+    );
+});
+
+test("a user who is logged out loses the rows at the next check, which the others do not notice", async (t) => {
+  const { users, openPage } = createShop(t, 100);
+  const [ann, bob] = [openPage("ann").query("orders"), openPage("bob").query("orders")];
+  await becomes(t, ann, "live", [{ id: 3 }, { id: 1 }]);
+  await becomes(t, bob, "live", [{ id: 2 }]);
+  const snapshot = ann.getSnapshot();
+  users.delete("bob");
+  await becomes(t, bob, "failed");
+  users.add("bob");
+  await becomes(t, bob, "live", [{ id: 2 }]);
+  assert.equal(ann.getSnapshot(), snapshot);
+});
