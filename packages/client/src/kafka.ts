@@ -361,7 +361,7 @@ export class Kafka {
     options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
     owner: Pick<
       PartitionReaderOptions,
-      "arrived" | "outOfRange" | "truncated" | "replacedLogs" | "isDurable" | "failed"
+      "arrived" | "compacted" | "outOfRange" | "truncated" | "replacedLogs" | "isDurable" | "failed"
     >,
   ): PartitionReader {
     const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster);

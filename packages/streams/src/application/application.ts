@@ -140,6 +140,7 @@ export class Application implements AsyncDisposable {
       { isolation: "read_committed" },
       {
         arrived: wake,
+        compacted: settings.onCompacted,
         outOfRange,
         truncated: (input, { offset, leaderEpoch }) => {
           startOffsets.followTruncation(input, offset, leaderEpoch);

@@ -69,6 +69,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly onDeleted?: (records: DeletedRecords) => void;
   /** Called for each partition that is read from its first record, because the topic was deleted and created again. */
   readonly onRecreated?: (topic: string) => void;
+  /** Called when compaction has removed records of an input before they were read. */
+  readonly onCompacted?: ((input: { readonly topic: string }) => void) | undefined;
   /** Called before a task reads another topic than the one that `from` refers to, also after later restarts. */
   readonly onFromObsolete?: (topic: string) => void;
   /** The ids of the topics that `from` refers to, by name. */

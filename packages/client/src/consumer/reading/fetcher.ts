@@ -68,6 +68,8 @@ export interface FetcherOptions {
   readonly fetching?: (broker: number) => () => void;
   /** Called when records of the partition have arrived. */
   readonly arrived: (partition: ConsumedPartitionState) => void;
+  /** Called before that, if compaction has removed records among them. */
+  readonly compacted?: ((partition: ConsumedPartitionState) => void) | undefined;
   /** Called when the position is before the start or after the end of the log. */
   readonly outOfRange: (partition: ConsumedPartitionState) => void;
   /**
@@ -419,8 +421,13 @@ export class Fetcher {
       firstOffset: Number(firstOffset),
     }));
     const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
-    if (partition.compactedBefore !== undefined && findEndOfLastOffsetGap(records, offset) !== undefined)
+    if (
+      (partition.compactedBefore ?? this.#options.compacted) !== undefined &&
+      findEndOfLastOffsetGap(records, offset) !== undefined
+    ) {
       partition.compactedBefore = partition.lastStableOffset;
+      this.#options.compacted?.(partition);
+    }
     partition.hasTransactions ||= beginsWithTransaction(records);
     partition.advance(next);
     partition.servedAt = ++this.#served;

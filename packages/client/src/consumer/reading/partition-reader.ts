@@ -16,6 +16,8 @@ export interface PartitionReaderOptions {
   readonly settings: ConsumerSettings;
   /** Called when records have arrived. */
   readonly arrived: () => void;
+  /** Called before that, if compaction has removed records among them. */
+  readonly compacted?: ((partition: ConsumedPartitionState) => void) | undefined;
   /** Called when the position is not in the log. The owner must then `seek`. */
   readonly outOfRange: (partition: ConsumedPartitionState, isRecreated?: boolean) => void;
   /**
