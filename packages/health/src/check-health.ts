@@ -13,6 +13,7 @@ import { checkPartitions } from "./checks/partitions.ts";
 import { problemsOfQueue } from "./checks/queues.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
 import { checkBrokerSettingsMatch } from "./checks/settings.ts";
+import { checkSqlServices } from "./checks/sql-services.ts";
 import { checkStandby } from "./checks/standby.ts";
 import { checkTablesLocation } from "./checks/tables.ts";
 import {
@@ -36,6 +37,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkClientState,
   checkHangingTransactions,
   checkStreamsApplications,
+  checkSqlServices,
   checkDeadLetters,
   checkLateRecords,
   checkLastBackup,
@@ -47,7 +49,7 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
   const findings = [
     ...checks.flatMap((check) => check(state)),
     ...checkConnectorsQueriesAndTables(workloads),
-    ...checkProblems(workloads),
+    ...checkProblems({ problems: [workloads, ...(state.sqlServices ?? [])].flatMap(({ problems = [] }) => problems) }),
     ...checkProblems({ problems: state.queues?.flatMap(problemsOfQueue) ?? [] }),
     ...failedChecks(state, workloads),
     ...unsupportedChecks(state),

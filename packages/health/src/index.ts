@@ -12,3 +12,4 @@ export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopO
 export { withCompatibleSeverities } from "./compat/severities.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";
+export { acknowledgeInSqlServices } from "./state/sql-services.ts";

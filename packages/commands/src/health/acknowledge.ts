@@ -1,5 +1,5 @@
 /** `samsa health acknowledge`: ends problems that do not end by themselves. */
-import { readReplicationState } from "@samsa/health";
+import { acknowledgeInSqlServices, readReplicationState } from "@samsa/health";
 import {
   isProblemCode,
   mergeProblems,
@@ -47,8 +47,13 @@ export function defineAcknowledge(health: Command, terminal: Terminal): void {
     await using kafka = await openKafka(options);
     // Each SQL server has its own problems. The others share theirs.
     const nodes = kind === "query" ? nodesWithServer(await readReplicationState(kafka), serverKind) : [];
-    const ended: Problem[] = [];
-    for (const node of nodes.length > 1 ? nodes.map((brokerId) => ({ brokerId })) : [{}]) {
+    const outside = kind === "query" ? await acknowledgeInSqlServices(kafka, { ...filter, queryId: name }) : [];
+    const ended: Problem[] = [...outside];
+    // The nodes run only the default service.
+    const isOutside =
+      outside.length > 0 && (nodes.length === 0 || outside.every(({ service }) => service !== "default_"));
+    const searches = nodes.length > 1 ? nodes.map((brokerId) => ({ brokerId })) : [{}];
+    for (const node of isOutside ? [] : searches) {
       await using server = await findServerInCluster(kafka, { terminal, options, kind: serverKind, ...node });
       ended.push(...(await createProblemsClient(server.url, server.access).acknowledge(name, filter)));
     }

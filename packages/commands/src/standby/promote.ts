@@ -104,7 +104,13 @@ export async function promote(
       const promotedFrom = stateOf(topic).source;
       return [
         topic.name,
-        { completeMs: completeMsOf(topic), promotedMs: nowMs, promotedFrom, sourceEndOffsetSum },
+        {
+          completeMs: completeMsOf(topic),
+          promotedMs: nowMs,
+          promotedFrom,
+          sourceEndOffsetSum,
+          ...(link === undefined && { isForced: true as const }),
+        },
       ] as const;
     });
     requireAllSucceeded(await storeStates(client, states));

@@ -39,6 +39,7 @@ const clusterFindingReleases = {
   "application-stalled": "0.8",
   "dead-letters": "0.9",
   "late-records": "0.9",
+  "sql-service-stopped": "0.10",
   "server-failed": "0.5",
   "remote-storage-lagging": "0.5",
   "journal-stalled": "0.5",

@@ -69,7 +69,7 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
   const groups = Map.groupBy(all, ({ owner, code }) => `${owner.kind} ${code} ${owner.name}`);
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
-    if (first === undefined || codesOfStates.includes(first.code)) return [];
+    if (first === undefined || (codesOfStates.includes(first.code) && first.service === undefined)) return [];
     const { owner, code, severity } = first;
     const { text } = problemKinds[code];
     const remedy = problemKinds[code].remedy.replaceAll("NAME", () => quoteShellArgument(owner.name));
@@ -77,9 +77,12 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
     const details = [...new Set(problems.flatMap((each) => each.details))];
     const more =
       details.length > shownDetailsMax ? [`samsa health --json lists ${details.length - shownDetailsMax} more.`] : [];
-    const cause = [`The ${owner.kind} ${owner.name}: ${text}`, ...details.slice(0, shownDetailsMax), ...more].join(
-      "\n",
-    );
+    const place = first.service === undefined ? "" : ` of the SQL service ${first.service}`;
+    const cause = [
+      `The ${owner.kind} ${owner.name}${place}: ${text}`,
+      ...details.slice(0, shownDetailsMax),
+      ...more,
+    ].join("\n");
     const command = `samsa health acknowledge ${owner.kind} ${quoteShellArgument(owner.name)} --code ${code}`;
     const fields = canAcknowledge(first)
       ? { advice: `${remedy} If this remains, acknowledge it:`, command }

@@ -25,6 +25,8 @@ export function withCompatibleSeverities(
   const selected = own === undefined ? [...brokerConfigs.values()].flatMap((each) => releaseOf(each) ?? []) : [own];
   const isKnown = (since: Release) => since === firstRelease || selected.every((each) => isReleaseUpTo(since, each));
   const compatible = (finding: HealthFinding): HealthFinding => {
+    const isFromReport = finding.problems?.every(({ service }) => service !== undefined);
+    if (isFromReport && !isKnown("0.10")) return { ...finding, severity: "notice" };
     if (finding.code === refusalCode || isKnown(releaseOfFinding(finding.code))) return finding;
     const code = formerCodes[finding.code];
     return code === undefined ? { ...finding, severity: "notice" } : { ...finding, code };

@@ -291,6 +291,20 @@ export const problemKinds = {
     text: "A query has been starting, rebalancing, or not processing or committing its records for over a minute.",
     remedy: "Check its topics and the brokers, unless it restores a large state.",
   },
+  "view-stopped": {
+    since: "0.10",
+    severity: "critical",
+    ends: "cause",
+    text: "A view keeps its last good state, because its database has changed a column that it reads.",
+    remedy: "Declare or import the table again, and then replace or refresh the view.",
+  },
+  "view-in-doubt": {
+    since: "0.10",
+    severity: "warning",
+    ends: "user",
+    text: "A view may differ from its query's result.",
+    remedy: "REFRESH MATERIALIZED VIEW or a replacement computes it again, and ends this.",
+  },
   "source-silent": {
     since: "0.10",
     severity: "notice",

@@ -3,3 +3,4 @@ export * from "./catalogue.ts";
 export * from "./late-start.ts";
 export * from "./problem.ts";
 export * from "./problem-source.ts";
+export * from "./sql-status.ts";

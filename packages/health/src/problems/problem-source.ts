@@ -11,6 +11,8 @@ export interface ProblemOwner {
 
 export interface OwnedProblem extends Problem {
   readonly owner: ProblemOwner;
+  /** The id of its SQL service, if a server outside the nodes has reported it. */
+  readonly service?: string;
 }
 
 /** Its functions have the permissions of one user. */

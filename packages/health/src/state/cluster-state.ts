@@ -4,6 +4,7 @@ import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
 import type { DeadLetterTopic, QueueState } from "@samsa/client/internals";
 import type { OwnedProblem } from "../problems/problem-source.ts";
+import type { SqlServiceState } from "./sql-services.ts";
 import type { TopicSettings } from "./topic-settings.ts";
 
 type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
@@ -76,6 +77,7 @@ export interface ClusterState extends ReplicationState {
   readonly clusterConfigs: ReadonlyMap<string, string>;
   readonly queues?: readonly QueueState[];
   readonly deadLetterTopics?: readonly DeadLetterTopic[];
+  readonly sqlServices?: readonly SqlServiceState[];
   /** The streams applications whose commits keep failing, with the hosts of those instances. */
   readonly stalledApplications?: readonly { readonly id: string; readonly hosts: readonly string[] }[];
   /** The committed offsets of streams applications, whose metadata counts late records. */

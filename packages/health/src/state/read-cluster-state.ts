@@ -23,6 +23,7 @@ import type {
   ReplicationState,
 } from "./cluster-state.ts";
 import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
+import { readSqlServices, type SqlServiceState } from "./sql-services.ts";
 import { topicKeys } from "./topic-settings.ts";
 
 export interface ReadClusterStateOptions {
@@ -70,6 +71,10 @@ export async function readClusterState(
       described.length === replicas.brokers.length ? reader.applications() : noApplications,
       up.length === replicas.brokers.length ? reader.deadLetterTopics() : [],
     ]);
+  const ownTopics = [...new Set(replicas.partitions.map(({ topic }) => topic))].filter(
+    (topic) => !topicConfigs.get(topic)?.get(standbySourceKey),
+  );
+  const sqlServices = described.length === replicas.brokers.length ? await reader.sqlServices(ownTopics) : [];
   const quorum = options.onlyPermittedTopics
     ? KafkaError.ofCode(errorCode.CLUSTER_AUTHORIZATION_FAILED, "DescribeQuorum")
     : await reader.quorum();
@@ -88,6 +93,7 @@ export async function readClusterState(
     clusterConfigs,
     queues,
     ...applications,
+    sqlServices,
     deadLetterTopics,
     nowMs: kafka.cluster.world.clock.nowMs(),
     failedRequests: reader.failedRequests,
@@ -236,6 +242,15 @@ class StateReader {
       return [groupId, KafkaError.is(found) ? [] : found] as const;
     });
     return { stalledApplications, applicationOffsets: new Map(await Promise.all(offsets)) };
+  }
+
+  /** A failure is only a notice, because no earlier release needed these requests. */
+  async sqlServices(topics: readonly string[]): Promise<SqlServiceState[]> {
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, this.#nodeTimeoutMs);
+    const found = await resultOrKafkaError(readSqlServices(this.#kafka, topics, deadline));
+    if (!KafkaError.is(found)) return found;
+    this.failedRequests.push({ subject: "the SQL services", reason: found.message, isByDesign: true });
+    return [];
   }
 
   /** A failure is no failed check, because dead letters are only a notice. */

@@ -23,6 +23,8 @@ export interface StandbyTopicState {
   /** The copy cannot continue, even if the source changes. */
   readonly isStoppedForGood?: boolean | undefined;
   readonly promotedMs?: number | undefined;
+  /** It was promoted without the source. SQL servers then doubt their views. */
+  readonly isForced?: true | undefined;
   /** The value that `samsa.standby.source` had before the promotion. */
   readonly promotedFrom?: string | undefined;
   /** The sum of the end offsets that the source has as long as nobody writes to it after the promotion. */
