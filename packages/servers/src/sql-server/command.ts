@@ -6,7 +6,10 @@ import { type Command, Option } from "commander";
 import { defineServerCommand, type ServerCommandOptions } from "../server-setup/server-command.ts";
 import { defaultServiceId, type SqlSettings, sqlDialects, sqlServer } from "./definition.ts";
 
-export interface SqlServerOptions extends SqlSettings, Pick<ServerCommandOptions, "commandConfig" | "endpoint"> {
+export interface SqlServerOptions
+  extends SqlSettings,
+    Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
+    Partial<Pick<ServerCommandOptions, "bootstrapServer">> {
   readonly registry?: string;
   readonly connect?: string;
 }

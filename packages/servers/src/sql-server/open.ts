@@ -42,6 +42,8 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     },
     release,
   );
+  // A node announces its own server to `samsa health`.
+  if (options.bootstrapServer !== undefined) engine.reportProblems();
   const server = createSqlServer({
     ...http,
     engine,

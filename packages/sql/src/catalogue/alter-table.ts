@@ -3,7 +3,7 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
-import { type DataSource, readOnlyReason } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
@@ -11,6 +11,7 @@ import { withPrimaryKey } from "../statements/postgresql/columns.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
 import { alterSource } from "./change-source.ts";
+import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { type DefaultFormats, defineSource } from "./define-source.ts";
 
 export function alterTable(
@@ -36,11 +37,24 @@ export function alterTable(
     });
     return alterSource({ ...statement, type: "alter source", addedColumns }, catalogue, context);
   }
-  const columns = changes.reduce(applyChange, old.declaration.columns);
-  if (columns === old.declaration.columns) return { catalogue, message };
-  const source = redefineSource(old, { ...old.declaration, columns }, name, context, formats);
+  const isFollowing = followsDatabase(old, catalogue);
+  const renames = new Map(isFollowing ? changes.flatMap(renameOf) : []);
+  const exists = (column: string): boolean => old.columns.some((each) => each.name === column);
+  // After an import, a rename only tells the name that older records have.
+  const open = changes.filter(
+    (change) => !renameOf(change).some(([from, to]) => isFollowing && !exists(from) && exists(to)),
+  );
+  const columns = open.reduce(applyChange, old.declaration.columns);
+  if (columns === old.declaration.columns && renames.size === 0) return { catalogue, message };
+  const source = withFormerColumns(
+    redefineSource(old, { ...old.declaration, columns }, name, context, formats),
+    old,
+    renames,
+  );
   const changesRecords = changes.some(changesMeaningOfRecords);
-  if (changesRecords) requireUnused(old, catalogue, name);
+  const keyOf = (each: DataSource): string =>
+    JSON.stringify(columnsWithRole(each, "key").map((key) => [key.name, key.type]));
+  if (changesRecords && !(isFollowing && keyOf(source) === keyOf(old))) requireUnused(old, catalogue, name);
   return {
     catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, source) },
     message,
@@ -98,6 +112,10 @@ function applyChange(columns: readonly ColumnDefinition[], change: TableChange):
     return change.type === "drop" ? columns.toSpliced(index, 1) : columns.with(index, { ...old, ...change.to });
   if (change.type === "drop" && change.isIfExists) return columns;
   throw new StatementError(name, `The column ${name.token} does not exist.`);
+}
+
+function renameOf(change: TableChange): [from: string, to: string][] {
+  return change.type === "change" && change.to.name !== undefined ? [[change.name.name, change.to.name.name]] : [];
 }
 
 function changesMeaningOfRecords(change: TableChange): boolean {

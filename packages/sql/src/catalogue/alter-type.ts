@@ -9,7 +9,8 @@ import type { AddedLabel, AlterType } from "../statements/custom-types.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
+import { type Catalogue, queriesUsingSource, withoutMapEntry } from "./catalogue.ts";
+import { withFormerColumns } from "./database-columns.ts";
 import type { DefaultFormats } from "./define-source.ts";
 
 export function alterType(
@@ -36,14 +37,20 @@ export function alterType(
     return type.type === "own" && type.name.name === name.name ? { ...type, name: next } : type;
   };
   const sources = new Map(catalogue.sources);
+  const readers = new Set<string>();
   for (const source of sourcesDeclaredWith(name, catalogue)) {
-    // The state of a view is sorted by the old labels.
-    requireUnused(source, catalogue, name);
+    if (next !== name) requireUnused(source, catalogue, name);
+    for (const { into } of queriesUsingSource(source, catalogue).readers) readers.add(into);
     const declaration = source.declaration as CreateSource;
     const columns = declaration.columns.map((column) => ({ ...column, dataType: renamed(column.dataType) }));
-    sources.set(source.name, redefineSource(source, { ...declaration, columns }, name, changed, formats));
+    sources.set(
+      source.name,
+      withFormerColumns(redefineSource(source, { ...declaration, columns }, name, changed, formats), source),
+    );
   }
-  return { catalogue: { ...catalogue, types, sources }, message };
+  // The state of a view is sorted by the old labels.
+  const warning = `These pass the new label on, but need REFRESH MATERIALIZED VIEW to know its order: ${[...readers].join(", ")}.`;
+  return { catalogue: { ...catalogue, types, sources }, message, warnings: readers.size > 0 ? [warning] : [] };
 }
 
 function withLabel(labels: readonly string[], { label, isIfNotExists, before, after }: AddedLabel): readonly string[] {

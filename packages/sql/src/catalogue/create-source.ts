@@ -12,6 +12,7 @@ import type { CreateSource } from "../statements/create-source.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
+import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { declarationNotices } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
@@ -54,14 +55,17 @@ export function createSource(
         name,
         `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`,
       );
-    checkReplacedSource(old, source, name, { mayWiden: !["KAFKA", "PROTOBUF_NOSR"].includes(source.valueFormat.name) });
+    checkReplacedSource(old, source, name, {
+      mayWiden: !["KAFKA", "PROTOBUF_NOSR"].includes(source.valueFormat.name),
+      followsDatabase: followsDatabase(old, catalogue),
+    });
   }
   const queries =
     create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, catalogue, context, options) : undefined;
   return {
     catalogue: {
       ...catalogue,
-      sources: withMapEntry(catalogue.sources, source.name, source),
+      sources: withMapEntry(catalogue.sources, source.name, withFormerColumns(source, old)),
       ...(queries && { queries }),
     },
     message: `${subject} ${earlier ? "changed" : "created"}`,

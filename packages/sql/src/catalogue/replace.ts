@@ -13,7 +13,7 @@ export function checkReplacedSource(
   old: DataSource,
   next: DataSource,
   node: SyntaxNode,
-  { mayWiden = false } = {},
+  { mayWiden = false, followsDatabase = false } = {},
 ): void {
   if (old.kind !== next.kind)
     throw new StatementError(
@@ -29,6 +29,7 @@ export function checkReplacedSource(
     const before = columnsWithRole(old, part);
     if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
       throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
+    if (part === "value" && followsDatabase) continue;
     for (const [index, column] of before.entries()) {
       const other = columns[index];
       const fits = mayWiden && part === "value" ? hasAllValuesOf : isSameType;

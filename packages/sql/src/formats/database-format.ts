@@ -4,7 +4,7 @@
  */
 
 import type { RecordOrigin } from "@samsa/client";
-import { messageOf } from "@samsa/env";
+import { BoundedMap, messageOf } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
   type ChangeOperation,
@@ -20,6 +20,7 @@ import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { type ColumnFit, createFitCheck } from "./column-fits.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
 import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
@@ -51,6 +52,8 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
+  /** Set for a new row, if the reader has `watched` columns. */
+  fits?: readonly ColumnFit[] | undefined;
   /** These remain from one record to the next. */
   readonly firstMeanings: FieldMeanings;
 }
@@ -61,6 +64,21 @@ interface ReaderOptions {
   readonly types: RecordTypes | undefined;
   readonly notes: ChangeEventMetadata;
 }
+
+interface ValueReaderOptions extends ReaderOptions {
+  readonly keysAt: number;
+  readonly isStream: boolean;
+  /** Whether the source was declared in that dialect. */
+  readonly isPostgresql?: boolean;
+  /** The indexes of the value columns that a view reads. The others are NULL, and their changes are no loss. */
+  readonly watched?: readonly number[] | undefined;
+  readonly formerColumns?: FormerColumns | undefined;
+}
+
+/** The names that only older records have, each with its current one; undefined for a column that is gone. */
+export type FormerColumns = ReadonlyMap<string, string | undefined>;
+
+type ChangedRowReader = (document: DecodedDocument, row: SqlValue[], from: number) => void;
 
 /** Undefined if the format has no structs. */
 function documentsOf({
@@ -100,29 +118,16 @@ export function changeEventValueReader(
   settings: FormatSettings,
   { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: ChangeEnvelopeKind,
-  {
-    types,
-    notes,
-    keysAt,
-    isStream,
-    readsEmptyAsNull,
-  }: ReaderOptions & { readonly keysAt: number; readonly isStream: boolean; readonly readsEmptyAsNull?: boolean },
+  options: ValueReaderOptions,
 ): Decode {
+  const { types, notes, keysAt, isStream } = options;
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (loss: string): void => void notes.losses.add(loss);
-  const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
-  const check = { part: "value", ignored, hasAllFields: true } as const;
   const isWrapped = envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value");
-  const options = {
-    written: types?.value,
-    guard: guardOf(types, notes),
-    readsEmptyAsNull,
-    report,
-    check,
-    firstMeanings: notes.firstMeanings,
-  };
-  const readColumns = createDocumentRowReader(columns, isWrapped, options);
+  const readColumns = withFormerNames(columns, options.formerColumns, (named) =>
+    changedRowReader({ keys, columns: named, declared: columns }, isWrapped, options),
+  );
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
   const read: typeof readColumns = (document, row, from) => {
     readColumns(document, row, from);
@@ -139,7 +144,12 @@ export function changeEventValueReader(
     const { plain, type, isJson, replacedText } = document;
     notes.isTombstone = plain === null;
     if (notes.isTombstone) return;
-    if (envelope === "UNWRAPPED") return read(document, row, from);
+    if (envelope === "UNWRAPPED") {
+      read(document, row, from);
+      // Without a type, it can be a document with optional fields.
+      if ((type ?? types?.value) === undefined) notes.fits = undefined;
+      return;
+    }
     if (!isDebeziumEnvelope(plain) || !isChangeOperation(plain.op))
       throw new Error("The value is not a change event in Debezium's envelope.");
     notes.operation = plain.op;
@@ -148,7 +158,78 @@ export function changeEventValueReader(
     if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
+    if (plain.op === "d" || (isPlainObject(plain.source) && plain.source.connector === "mongodb"))
+      notes.fits = undefined;
     if (operationAt >= 0) row[from + operationAt] = plain.op;
+  };
+}
+
+/** Reads a column from its former field in the rows that lack its current one. */
+function withFormerNames(
+  columns: readonly FormatColumn[],
+  former: FormerColumns | undefined,
+  readerOf: (named: readonly FormatColumn[]) => ChangedRowReader,
+): ChangedRowReader {
+  const renames = [...(former ?? [])].filter((entry): entry is [string, string] => entry[1] !== undefined);
+  if (renames.length === 0) return readerOf(columns);
+  const readers = new BoundedMap<string, ChangedRowReader>(renames.length + 1);
+  return (document, row, from) => {
+    const fields = Object.keys(document.plain ?? {}).map((name) => name.toUpperCase());
+    const used = renames.filter(
+      ([old, name]) => fields.includes(old.toUpperCase()) && !fields.includes(name.toUpperCase()),
+    );
+    const read =
+      readers.get(String(used)) ??
+      readerOf(
+        columns.map((each) => ({ ...each, name: used.find(([, name]) => name === each.name)?.[0] ?? each.name })),
+      );
+    readers.set(String(used), read);
+    read(document, row, from);
+  };
+}
+
+/** `columns` are the `declared` ones with the names of their fields. */
+function changedRowReader(
+  { keys, columns, declared }: Readonly<Record<"keys" | "columns" | "declared", readonly FormatColumn[]>>,
+  isWrapped: boolean,
+  { types, notes, isStream, isPostgresql = false, watched, formerColumns }: ValueReaderOptions,
+): ChangedRowReader {
+  const isRead = (_: unknown, index: number): boolean => watched?.includes(index) !== false;
+  const unread = [...keys, ...columns.filter((column, index) => !isRead(column, index))].map(({ name }) => name);
+  // The connector replaces a table's rows after a rename, but a stream keeps them.
+  const former = isStream ? [] : (formerColumns?.keys() ?? []);
+  const ignored = [operationColumnName, ...unread, ...former].map((name) => name.toUpperCase());
+  const failures = new Map<string, string>();
+  const guard = guardOf(types, notes, (index, loss) => failures.set(columns[index]?.name ?? "", loss));
+  const { losses, firstMeanings } = notes;
+  const written = types?.value;
+  const read = createDocumentRowReader(columns, isWrapped, {
+    written,
+    guard: (readField, index) => (isRead(readField, index) ? guard(readField, index) : () => null),
+    readsEmptyAsNull: isPostgresql,
+    report: (loss) => void losses.add(loss),
+    check: { part: "value", ignored, hasAllFields: true },
+    firstMeanings,
+  });
+  if (watched === undefined || !isWrapped) return read;
+  const isChecked = (column: FormatColumn, index: number): boolean =>
+    isRead(column, index) && !isOperationColumn(column);
+  const removesLosses = isPostgresql && !isStream;
+  const fitsOf = createFitCheck({
+    keys,
+    columns: columns.filter(isChecked),
+    written,
+    isPostgresql,
+    losses,
+    failures,
+    removesLosses,
+  });
+  const names = [...keys, ...declared.filter(isChecked)].map(({ name }) => name);
+  return (document, row, from) => {
+    if (failures.size > 0) failures.clear();
+    read(document, row, from);
+    const fits = fitsOf(document);
+    notes.fits = columns === declared ? fits : fits.map((fit, index) => ({ ...fit, name: names[index] ?? fit.name }));
   };
 }
 
@@ -193,7 +274,11 @@ export function isSameKeyValue(one: SqlValue, other: SqlValue): boolean {
   return parseFloatExactly(String(one), "float32") === other || parseFloatExactly(String(other), "float32") === one;
 }
 
-function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): ColumnReaderWrapper {
+function guardOf(
+  types: RecordTypes | undefined,
+  notes: ChangeEventMetadata,
+  failed: (index: number, loss: string) => void,
+): ColumnReaderWrapper {
   const isPlaceholder = placeholderPredicate(types?.placeholder);
   return (read, index) => (plain) => {
     if (isPlaceholder(plain)) {
@@ -203,8 +288,9 @@ function guardOf(types: RecordTypes | undefined, notes: ChangeEventMetadata): Co
     try {
       return read(plain);
     } catch (error) {
-      const reason = messageOf(error);
-      notes.losses.add(`${reason.replace(/\.$/, "")}. The column is NULL.`);
+      const loss = `${messageOf(error).replace(/\.$/, "")}. The column is NULL.`;
+      notes.losses.add(loss);
+      failed(index, loss);
       return null;
     }
   };

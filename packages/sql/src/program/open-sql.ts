@@ -58,7 +58,9 @@ export interface PrintOptions {
  */
 export async function openSql(options: SqlOptions): Promise<Sql> {
   checkCall(functions.openSql, [options]);
-  return new Sql(await openSqlService(options), {});
+  const service = await openSqlService(options);
+  service.reportProblems();
+  return new Sql(service, {});
 }
 
 /** Runs statements and queries, which are written as tagged templates. `openSql()` creates it. */

@@ -7,6 +7,7 @@ import { buildTopologyOfStep } from "../ksqldb/graph/build-graph.ts";
 import { PartitionSample } from "../ksqldb/graph/partition-samples.ts";
 import { buildResultTypesHeader } from "../ksqldb/graph/result-types.ts";
 import { writeRows } from "../ksqldb/graph/write-rows.ts";
+import type { MigrationGuard } from "../postgresql/graph/source-feeder.ts";
 import type { ViewHost } from "../postgresql/graph/stage-operator.ts";
 import { buildViewTopology } from "../postgresql/graph/view-graph.ts";
 import type { MaterializedStore, RowTable, SerializedKey } from "../records/flow.ts";
@@ -48,11 +49,14 @@ export function buildQueryTopology(
   query: PersistentQuery,
   target: DataSource,
   log: ProcessingLog,
-  listeners: Pick<TopologyContext, "onUnchangedValue"> = {},
+  {
+    guard,
+    ...listeners
+  }: Pick<TopologyContext, "onUnchangedValue"> & { readonly guard?: MigrationGuard | undefined } = {},
   host: ViewHost = {},
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
-  if ("relation" in plan) return buildViewTopology(query, plan, target, log, host);
+  if ("relation" in plan) return buildViewTopology(query, plan, target, log, host, guard);
   const isOfFirstRelease = version === 1;
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(

@@ -52,8 +52,8 @@ export interface RowReader {
   readonly width: number;
 }
 
-/** Columns whose positions are not among the `needed` ones may be NULL. */
-export function createRowReader(source: DataSource, needed?: readonly number[]): RowReader {
+/** Columns whose positions are not among the `needed` ones may be NULL. With `isWatched`, the notes have their `fits`. */
+export function createRowReader(source: DataSource, needed?: readonly number[], isWatched = false): RowReader {
   const hasComputed = source.columns.some(({ role }) => role === "computed");
   const used = hasComputed ? undefined : needed;
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
@@ -68,7 +68,10 @@ export function createRowReader(source: DataSource, needed?: readonly number[]):
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
   const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
-  const decodersFor = memoizeByTypesHeader(source, (types) => decodersOf(source, types, notes, { keysAt, used }));
+  const watched = isWatched ? (used ?? [...source.columns.keys()]) : undefined;
+  const decodersFor = memoizeByTypesHeader(source, (types) =>
+    decodersOf(source, types, notes, { keysAt, used, watched }),
+  );
   // Kafka Connect's JsonConverter writes a deletion as `null` if the record has a schema.
   const isDeletedByNull =
     source.kind === "TABLE" &&
@@ -81,6 +84,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[]):
     notes,
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
+      notes.fits = undefined;
       notes.isTombstone = value === undefined || (isDeletedByNull && isJsonNull(value, source.valueFormat, headers));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
@@ -170,7 +174,7 @@ function decodersOf(
   source: DataSource,
   types: RecordTypes | undefined,
   notes: ChangeEventMetadata,
-  { keysAt, used }: { readonly keysAt: number; readonly used: readonly number[] | undefined },
+  { keysAt, used, watched }: { readonly keysAt: number } & Record<"used" | "watched", readonly number[] | undefined>,
 ): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
   const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
@@ -185,7 +189,9 @@ function decodersOf(
         notes,
         keysAt,
         isStream: source.kind === "STREAM",
-        readsEmptyAsNull: source.declaration !== undefined,
+        isPostgresql: source.declaration !== undefined,
+        watched,
+        formerColumns: source.formerColumns,
       }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);

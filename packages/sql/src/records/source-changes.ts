@@ -72,6 +72,7 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
 interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
+  readonly isWatched?: boolean;
 }
 
 /** The position of the value column with the time of a row; none if another column or the record has it. */
@@ -97,17 +98,22 @@ export class SourceChangeDecoder {
   readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
   /** With `hasRawKeys`, keys are not normalized. */
-  constructor({ source, time, used }: DecodedSource, log: ProcessingLog, hasRawKeys = false) {
+  constructor({ source, time, used, isWatched }: DecodedSource, log: ProcessingLog, hasRawKeys = false) {
     this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
     this.#source = source;
     this.#time = time;
     this.#log = log;
-    this.#reader = createRowReader(source, used);
+    this.#reader = createRowReader(source, used, isWatched);
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
     this.#columns = columnsWithRole(source, "value");
     this.#keyCount = columnsWithRole(source, "key").length;
     if (hasIrreproducibleKeyBytes(source))
       this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
+  }
+
+  /** How the last record has the columns that are read. It needs `isWatched`, and a database's new row. */
+  get fits(): RowReader["notes"]["fits"] {
+    return this.#reader.notes.fits;
   }
 
   get firstMeanings(): FieldMeanings {

@@ -3,11 +3,13 @@
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
 import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
+import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
 import type { QueryEnvironment } from "../queries/running/running-query.ts";
+import { StatusTopic } from "../queries/status/status-topic.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import { ExpiringTables } from "./expiring-tables.ts";
 import type { SqlOptions } from "./options.ts";
@@ -38,7 +40,7 @@ export async function openSqlService(
     const { clusterId } = await kafka.admin().cluster.describe();
     directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
     const registry = new RemoteRegistry(registryOptions, { world, logger });
-    const prefix = `_samsa-sql-${serviceId}query_`;
+    const prefix = sqlQueryPrefix(serviceId);
     const state = new SqlServiceState({
       kafka,
       registry,
@@ -57,7 +59,7 @@ export async function openSqlService(
         stateDirectory: directory.path,
         openStorage,
         prefix,
-        // A server with ACLs has its permissions for this prefix.
+        statusTopic: new StatusTopic(kafka, sqlStatusTopic(serviceId), logger),
         epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger),
         endpoint,
         readRules,

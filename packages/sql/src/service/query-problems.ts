@@ -8,6 +8,7 @@ import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
+import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 import { hiddenReason } from "./introspection/introspection-context.ts";
 
 export function createQueryProblemSource(
@@ -17,7 +18,7 @@ export function createQueryProblemSource(
 ): ProblemSource {
   const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
     problems.map((problem) =>
-      canAcknowledge(problem) && state.mayReadInputOf?.(id) === false
+      (canAcknowledge(problem) || problem.code === "view-stopped") && state.mayReadInputOf?.(id) === false
         ? { ...problem, details: [hiddenReason] }
         : problem,
     );
@@ -27,7 +28,14 @@ export function createQueryProblemSource(
       const ofQueries = Array.from(state.catalogue.queries.keys(), async (name) => {
         const running = state.queries.get(name);
         const silent = running?.target.view === undefined ? [] : await running.completeness.silentConnectors();
-        const problems = [...shown(state, name, running?.listProblems()), ...silent.map(silentSourceProblem)];
+        const problems = [
+          ...shown(
+            state,
+            name,
+            running?.listProblems().map((each) => withReaders(each, name, state)),
+          ),
+          ...silent.map(silentSourceProblem),
+        ];
         return ownedBy({ kind: "query", name }, problems);
       });
       return [...(await Promise.all(ofQueries)).flat(), ...((await expiringTables?.list(state.catalogue)) ?? [])];
@@ -41,16 +49,56 @@ export function createQueryProblemSource(
       // The same users may terminate it.
       if (user !== undefined && user.principal !== query.author?.principal)
         await requirePermissions(user, { writes: [target.topic] });
-      return shown(state, query.id, problems.acknowledge(filter));
+      const doubts = (await running.watch?.status.acknowledge(filter)) ?? [];
+      return shown(state, query.id, [...doubts, ...problems.acknowledge(filter)]);
     },
   };
 }
 
-/** The errors in rows of these views, and of those that they read, until they end or are acknowledged. */
-export function findViewErrors(sources: readonly DataSource[], state: CatalogueAndQueries): ProcessingError[] {
+/** The views on a doubtful one need no remedy of their own, so its problem names them. */
+function withReaders(problem: Problem, queryId: string, { catalogue: { queries } }: CatalogueAndQueries): Problem {
+  if (problem.code !== "view-in-doubt" && problem.code !== "view-stopped") return problem;
+  const names = new Set([queries.get(queryId)?.into ?? ""]);
+  for (const name of names) for (const { reads, into } of queries.values()) if (reads.includes(name)) names.add(into);
+  const readers = [...names].slice(1).map(defaultSpelling).join(", ");
+  return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
+}
+
+/** Why these views, or those that they are computed from, may be wrong or are stopped. */
+export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+  const names = new Set(sources.map(({ name }) => name));
+  const doubts: string[] = [];
+  // The loop also visits the names that it adds. The user's catalogue can lack some of these queries.
+  for (const name of names)
+    for (const { query, watch } of state.queries.values()) {
+      if (query?.into !== name) continue;
+      for (const read of query.reads) names.add(read);
+      for (const { code, details } of watch?.status.problems ?? []) {
+        const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
+        const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
+        doubts.push(
+          `${subject} ${effect}. ${state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ")}`,
+        );
+      }
+    }
+  return doubts;
+}
+
+const hiddenDoubt = "It needs REFRESH or another definition. Users who may read its input see the reason.";
+
+/** The doubts and the errors in rows of these views, and of those that they read, until they end or are acknowledged. */
+export function findViewErrors(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  { withRows = true } = {},
+): ProcessingError[] {
+  const errors: ProcessingError[] = findViewDoubts(sources, state).map((reason) => ({
+    doing: "reading a view",
+    reason,
+  }));
+  if (!withRows) return errors;
   const queries = [...state.catalogue.queries.values()];
   const names = new Set(sources.map(({ name }) => name));
-  const errors: ProcessingError[] = [];
   // The loop also visits the names that it adds.
   for (const name of names) {
     const view = queries.find(({ into, plan }) => into === name && "relation" in plan);

@@ -4,7 +4,9 @@
  */
 
 import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
+import type { ProblemSource } from "@samsa/health/problems";
 import {
   type ApplyStatementOptions,
   applyStatement,
@@ -33,6 +35,7 @@ import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
+import { reportProblems } from "./problem-reports.ts";
 
 export interface SqlServiceStateOptions
   extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
@@ -56,6 +59,7 @@ export interface ExecutedStatement extends StatementOutcome {
 
 /** How long DELETE TOPIC waits for the queries that write to the topic to stop, also on other servers. */
 const endingMsMax = 10_000;
+const statusWaitMsMax = 5000;
 
 export class SqlServiceState {
   readonly #options: SqlServiceStateOptions;
@@ -131,6 +135,14 @@ export class SqlServiceState {
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
     });
+    // The first SELECT must know the doubts. Each view reports a failure itself.
+    if ([...this.#running.values()].some(({ watch }) => watch !== undefined))
+      await new Deadline(environment.world.clock, statusWaitMsMax).wait(environment.statusTopic.load().catch(() => {}));
+  }
+
+  reportProblems(problems: ProblemSource): void {
+    const { statusTopic: topic, world, logger } = this.#options.environment;
+    void reportProblems({ problems, topic, world, logger, signal: this.#closing.signal });
   }
 
   caughtUp(number: number): Promise<void> {
@@ -203,7 +215,7 @@ export class SqlServiceState {
     await this.#log.close();
     this.#ended.close();
     await Promise.all([...this.#endings, ...Array.from(this.#running.values(), (query) => query.close())]);
-    await this.epochs.close();
+    await Promise.all([this.epochs.close(), this.#options.environment.statusTopic.close()]);
   }
 
   #replay(

@@ -195,6 +195,12 @@ export class SqlService implements SqlEngine {
     return createQueryProblemSource(() => this.#state(), this.#parts.user, this.#parts.expiringTables);
   }
 
+  /** Lets `samsa health` see the problems of a server that no node runs. */
+  reportProblems(): void {
+    const { state } = this.#parts;
+    state.reportProblems(createQueryProblemSource(async () => state, undefined));
+  }
+
   /** For the metrics. */
   get runningQueries(): SqlServiceState["queries"] {
     return this.#parts.state.queries;
@@ -304,8 +310,9 @@ export class SqlService implements SqlEngine {
     const kind = statement.emit === undefined ? "pull" : "push";
     const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
-    if ("root" in select && dialectOf(properties) === "postgresql")
-      for (const error of findViewErrors(select.sources, state)) problems.inherit(error);
+    if ("root" in select)
+      for (const error of findViewErrors(select.sources, state, { withRows: dialectOf(properties) === "postgresql" }))
+        problems.inherit(error);
     const memory = this.#parts.memory.openAccount();
     const isForwarded = isForwardedRequest(properties);
     const options: SelectOptions = {

@@ -5,12 +5,14 @@ import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { type Catalogue, queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
+import { expiredStartNotice, expiredTopicsOf, fetchSourceRanges } from "../queries/status/expired-starts.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Statement } from "../statements/statement.ts";
 import type { CreateView } from "../statements/views.ts";
 import { isSameType } from "../values/sql-type.ts";
 import { findExpiringResultWarnings } from "./expiring-results.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
+import { findViewDoubts } from "./query-problems.ts";
 import { findColumnWarnings, findFieldNumberWarnings, findTextComparisonWarnings } from "./schemas/column-warnings.ts";
 import { findRecordWarnings } from "./schemas/record-warnings.ts";
 import { findTimeUnitWarnings } from "./time-unit-warnings.ts";
@@ -24,7 +26,12 @@ export async function findNewQueryWarnings(
   const query = catalogue.queries.get(queryId ?? "");
   const target = query && catalogue.sources.get(query.into);
   if (query === undefined || target === undefined || before.queries.has(query.id)) return [];
-  return findExpiringResultWarnings(kafka, query, createPlanContext(catalogue, functions, query.version), target);
+  const [ranges, ofResults] = await Promise.all([
+    // The view reports a source that it cannot read.
+    "relation" in query.plan ? fetchSourceRanges(kafka, query.plan.sources, { timeoutMs: 5000 }).catch(() => []) : [],
+    findExpiringResultWarnings(kafka, query, createPlanContext(catalogue, functions, query.version), target),
+  ]);
+  return [...expiredTopicsOf(ranges).map(expiredStartNotice), ...ofResults];
 }
 
 /** `before` is the catalogue before the statement. */
@@ -35,7 +42,10 @@ export async function findStatementWarnings(
 ): Promise<string[]> {
   const { catalogue } = context.state;
   if (statement.type === "show" && statement.what === "QUERIES")
-    return problemsOf([...catalogue.queries.values()], context);
+    return [
+      ...findViewDoubts([...catalogue.sources.values()], context.state),
+      ...problemsOf([...catalogue.queries.values()], context),
+    ];
   if (statement.type === "create view") return warningsOfView(statement, context);
   const isDescribed = statement.type === "describe" && typeof statement.what !== "string";
   const isChanged = statement.type === "create source" || statement.type === "alter source";
@@ -53,6 +63,7 @@ export async function findStatementWarnings(
       ? await findFieldNumberWarnings(source).catch(failedComparisonWarnings)
       : [];
   if (statement.type === "create source") ofColumns.push(...(await warningsOfRecords(source, context)));
+  if (isDescribed) ofColumns.unshift(...findViewDoubts([source], context.state));
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
   return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];

@@ -1,4 +1,6 @@
 /** A stream or a table: a topic, and how its records are decoded. */
+
+import type { FormerColumns } from "../formats/database-format.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import type { CreateSource, SourceKind } from "../statements/create-source.ts";
@@ -17,6 +19,8 @@ export interface DataSource {
   readonly valueFormat: FormatSettings;
   /** Set if the records are changes of a database's table. SQL cannot write to such a topic. */
   readonly envelope?: ChangeEnvelopeKind | undefined;
+  /** The columns that its database has renamed or dropped. */
+  readonly formerColumns?: FormerColumns | undefined;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
   /** Its declaration has RETENTION_MS or CLEANUP_POLICY, so rows that expire are intended. */

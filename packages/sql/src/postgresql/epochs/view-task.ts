@@ -29,6 +29,10 @@ export interface CutSource {
   cutsFrom(epoch: number): Cut[];
   /** False if a source has lost records of the cut. */
   isReachable(cut: Cut): boolean;
+  /** Called when the first step is read. If it returns false, the cut is no longer reachable. */
+  acceptsFirstStep(cut: Cut): boolean;
+  /** Resolves when all servers can know the doubts about the records so far. */
+  doubtsStored(): Promise<void> | undefined;
   /** Called when a source has new records. */
   requestEpoch(): void;
   /** Called for each committed step, with the offset of its progress. */
@@ -105,9 +109,13 @@ export class ViewTask implements WholeTaskProcessor {
     return task;
   }
 
+  get isInFirstStep(): boolean {
+    return this.#step === 0;
+  }
+
   /** Whether it has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
-    return this.#phase.name === "reading" && this.#phase.cut !== undefined;
+    return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
   }
 
   /** The group's offsets can show a step before this server has the response to its commit. */
@@ -116,6 +124,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   get hasWork(): boolean {
+    if (this.#options.guard?.isStopped) return false;
     const { inputs } = this.#context;
     if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
     this.#endsSum = inputs.endsSum;
@@ -130,6 +139,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   process(): boolean {
+    if (this.#options.guard?.isStopped) return false;
     const { inputs, requestCommit } = this.#context;
     if (!this.#needsCommit) return inputs.processSome(this.circuit.isFull);
     requestCommit();
@@ -137,13 +147,17 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   async prepareCommit(): Promise<void> {
+    await this.#options.cuts.doubtsStored();
+    // The step stays unfinished, so readers keep the last one.
+    if (this.#options.guard?.isStopped) return;
     const { circuit } = this;
     const { inputs, announce } = this.#context;
     if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
     if (this.#phase.name === "reading") {
       const { cut } = this.#phase;
       const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
-      if (isComplete) this.#enter({ name: "publishing", cut, afterKey: "" });
+      if (isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut)))
+        this.#enter({ name: "publishing", cut, afterKey: "" });
       await circuit.flush();
       if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
     }

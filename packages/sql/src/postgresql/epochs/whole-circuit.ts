@@ -15,6 +15,7 @@ import {
   createTimeExtractor,
   type FedOrigin,
   type FedRecord,
+  type MigrationGuard,
   type ScanInlet,
   scansBySource,
 } from "../graph/source-feeder.ts";
@@ -34,6 +35,7 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly target: DataSource;
   readonly format: ViewRecordFormat;
   readonly log: ProcessingLog;
+  readonly guard?: MigrationGuard | undefined;
 }
 
 export interface CircuitStart {
@@ -175,7 +177,7 @@ export class WholeCircuit {
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
     const { plan, log } = this.#view;
-    const feeders = sources.map(([source, scans]) => createSourceFeeder(source, scans, log));
+    const feeders = sources.map(([source, scans]) => createSourceFeeder(source, scans, log, this.#view.guard));
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
     const withSchemas = sources.flatMap(([source]) =>

@@ -55,7 +55,7 @@ function enumKeyOf(type: SqlType): (label: string) => number {
     const position = positions.get(label);
     if (position !== undefined) return position;
     throw new Error(
-      `The enum ${name} was declared without '${label}', so its order is unknown. Declare the table and its views again.`,
+      `The enum ${name} was declared without '${label}', so its order is unknown. Declare the table again, and REFRESH its views.`,
     );
   };
 }

@@ -2,6 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { ExtractedRecord } from "@samsa/streams/internals";
+import type { ColumnFit } from "../../formats/column-fits.ts";
 import type { PlannedExpression } from "../../planning/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { serializedKeyType } from "../../records/row-reader.ts";
@@ -23,7 +24,23 @@ export interface FedOrigin {
   readonly partition: number;
   readonly offset: number;
   /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
-  readonly decoded?: { readonly source: DataSource; readonly row: SqlValue[] | null } | undefined;
+  readonly decoded?: DecodedRecord | undefined;
+}
+
+interface DecodedRecord {
+  readonly source: DataSource;
+  readonly row: SqlValue[] | null;
+  readonly fits: readonly ColumnFit[] | undefined;
+  /** The record's own, which the time of its row replaces. */
+  readonly timestamp: number;
+}
+
+export type RecordPlace = Readonly<Record<"partition" | "offset" | "timestamp", number>>;
+
+/** Stops a view before the first record that a database's migration has made unreadable. */
+export interface MigrationGuard {
+  readonly isStopped: boolean;
+  observe(source: DataSource, fits: readonly ColumnFit[], place: RecordPlace): void;
 }
 
 export interface ScanInlet {
@@ -39,10 +56,19 @@ export function scansBySource({ inlets }: Circuit): Map<DataSource, ScanInlet[]>
   return Map.groupBy(scans, ({ step }) => step.source);
 }
 
-function decoderOf(source: DataSource, scans: readonly ScanStep[], log: ProcessingLog): SourceChangeDecoder {
+function decoderOf(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  log: ProcessingLog,
+  isWatched = true,
+): SourceChangeDecoder {
   const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
   // Keys are compared by their values, so only a table's need the checks that come with normalizing.
-  return new SourceChangeDecoder({ source, used }, log, source.kind === "STREAM" || source.view !== undefined);
+  return new SourceChangeDecoder(
+    { source, used, isWatched },
+    log,
+    source.kind === "STREAM" || source.view !== undefined,
+  );
 }
 
 /** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the feeder. */
@@ -64,18 +90,29 @@ export function createTimeExtractor(
   return (record, partitionTimeMs) => {
     const change = decoder.changeOf(record as SourceRecord, undefined);
     const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
-    record.decoded = { source, row } satisfies FedOrigin["decoded"];
+    record.decoded = { source, row, fits: decoder.fits, timestamp: record.timestamp } satisfies DecodedRecord;
     const timeMs = row === null ? -1 : timeOf(row);
     return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
   };
 }
 
-export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet[], log: ProcessingLog): SourceFeeder {
+export function createSourceFeeder(
+  source: DataSource,
+  scans: readonly ScanInlet[],
+  log: ProcessingLog,
+  guard?: MigrationGuard,
+): SourceFeeder {
   const decoder = decoderOf(
     source,
     scans.map(({ step }) => step),
     log,
+    guard !== undefined,
   );
+  const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: FedOrigin, timestamp: number): boolean => {
+    if (fits === undefined || guard === undefined) return false;
+    guard.observe(source, fits, { partition, offset, timestamp });
+    return guard.isStopped;
+  };
   const windowedKeys = source.window && serializedKeyType(source.window);
   const previous = source.kind === "TABLE" ? (): Row => source.columns.map(() => unchanged) : undefined;
   const decodeAndFeed: SourceFeeder = (given, origin) => {
@@ -87,7 +124,7 @@ export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet
       return;
     }
     const change = decoder.changeOf(record, origin, previous);
-    if (change === undefined) return;
+    if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
     for (const { step, emit } of scans) {
       const { columns, key } = step;
@@ -102,9 +139,10 @@ export function createSourceFeeder(source: DataSource, scans: readonly ScanInlet
     }
   };
   return (record, origin) => {
+    if (guard?.isStopped) return;
     if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
-    const { row } = origin.decoded;
-    if (row === null) return;
+    const { row, fits, timestamp } = origin.decoded;
+    if (stopsAt(fits, origin, timestamp) || row === null) return;
     decoder.complete(row, record, origin);
     for (const { step, emit } of scans) emit(pickColumns(row, step.columns), 1);
   };

@@ -6,7 +6,13 @@ import type { DataflowStep } from "../dataflow/steps.ts";
 import type { Emit, Work } from "../operators/operator.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { CommitWork } from "./commit-work.ts";
-import { createSourceFeeder, type FedRecord, type SourceFeeder, scansBySource } from "./source-feeder.ts";
+import {
+  createSourceFeeder,
+  type FedRecord,
+  type MigrationGuard,
+  type SourceFeeder,
+  scansBySource,
+} from "./source-feeder.ts";
 import { inletsOf, type Stage } from "./stages.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
 import type { ViewStore } from "./view-store.ts";
@@ -22,6 +28,7 @@ export interface ViewParts extends ViewHost {
   readonly storeNames: ReadonlyMap<DataflowStep, string>;
   readonly format: ViewRecordFormat;
   readonly log: ProcessingLog;
+  readonly guard: MigrationGuard | undefined;
 }
 
 /** A task that has buffered this much commits early. */
@@ -79,7 +86,7 @@ export class StageOperator implements Operator {
       }
     }
     this.#feeders = Array.from(scansBySource(circuit), ([source, scans]) =>
-      createSourceFeeder(source, scans, this.#parts.log),
+      createSourceFeeder(source, scans, this.#parts.log, this.#parts.guard),
     );
     this.#inlets = inletsOf(stage).map((step) => circuit.inlets.get(step) as Emit);
   }

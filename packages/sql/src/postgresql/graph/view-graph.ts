@@ -28,11 +28,12 @@ export function buildViewTopology(
   target: DataSource,
   log: ProcessingLog,
   host: ViewHost,
+  guard?: ViewParts["guard"],
 ): QueryTopology {
   const { root, key, storedBy } = buildViewDataflow(plan, viewTasksOf(properties));
   const stages = stagesOf(root);
   const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
-  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log };
+  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log, guard };
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(

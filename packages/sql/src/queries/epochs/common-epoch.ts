@@ -91,7 +91,10 @@ async function chooserOf(
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
     await epochs.until(() => arePublished() || views.some(isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
-    return common;
+    if (!arePublished() || !views.some(waitsForReplacement)) return common;
+    if (views.length > 1)
+      log({ doing: "reading a view", reason: "A stopped view can be at another epoch than the others." });
+    return () => views.map(({ steps }) => steps.at(-1));
   }
   if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
   const effect = arePublished()
@@ -102,7 +105,11 @@ async function chooserOf(
 }
 
 function isStopped({ running, inputViews }: TrackedView): boolean {
-  return running.failure !== undefined || running.query.isPaused || inputViews.some(isStopped);
+  return (running.failure ?? running.stopReason) !== undefined || running.query.isPaused || inputViews.some(isStopped);
+}
+
+function waitsForReplacement({ running, inputViews }: TrackedView): boolean {
+  return running.stopReason !== undefined || inputViews.some(waitsForReplacement);
 }
 
 function forwardedStep({ steps }: TrackedView, properties: ReadonlyMap<string, string>): ViewProgress {

@@ -35,8 +35,10 @@ export async function awaitFresh(
   const writers = [...queries.values()].filter((query) => topics.includes(query.target.topic) && !path.includes(query));
   await Promise.all(
     writers.map(async (writer) => {
+      throwIfStopped(writer);
       await awaitFresh(sourcesReadByPlan(writer.query.plan), context, [...path, writer]);
       await epochs.kafka.admin().groups.caughtUp(writer.applicationId, deadline.remaining);
+      throwIfStopped(writer);
     }),
   );
   const earlier: readonly ViewProgress[] = views.flatMap(({ steps }) => steps);
@@ -52,13 +54,21 @@ export async function awaitFresh(
     step !== undefined &&
     !isOutdated(step) &&
     [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
-  const areFresh = (): true | undefined => epochs.commonSteps(views)?.every(isFresh) || undefined;
+  const areFresh = (): true | undefined => {
+    for (const { running } of views) throwIfStopped(running);
+    return epochs.commonSteps(views)?.every(isFresh) || undefined;
+  };
   if (views.length === sources.length && areFresh()) return;
   await awaitStable(needed, context);
   epochs.request(0);
   if (await epochs.until(areFresh, deadline, views)) return;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
   throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
+}
+
+function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
+  if (stopReason !== undefined) throw new Error(`The view ${target.name} cannot advance: ${stopReason}`);
+  for (const { running } of view?.inputViews ?? []) throwIfStopped(running);
 }
 
 /** Names the first view on the way from the sources that is behind. */
@@ -73,7 +83,7 @@ export function explainWait(
   if (view.inputViews.some(isBehind)) return explainWait(view.inputViews, epochs, isBehind);
   const { target, failure, query } = view.running;
   const subject = `The view ${target.name}`;
-  const problem = failure?.reason ?? view.tail.problem ?? epochs.problem;
+  const problem = view.running.stopReason ?? failure?.reason ?? view.tail.problem ?? epochs.problem;
   if (problem !== undefined) return `${subject} cannot advance: ${problem}`;
   if (query.isPaused) return `${subject} is paused.`;
   for (const topic of view.sourceTopics) {

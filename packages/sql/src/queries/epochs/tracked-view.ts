@@ -91,7 +91,15 @@ export class TrackedView implements CutSource {
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
     this.task = await ViewTask.open(
-      { ...this.graph.view, cuts: this, closing: this.running.closing, watermarks, stepIntervalMs, firstEpoch },
+      {
+        ...this.graph.view,
+        cuts: this,
+        guard: this.running.watch?.migrations,
+        closing: this.running.closing,
+        watermarks,
+        stepIntervalMs,
+        firstEpoch,
+      },
       context,
     );
     return this.task;
@@ -110,9 +118,18 @@ export class TrackedView implements CutSource {
     const has = (current: readonly number[] | undefined, ends: readonly number[] = []): boolean =>
       current === undefined || (current.length >= ends.length && coversEnds(current, ends));
     return (
+      this.running.watch?.migrations.allows(sources) !== false &&
       this.sourceTopics.every((topic) => has(newest?.get(topic), sources.get(topic))) &&
       this.inputViews.every(({ topic, steps }) => has(steps.at(-1)?.ends, views.get(topic)))
     );
+  }
+
+  acceptsFirstStep({ sources }: Cut): boolean {
+    return this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
+  }
+
+  doubtsStored(): Promise<void> | undefined {
+    return this.running.watch?.input.stored();
   }
 
   requestEpoch(): void {

@@ -5,6 +5,7 @@
  */
 import type { Kafka } from "@samsa/client";
 import { backoffMs, type Clock, type FileSystem, type Logger, sleep } from "@samsa/env";
+import type { StatusTopic } from "../status/status-topic.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 
 export interface QueryCleanupOptions {
@@ -12,6 +13,7 @@ export interface QueryCleanupOptions {
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly logger: Logger;
+  readonly statusTopic: StatusTopic;
   readonly prefix: string;
   readonly stateDirectory: string;
 }
@@ -32,6 +34,7 @@ export class QueryCleanup {
   /** `closed` resolves when this server has stopped the query. */
   remove(queryId: string, closed: Promise<void>): void {
     const removal = closed
+      .then(() => this.#options.statusTopic.forget(queryId))
       .then(() => this.#remove(this.#applicationId(queryId)))
       .catch((error: unknown) => this.#options.logger.warn(`Cleaning up after ${queryId} failed`, { error }))
       .finally(() => this.#removals.delete(removal));

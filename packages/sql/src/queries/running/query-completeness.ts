@@ -34,7 +34,9 @@ export class QueryCompleteness {
 
   /** Returns an earlier time, or none, if a query in stages does not catch up within `waitMs`. */
   async completeMs(waitMs: number): Promise<number | undefined> {
-    const { view } = this.#running;
+    const { view, stopReason } = this.#running;
+    // A stopped view in stages still commits its offsets.
+    if (stopReason !== undefined) return view?.completeMs;
     if (view === undefined || this.#writersOf(view.allSourceTopics).length > 0) return this.#probe.read(waitMs);
     return view.completeMs || undefined;
   }

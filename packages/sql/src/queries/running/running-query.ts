@@ -15,6 +15,8 @@ import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
 import { buildQueryTopology, type QueryTopology } from "../query-graph.ts";
+import type { StatusTopic } from "../status/status-topic.ts";
+import { type ViewWatch, watchView } from "../status/view-watch.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { createCompactionCheck } from "./compacted-topics.ts";
 import {
@@ -38,6 +40,7 @@ export interface QueryEnvironment {
   /** A client that all queries share. */
   readonly admin: Kafka;
   readonly epochs: ServiceEpochs;
+  readonly statusTopic: StatusTopic;
   readonly world: World;
   readonly logger: Logger;
   /** The prefix of application ids. */
@@ -73,6 +76,8 @@ export class RunningQuery {
   readonly graph: QueryTopology;
   /** Set for a consistent view. */
   readonly view: TrackedView | undefined;
+  /** Set for any view. */
+  readonly watch: ViewWatch | undefined;
   readonly problems: QueryErrorLog;
   readonly completeness: QueryCompleteness;
   /** True if the query is not new, so that its group should have offsets. */
@@ -94,6 +99,7 @@ export class RunningQuery {
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
+    this.watch = watchView(this, environment, this.#closing.signal);
     this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs) : undefined;
     this.graph =
       this.view?.graph ??
@@ -102,6 +108,7 @@ export class RunningQuery {
         target,
         this.problems.note,
         {
+          guard: this.watch?.migrations,
           onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
         },
         { closing: this.closing },
@@ -144,11 +151,17 @@ export class RunningQuery {
     return this.#failure;
   }
 
+  /** Why a view keeps its last state until it is replaced. */
+  get stopReason(): string | undefined {
+    return this.watch?.status.get("stop");
+  }
+
   /** Those on this server, the worst first. */
   listProblems(): Problem[] {
     return mergeProblems([
       ...problemIfAny("query-failed", "", [this.#failure?.reason]),
       ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
+      ...(this.watch?.status.problems ?? []),
       ...this.problems.unacknowledged,
     ]);
   }
@@ -281,7 +294,10 @@ export class RunningQuery {
       const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
       for (const { topic } of sourcesReadByPlan(this.#query.plan)) {
         if (committed.some((each) => each.topic === topic)) continue;
-        if (await mayRepeatOrSkipRecords(admin, restarted, topic, options)) this.problems.note(lostOffsetsError(topic));
+        if (!(await mayRepeatOrSkipRecords(admin, restarted, topic, options))) continue;
+        this.problems.note(lostOffsetsError(topic));
+        // With other offsets, another server may be in its first read.
+        if (committed.length === 0) this.watch?.input.doubt(topic, `The view has lost its offsets in ${topic}.`);
       }
     } catch (error) {
       if (!this.#isClosed)
@@ -311,6 +327,7 @@ export class RunningQuery {
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
       await this.view?.createProgressTopic();
+      await this.watch?.input.start();
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -324,8 +341,16 @@ export class RunningQuery {
           openWholeTask: this.view?.openTask,
           topicIds: this.#query.topicIds,
           onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
-          onRecreated: (topic) => this.problems.note(recreatedTopicError(topic)),
-          onDeleted: (records) => this.problems.note(deletedRecordsError(records)),
+          onRecreated: (topic) => {
+            this.problems.note(recreatedTopicError(topic));
+            this.watch?.input.recreated(topic);
+          },
+          onDeleted: (records) => {
+            const error = deletedRecordsError(records);
+            this.problems.note(error);
+            this.watch?.input.doubt(records.topic, error.reason);
+          },
+          onCompacted: this.watch?.input.compacted,
         },
         this.#environment.openStorage?.(options.applicationId),
       );

@@ -6,6 +6,7 @@ import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
+import { expiredStartNotice } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topic-records.ts";
 import type { RunningQuery } from "./running-query.ts";
 
@@ -14,7 +15,13 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
   const progress = await progressLines(running, kafka).catch((error: unknown) => [
     `progress unknown: ${messageOf(error)}`,
   ]);
-  return [...progress, ...(await sizeLines(running)), await completenessLine(running)].join("\n");
+  const expired = running.watch?.status.get("start")?.expired ?? [];
+  return [
+    ...progress,
+    ...expired.map(expiredStartNotice),
+    ...(await sizeLines(running)),
+    await completenessLine(running),
+  ].join("\n");
 }
 
 async function completenessLine({ completeness }: RunningQuery): Promise<string> {

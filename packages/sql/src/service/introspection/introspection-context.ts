@@ -34,7 +34,7 @@ export interface IntrospectionContext {
 
 export interface QueryStatus
   extends Pick<RunningQuery, "state" | "failure" | "tasks">,
-    Partial<Pick<RunningQuery, "describeView" | "completeness">> {
+    Partial<Pick<RunningQuery, "describeView" | "completeness" | "query" | "watch">> {
   readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
 }
 

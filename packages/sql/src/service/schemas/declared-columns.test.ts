@@ -77,9 +77,11 @@ for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOP
     assert.equal(service.catalogue, catalogue);
     define("public.orders", { note: "text", id: "integer", n: "bigint" });
     assert.match(await run(deploy), /firstName is no longer in the database.*\norders.n is bigint now.*: V\./i);
-    assert.equal(await columnsOf("orders"), "firstName text, id integer, n bigint, note text");
+    assert.equal(await columnsOf("orders"), "id integer, n bigint, note text");
     define("public.orders", { id: "integer", n: "text" });
-    await assert.rejects(run(deploy), /orders.n is bigint here, but text in the database/i);
+    assert.match(await run(deploy), /orders.n is text now/i);
+    define("public.orders", { id: "text", n: "text" });
+    await assert.rejects(run(deploy), /orders.id is integer here, but text in the database/i);
     define("public.orders", { id: "integer", n: "bigint" }, ["id", "n"]);
     await assert.rejects(run(deploy), /The key of orders has changed/);
   });

@@ -1,6 +1,7 @@
 /** Gives a CREATE the columns, key and formats of a database's table. */
 import { type Field, parseType, withSqlType } from "@samsa/values";
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
+import { followsDatabase } from "../../catalogue/database-columns.ts";
 import { hasAllValuesOf } from "../../catalogue/replace.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields } from "../../formats/typed/sql-types.ts";
@@ -70,7 +71,7 @@ function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTabl
   }));
 }
 
-/** Existing columns keep their positions, because CREATE OR REPLACE can only append. */
+/** Existing columns keep their order, and new ones follow. */
 function migrate(
   create: CreateSource,
   old: DataSource,
@@ -85,6 +86,7 @@ function migrate(
     );
   };
   const readers = queriesUsingSource(old, catalogue).readers.map(({ into }) => into);
+  const isFollowing = followsDatabase(old, catalogue);
   const notices: string[] = [];
   const added = new Set(defined);
   const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
@@ -96,6 +98,14 @@ function migrate(
       [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase());
     const subject = `${table}.${column.name.written ?? name}`;
     if (next?.role !== column.role) refuse(`The key of ${table} has changed`);
+    if (next === undefined && isFollowing) {
+      const rename = `ALTER STREAM ${table} RENAME COLUMN ${column.name.token ?? name} TO …`;
+      const ofStream = old.kind === "STREAM" ? ` If it was renamed, ${rename} gives older records the new name.` : "";
+      notices.push(
+        `${subject} is no longer in the database, and is removed. Replace the views that read it.${ofStream}`,
+      );
+      return [];
+    }
     if (next === undefined) {
       notices.push(`${subject} is no longer in the database. It stays here, and is NULL in new rows.`);
       return [column];
@@ -104,10 +114,11 @@ function migrate(
     const [from, to] = [postgresqlDataType(type, at), next.dataType].map((each) => printDataType(each));
     if (from === to) return [column];
     const fits = role === "key" ? isSameType : hasAllValuesOf;
-    if (!fits(resolveType(next.dataType, catalogue.types), type)) refuse(`${subject} is ${from} here, but ${to}`);
+    if ((role === "key" || !isFollowing) && !fits(resolveType(next.dataType, catalogue.types), type))
+      refuse(`${subject} is ${from} here, but ${to}`);
     if (readers.length > 0)
       notices.push(
-        `${subject} is ${to} now. These read it as ${from} until they are created again: ${readers.join(", ")}.`,
+        `${subject} is ${to} now. These read it as ${from} until they are refreshed or replaced: ${readers.join(", ")}.`,
       );
     return [{ ...column, dataType: next.dataType }];
   });

@@ -1,0 +1,121 @@
+/** The status topic of a service as one server sees it. Its own writes count at once. `sql-status.ts` of health has the format. */
+import type { Kafka, Producer } from "@samsa/client";
+import { createKafkaReplaySource, Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
+import { type Logger, messageOf } from "@samsa/env";
+import { type AcknowledgeRequest, parseSqlStatus, sqlStatusKey, sqlStatusNames } from "@samsa/health/problems";
+
+/** Only closed segments are compacted. Some hosted clusters refuse a shorter time. */
+const configs = { "cleanup.policy": "compact", "segment.ms": String(4 * 60 * 60 * 1000) };
+const writeTimeoutMs = 15_000;
+const closeTimeoutMs = 2000;
+const noEntries: ReadonlyMap<string, unknown> = new Map();
+
+export class StatusTopic {
+  /** Gets the requests that are written after the topic was loaded. */
+  onAcknowledge: ((request: AcknowledgeRequest) => void) | undefined;
+  readonly #kafka: Kafka;
+  readonly #logger: Logger;
+  readonly #replayed: ReplayedTopic;
+  readonly #entries = new Map<string, Map<string, unknown>>();
+  /** By key. Each write has its own object. */
+  readonly #unsent = new Map<string, { readonly value: string | null }>();
+  #producer: Producer<string, string | null> | undefined;
+  #loading: Promise<void> | undefined;
+  #sending: Promise<void> | undefined;
+  #state: "unread" | "followed" | "closed" = "unread";
+
+  constructor(kafka: Kafka, name: string, logger: Logger) {
+    this.#kafka = kafka;
+    this.#logger = logger;
+    this.#replayed = new ReplayedTopic({
+      source: createKafkaReplaySource(kafka, { name, partitions: 1, configs }),
+      clock: kafka.cluster.world.clock,
+      logger,
+      replay: (record) => this.#replay(record),
+      // What this server knows stays true if the topic has lost it.
+      onFailure: {
+        clear: (replayed) => {
+          this.#state = "unread";
+          void replayed.then(() => this.#follow());
+        },
+      },
+      errorFor: (reason) => new Error(`The topic ${name} is ${reason}.`),
+    });
+  }
+
+  /** The first call creates the topic, so a service without views and problems has none. */
+  load(): Promise<void> {
+    this.#loading ??= this.#replayed.open().then(
+      () => this.#follow(),
+      (error: unknown) => {
+        this.#loading = undefined;
+        throw error;
+      },
+    );
+    return this.#loading;
+  }
+
+  entriesOf(owner: string): ReadonlyMap<string, unknown> {
+    return this.#entries.get(owner) ?? noEntries;
+  }
+
+  /** Undefined deletes the entry. A failed write is repeated with the next one, and by `stored`. */
+  set(owner: string, name: string, value: unknown): void {
+    if (this.#state === "closed") return;
+    this.#apply(owner, name, value);
+    this.#unsent.set(sqlStatusKey(owner, name), { value: JSON.stringify(value) ?? null });
+    this.stored().catch((error: unknown) => {
+      if (this.#state !== "closed") this.#logger.warn(`${this.#replayed.name} is not written: ${messageOf(error)}`);
+    });
+  }
+
+  forget(owner: string): void {
+    for (const name of [...this.entriesOf(owner).keys()]) this.set(owner, name, undefined);
+  }
+
+  async stored(): Promise<void> {
+    while (this.#unsent.size > 0) {
+      this.#sending ??= this.#send().finally(() => {
+        this.#sending = undefined;
+      });
+      await this.#sending;
+    }
+  }
+
+  async close(): Promise<void> {
+    await new Deadline(this.#kafka.cluster.world.clock, closeTimeoutMs).wait(this.stored().catch(() => {}));
+    this.#state = "closed";
+    this.#unsent.clear();
+    this.#replayed.close();
+    await this.#producer?.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  #follow(): void {
+    if (this.#state === "unread") this.#state = "followed";
+  }
+
+  async #send(): Promise<void> {
+    await this.load();
+    this.#producer ??= this.#kafka.producer<string, string | null>({ deliveryTimeoutMs: writeTimeoutMs });
+    const sendings = Array.from(this.#unsent, async ([key, write]) => {
+      await this.#producer?.send(this.#replayed.name, { partition: 0, key, value: write.value });
+      if (this.#unsent.get(key) === write) this.#unsent.delete(key);
+    });
+    await Promise.all(sendings);
+  }
+
+  #replay(record: ReplayedRecord): void {
+    const entry = parseSqlStatus(record);
+    if (entry === undefined || entry.name === sqlStatusNames.report || this.#unsent.has(record.key ?? "")) return;
+    if (entry.name !== sqlStatusNames.acknowledge) this.#apply(entry.owner, entry.name, entry.value);
+    else if (this.#state === "followed" && entry.value) this.onAcknowledge?.(entry.value as AcknowledgeRequest);
+  }
+
+  #apply(owner: string, name: string, value: unknown): void {
+    const entries = this.#entries.get(owner) ?? new Map<string, unknown>();
+    if (value === undefined) entries.delete(name);
+    else entries.set(name, value);
+    if (entries.size === 0) this.#entries.delete(owner);
+    else this.#entries.set(owner, entries);
+  }
+}

@@ -1,0 +1,174 @@
+/** A view is right, or DESCRIBE, SELECT and health say that it may not be. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { acknowledgeInSqlServices, checkHealth, readClusterState } from "@samsa/health";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { SqlServers } from "./sql-servers.ts";
+
+const compacted = {
+  "cleanup.policy": "compact",
+  "segment.ms": "100",
+  "min.cleanable.dirty.ratio": "0",
+  "delete.retention.ms": "20000",
+};
+
+function driverOf(node: StreamsNode, dialect: string) {
+  const servers = new SqlServers(node);
+  const producer = node.kafka.producer<string, string | null>();
+  const session = () => ({ properties: new Map([["samsa.sql.dialect", dialect]]), variables: new Map() });
+  let host = "";
+  const put = (key: unknown, value: unknown, partition = 0) =>
+    producer.send("t", { partition, key: JSON.stringify(key), value: value === null ? null : JSON.stringify(value) });
+  return {
+    node,
+    put,
+    /** Each server is new, and has no local state. */
+    async start(): Promise<void> {
+      host += "s";
+      await servers.start(host);
+      servers.on(host).reportProblems();
+    },
+    stop: () => servers.stop(host),
+    run: async (text: string) => JSON.stringify(await servers.on(host).execute(text, session())),
+    change: (after: { id: number } & Record<string, unknown>) =>
+      put({ id: after.id }, { before: null, after, source: {}, op: "u" }, after.id % 2),
+    fresh: (view: string) => servers.select(host, `SELECT * FROM ${view}`, "on"),
+    /** Returns the rows and the warnings, once the views had time to catch up. */
+    async select(view: string): Promise<string> {
+      await node.sleep(6000);
+      const result = await servers.on(host).query(`SELECT * FROM ${view};`, session(), new AbortController());
+      assert(result.type === "rows");
+      const rows: string[] = [];
+      for await (const { columns } of result.rows) rows.push(columns.join());
+      return [...rows, result.problems?.summary ?? []].flat().join(" ");
+    },
+    async health(): Promise<string> {
+      const findings = checkHealth(await readClusterState(node.kafka)).filter(({ cause }) => cause.includes("SQL"));
+      return findings.map(({ severity, code, cause }) => `${severity} ${code} ${cause}`).join("\n");
+    },
+  };
+}
+
+function scenario(
+  title: string,
+  play: (sql: ReturnType<typeof driverOf>) => Promise<void>,
+  dialect = "postgresql",
+): void {
+  const playOn = async (node: StreamsNode): Promise<void> => {
+    const sql = driverOf(node, dialect);
+    await sql.start();
+    await play(sql);
+    await sql.stop();
+  };
+  test(title, () => StreamsNode.with({}, playOn, { "log.cleaner.backoff.ms": "500" }));
+}
+
+const plain = "WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 2)";
+const ofDatabase = "WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM', PARTITIONS = 2)";
+
+for (const tasks of [1, 2]) {
+  const total = `CREATE MATERIALIZED VIEW v WITH (TASKS = ${tasks}) AS SELECT sum(n) AS total FROM t;`;
+  const above = "CREATE MATERIALIZED VIEW above AS SELECT total + 1 AS more FROM v;";
+
+  scenario(`a view with ${tasks} tasks is in doubt only after a stop that outlasts its deletions`, async (sql) => {
+    const deleteDuringStop = async (key: number, seconds: number): Promise<void> => {
+      await sql.stop();
+      await sql.put(key, null);
+      for (let count = 0; count < seconds; count++) await Promise.all([sql.put(1, { n: 1 }), sql.node.sleep(1000)]);
+      assert.match(await sql.health(), /^warning sql-service-stopped .*VIEW_V_1.$/);
+      await sql.start();
+    };
+    await sql.node.createTopic("t", 0, { partitions: 2, configs: compacted });
+    for (const n of [1, 10, 100]) await sql.put(n, { n });
+    await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${plain}; ${total} ${above}`);
+    assert.equal(await sql.select("v"), "111");
+    await deleteDuringStop(10, 4);
+    assert.deepEqual([await sql.select("v"), await sql.health()], ["101", ""]);
+    await deleteDuringStop(100, 30);
+    const doubt = /delete.retention.ms of t.*REFRESH MATERIALIZED VIEW v;/;
+    assert.match(await sql.select("v"), doubt);
+    await sql.stop();
+    await sql.start();
+    for (const text of [await sql.run("DESCRIBE v;"), await sql.select("above"), await sql.health()])
+      assert.match(text, doubt);
+    assert.match(await sql.health(), /also affects above/);
+  });
+
+  scenario(`a view with ${tasks} tasks reads a new column, and keeps its state when that is renamed`, async (sql) => {
+    await sql.node.createTopic("t", 0, { partitions: 2 });
+    for (const id of [1, 2]) await sql.change({ id });
+    await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${ofDatabase}; ${total} ${above}
+      CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM t;`);
+    assert.equal(await sql.select("v"), "");
+    await sql.change({ id: 1 });
+    await sql.change({ id: 2, n: 5 });
+    assert.equal(await sql.select("v"), "5");
+    await sql.stop();
+    await sql.change({ id: 2, m: 6 });
+    await sql.change({ id: 3, m: 1 });
+    await sql.start();
+    assert.match(await sql.select("v"), /^5 .*last good state. The column t.n was renamed or dropped/s);
+    await assert.rejects(sql.fresh("above"), /V cannot advance: The column t.n/);
+    await sql.stop();
+    await sql.start();
+    assert.match(await sql.select("above, other"), /^6,\d .*last good state/s);
+    assert.match(await sql.health(), /^critical view-stopped .*t.n/s);
+    assert.equal(await sql.select("other"), "3");
+  });
+}
+
+scenario(
+  "a view of an older dialect continues without a dropped column, which health names",
+  async (sql) => {
+    await sql.run(`CREATE TABLE t (id INT PRIMARY KEY, n INT, m INT) ${ofDatabase};
+    CREATE MATERIALIZED VIEW v AS SELECT count(n) AS n FROM t;`);
+    await sql.change({ id: 1, n: 1, m: 2 });
+    assert.equal(await sql.select("v"), "1");
+    await sql.change({ id: 1, m: 2 });
+    assert.match(await sql.select("v"), /^0 .*may be wrong/s);
+    assert.match(await sql.health(), /^warning view-in-doubt .*t.n was renamed or dropped.*CREATE OR REPLACE TABLE t/s);
+    await sql.run(`CREATE OR REPLACE TABLE t (id INT PRIMARY KEY, m INT) ${ofDatabase};`);
+  },
+  "standard",
+);
+
+scenario("RENAME COLUMN gives the older records of a database's stream the new name", async (sql) => {
+  await sql.run(
+    `CREATE STREAM t (id int KEY, a int) ${ofDatabase}; CREATE MATERIALIZED VIEW old AS SELECT sum(a) FROM t;`,
+  );
+  for (const row of [{ a: 1 }, { b: 10 }, { c: 100 }]) await sql.change({ id: 0, ...row });
+  await sql.run(`ALTER STREAM t RENAME COLUMN a TO b; CREATE OR REPLACE STREAM t (id int KEY, c int) ${ofDatabase};
+    ALTER STREAM t RENAME COLUMN b TO c; CREATE MATERIALIZED VIEW v AS SELECT sum(c) FROM t;`);
+  assert.equal(await sql.select("v"), "111");
+});
+
+scenario(
+  "an expired start is a notice; missed records and a recreated topic are doubts until acknowledged",
+  async (sql) => {
+    const { records, topics } = sql.node.kafka.admin();
+    const putAndDelete = async () =>
+      records.delete([{ topic: "t", partition: 0, offset: (await sql.put(0, { n: 1 })).offset + 1 }]);
+    const recreate = (topic: string) =>
+      topics.delete([topic]).then(() => sql.node.createTopic(topic, 0, { partitions: 2 }));
+    await sql.run(`CREATE STREAM t (n int) ${plain};`);
+    await putAndDelete();
+    assert.match(await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;"), /first records of t/);
+    assert.deepEqual([await sql.select("v"), await sql.health()], ["0", ""]);
+    assert.match(await sql.run("DESCRIBE v;"), /first records of t/);
+    for (const [incident, cause] of [
+      [putAndDelete, /no longer has offset 1/],
+      [() => recreate("t"), /topic t was deleted/],
+      [() => recreate("v"), /topic v was deleted/],
+    ] as const) {
+      await sql.stop();
+      assert.match(await sql.health(), /^notice sql-service-stopped/);
+      await incident();
+      await sql.start();
+      assert.match(await sql.select("v"), cause);
+      await acknowledgeInSqlServices(sql.node.kafka, { queryId: "VIEW_V_1" });
+      await sql.stop();
+      await sql.start();
+      assert.deepEqual([await sql.select("v"), await sql.health()], ["0", ""]);
+    }
+  },
+);
