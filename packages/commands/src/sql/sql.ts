@@ -9,6 +9,7 @@ import { addServerOptions, type ServerOptions, sidecarServerKinds } from "../ser
 import type { Terminal } from "../terminal/terminal.ts";
 import { runSqlSession } from "./run-session.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
+import { defineCommand as defineTypes } from "./sql-types.ts";
 
 interface SqlOptions extends ServerOptions {
   readonly execute?: string;
@@ -29,6 +30,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     )
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
+  defineTypes(command.command("types").description("write the TypeScript types of all tables and views"), terminal);
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });
   command.action((address: string | undefined, options: SqlOptions) => {
