@@ -11,7 +11,9 @@ import { createConnectorContext } from "../tasks/task-context.ts";
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
-type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key">;
+type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key"> & {
+  readonly not_null: readonly string[];
+};
 
 export type DescribedTables =
   | { readonly unsupported: string }
@@ -63,6 +65,7 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
     table: table.name,
     topic: table.topic,
     columns: columns.map((column) => ({ ...column, name: nameOf(column.name) })),
+    not_null: fields.filter(({ optional }) => !optional).map(({ field }) => nameOf(field)),
     key: key.map(({ field }) => nameOf(field)),
   };
 }

@@ -102,11 +102,12 @@ function computedColumn(
 }
 
 /** Producers can write any record, so only SQL's own writes follow these. */
-export function declarationNotices({ columns, ownsTopic, topic }: DataSource): string[] {
+export function declarationNotices({ columns, ownsTopic, topic, envelope }: DataSource): string[] {
   const names = columns
     .filter((each) => each.role === "value" && (each.isNotNull || each.default))
     .map(({ name }) => defaultSpelling(name));
-  return ownsTopic || names.length === 0
+  // A database enforces its own NOT NULL.
+  return ownsTopic || names.length === 0 || (envelope === "DEBEZIUM" && !columns.some((each) => each.default))
     ? []
     : [`Not enforced for other producers of ${topic}: NOT NULL and DEFAULT of ${names.join(", ")}.`];
 }

@@ -28,6 +28,7 @@ export interface ConnectorTable {
     readonly ownType?: ColumnSqlType;
   }[];
   readonly key: readonly string[];
+  readonly not_null?: readonly string[];
 }
 
 type ConnectorTables =

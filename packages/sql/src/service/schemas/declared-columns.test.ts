@@ -34,7 +34,7 @@ function open() {
         sqlType,
         type: valueTypes[sqlType] ?? "string",
       }));
-      tables.set(table, { table, topic: `shop.${table}`, columns, key });
+      tables.set(table, { table, topic: `shop.${table}`, columns, key, not_null: "n" in types ? ["n"] : [] });
     },
     write(...values: string[]): void {
       for (const value of values) service.write("s", recordOf(value));
@@ -85,6 +85,17 @@ for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOP
     define("public.orders", { id: "integer", n: "bigint" }, ["id", "n"]);
     await assert.rejects(run(deploy), /The key of orders has changed/);
   });
+
+test("an imported column is NOT NULL until the database drops it", async () => {
+  const { define, run, select } = open();
+  const query = "SELECT is_nullable FROM information_schema.columns WHERE column_name = 'n'";
+  define("public.orders", { id: "integer", n: "integer" });
+  await run(importAll);
+  assert.equal(await select(query), '["NO"]');
+  define("public.orders", { id: "integer" });
+  await run(importAll);
+  assert.equal(await select(query), '["YES"]');
+});
 
 test("IMPORT selects tables, leaves out one without a key, and refuses unknown and double names", async () => {
   const { service, define, run } = open();

@@ -42,9 +42,14 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   const properties = added.flatMap(([name, value]): WithClauseProperty[] =>
     given.has(name) ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
   );
+  // The deletions in a stream can lack all but their key.
+  const withNullability = (column: ColumnDefinition): ColumnDefinition => ({
+    ...column,
+    isNotNull: create.kind === "TABLE" && !column.role && table.not_null?.includes(column.name.written ?? "") === true,
+  });
   return {
     ...create,
-    columns: [...columns, ...create.columns],
+    columns: [...columns.map(withNullability), ...create.columns],
     properties: [...create.properties, ...properties],
     notices: [...(create.notices ?? []), ...notices],
     createsTopic: !table.getsTopic,
