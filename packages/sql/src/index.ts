@@ -3,6 +3,7 @@
 export { createFunctionRegistry } from "./expressions/calls/registry.ts";
 export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";
 export { SqlError } from "./parser/sql-error.ts";
+export { sqlStateOf } from "./parser/sql-state.ts";
 export type { QueryForwarder } from "./queries/pull/forward-query.ts";
 export type { ConnectRequestSender } from "./service/connect-api.ts";
 export type {

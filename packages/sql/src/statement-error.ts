@@ -2,6 +2,7 @@
  * Thrown for a statement that cannot be carried out, with the node that is at fault. Where the text is known, it
  * becomes an SqlError with line, column and caret.
  */
+import { conditionOf, type SqlCondition, withCondition } from "./parser/sql-state.ts";
 import { SqlError } from "./parser/sql-error.ts";
 import type { SyntaxNode, TextRange } from "./parser/tree.ts";
 
@@ -9,8 +10,9 @@ export class StatementError extends Error {
   override readonly name = "Refusal";
   readonly at: TextRange;
 
-  constructor({ at }: SyntaxNode, reason: string) {
+  constructor({ at }: SyntaxNode, reason: string, condition: SqlCondition = "syntax_error_or_access_rule_violation") {
     super(reason);
+    withCondition(condition, this);
     this.at = at;
   }
 }
@@ -20,6 +22,7 @@ export function withSqlErrors<Result>(text: string, work: () => Result): Result 
   try {
     return work();
   } catch (error) {
-    throw error instanceof StatementError ? new SqlError(text, error.at.start, error.message) : error;
+    if (!(error instanceof StatementError)) throw error;
+ throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
   }
 }

@@ -26,7 +26,7 @@ export function alterTable(
   const old = findSource(name, catalogue);
   const message = `ALTER ${kind}`;
   if (changes.length === 0) return { catalogue, message };
-  if (old.isReadOnly) throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`);
+  if (old.isReadOnly) throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");
   if (old.declaration === undefined) {
     const addedColumns = changes.map((change) => {
       if (change.type === "add" && !change.column.isNotNull && !change.column.default) return change.column;
@@ -111,7 +111,7 @@ function applyChange(columns: readonly ColumnDefinition[], change: TableChange):
   if (old !== undefined)
     return change.type === "drop" ? columns.toSpliced(index, 1) : columns.with(index, { ...old, ...change.to });
   if (change.type === "drop" && change.isIfExists) return columns;
-  throw new StatementError(name, `The column ${name.token} does not exist.`);
+  throw new StatementError(name, `The column ${name.token} does not exist.`, "undefined_column");
 }
 
 function renameOf(change: TableChange): [from: string, to: string][] {

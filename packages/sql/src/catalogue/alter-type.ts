@@ -25,7 +25,7 @@ export function alterType(
   const message = "ALTER TYPE";
   if (next === name && labels === old.labels) return { catalogue, message };
   if (next !== name && catalogue.types.has(next.name))
-    throw new StatementError(next, `Type ${next.token} already exists.`);
+    throw new StatementError(next, `Type ${next.token} already exists.`, "duplicate_object");
   const types = withoutMapEntry(catalogue.types, name.name).set(next.name, {
     ...old,
     name: next.written ?? next.name,

@@ -186,7 +186,7 @@ function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Ca
   if (catalogue.types.has(name.name)) {
     const message = `Type ${name.name} already exists.`;
     if (isIfNotExists) return { catalogue, message };
-    throw new StatementError(name, message);
+    throw new StatementError(name, message, "duplicate_object");
   }
   return {
     catalogue: { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) },
@@ -200,10 +200,10 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
   if (!catalogue.types.has(name.name)) {
     const message = `Type ${name.name} does not exist.`;
     if (isIfExists) return { catalogue, message };
-    throw new StatementError(name, message);
+    throw new StatementError(name, message, "undefined_object");
   }
   const [user] = sourcesDeclaredWith(name, catalogue);
-  if (user !== undefined) throw new StatementError(name, `Type ${name.name} is used by ${user.name}. DROP that first.`);
+  if (user !== undefined) throw new StatementError(name, `Type ${name.name} is used by ${user.name}. DROP that first.`, "dependent_objects_still_exist");
   return {
     catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
     message: `Dropped type '${name.name}'`,

@@ -31,7 +31,7 @@ export function createSource(
   if (old !== undefined && !isReplacing) {
     const message = `The ${old.kind.toLowerCase()} ${name.name} already exists.`;
     if (isIfNotExists) return { catalogue, message };
-    throw new StatementError(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`);
+    throw new StatementError(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`, "duplicate_table");
   }
   if (isReplacing && (create.isReadOnly || old?.isReadOnly === true))
     throw new StatementError(

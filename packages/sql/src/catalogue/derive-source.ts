@@ -139,9 +139,9 @@ function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pic
 export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
   if (target.isReadOnly)
-    throw new StatementError(into, `${target.name} is read-only, because ${readOnlyReason(target)}.`);
+    throw new StatementError(into, `${target.name} is read-only, because ${readOnlyReason(target)}.`, "wrong_object_type");
   if (target.envelope !== undefined)
-    throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`);
+    throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
   if (target.kind === "TABLE")
     throw new StatementError(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
   const plan = planSelect(query, context, target.name);

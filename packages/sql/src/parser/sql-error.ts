@@ -1,4 +1,5 @@
 /** An error in the text of a statement: its position, what was expected, and the line with a caret. */
+import { withCondition } from "./sql-state.ts";
 
 /** Characters of a long line that are shown before and after the position. */
 const shownBefore = 60;
@@ -23,6 +24,7 @@ export class SqlError extends Error {
     this.line = line;
     this.column = column;
     this.reason = reason;
+withCondition("syntax_error", this);
   }
 }
 

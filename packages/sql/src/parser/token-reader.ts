@@ -2,6 +2,7 @@
  * Reads the tokens of a text, and records which alternatives the parser has tried at each. Errors list them as
  * expected, and suggest the one that a misspelt word was meant to be.
  */
+import { type SqlCondition, withCondition } from "./sql-state.ts";
 import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
 import { readTokens, type Token } from "./lexer.ts";
@@ -31,6 +32,7 @@ export interface Reading<Result> {
 /** Ends a reading. An SqlError would count the lines of the whole text for each statement. */
 class ReadingRefused extends Error {
   offset = 0;
+ condition: SqlCondition = "syntax_error";
 }
 
 export class TokenReader {
@@ -62,7 +64,7 @@ export class TokenReader {
 
   /** Returns the first reading that succeeds. Otherwise throws the error of the first of those that came furthest. */
   firstOf<Result>(...readings: readonly Reading<Result>[]): Result {
-    let furthest = { position: -1, offset: 0, reason: "" };
+    let furthest = { position: -1, offset: 0, reason: "", condition: "syntax_error" as SqlCondition };
     for (const reading of readings) {
       const reader = new TokenReader(this.#text, this.#tokens, this.isPostgresql);
       [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
@@ -74,10 +76,10 @@ export class TokenReader {
       } catch (error) {
         if (!(error instanceof ReadingRefused)) throw error;
         if (reader.#position > furthest.position)
-          furthest = { position: reader.#position, offset: error.offset, reason: error.message };
+          furthest = { position: reader.#position, offset: error.offset, reason: error.message, condition: error.condition };
       }
     }
-    return this.refuse(furthest.reason, furthest.offset);
+    return this.refuse(furthest.reason, furthest.offset, furthest.condition);
   }
 
   /** Also returns the text that was read, with literals in place of the parameters of a template. */
@@ -289,9 +291,9 @@ export class TokenReader {
   }
 
   /** Throws an SqlError at the next token, or at `offset`. */
-  refuse(reason: string, offset: number = this.next.start): never {
-    if (this.#reading !== undefined) throw Object.assign(new ReadingRefused(reason), { offset });
-    throw new SqlError(this.#text, offset, reason);
+  refuse(reason: string, offset: number = this.next.start, condition: SqlCondition = "syntax_error"): never {
+    if (this.#reading !== undefined) throw Object.assign(new ReadingRefused(reason), { offset, condition });
+    throw withCondition(condition, new SqlError(this.#text, offset, reason));
   }
 
   #shown({ kind, value, start, end }: Token): string {

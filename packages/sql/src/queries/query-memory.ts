@@ -1,5 +1,6 @@
 /** One limit in bytes for everything that the pull and push queries of a server keep in memory. */
 // biome-ignore lint/style/noRestrictedImports: the size of the heap is no part of the World.
+import { withCondition } from "../parser/sql-state.ts";
 import { getHeapStatistics } from "node:v8";
 import { KafkaError } from "@samsa/client";
 
@@ -30,7 +31,7 @@ export class QueryMemory {
       add: (bytes) => {
         own += bytes;
         this.#bytes += bytes;
-        if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax) throw this.#refusal(own);
+        if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax) throw withCondition("out_of_memory", this.#refusal(own));
       },
       close: () => {
         this.#bytes -= own;

@@ -1,6 +1,7 @@
 /**
  * Checks and prepares a statement before it is written to the log: the user has the permissions, and its query can run.
  */
+import { conditionError } from "../parser/sql-state.ts";
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
@@ -87,7 +88,7 @@ async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSour
 
 function refuse(error: unknown, topic: string, user: AuthenticatedUser | undefined): never {
   if (user === undefined || !KafkaError.is(error) || error.code !== "TOPIC_AUTHORIZATION_FAILED") throw error;
-  throw new Error(`${user.principal} has no permission to DESCRIBE and CREATE the topic ${topic}.`);
+  throw conditionError("insufficient_privilege", `${user.principal} has no permission to DESCRIBE and CREATE the topic ${topic}.`);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
+import { conditionError } from "../parser/sql-state.ts";
 import { ownedNames, permittedTopics } from "@samsa/client/internals";
 import { defaultSchemasTopic, topicOfSubject } from "@samsa/registry/api";
 import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
@@ -30,7 +31,7 @@ export function withSchemaAuthorization(
   const permitted = async (subject: string): Promise<string> => {
     if (await mayReadAny([subject])) return subject;
     const topic = topicOfSubject(subject) ?? defaultSchemasTopic;
-    throw new Error(`${principal} has no permission to DESCRIBE the topic ${topic}.`);
+    throw conditionError("insufficient_privilege", `${principal} has no permission to DESCRIBE the topic ${topic}.`);
   };
   return {
     isConfigured: registry.isConfigured,

@@ -1,4 +1,5 @@
 /** Produces records with a user's credentials. An authorization error names the missing permission. */
+import { conditionError } from "../parser/sql-state.ts";
 import { KafkaError, type RecordToSend } from "@samsa/client";
 import { topicSizeLimits } from "@samsa/client/internals";
 import type { AuthenticatedUser } from "./user.ts";
@@ -22,7 +23,7 @@ export function createUserProducer({ principal, kafka }: AuthenticatedUser): Rec
         return await producer.send(topic, row);
       } catch (error) {
         if (!KafkaError.is(error) || !refusals.has(error.code)) throw error;
-        throw new Error(`${principal} has no permission to WRITE the topic ${topic}.`, { cause: error });
+        throw conditionError("insufficient_privilege", `${principal} has no permission to WRITE the topic ${topic}.`, { cause: error });
       }
     },
   };

@@ -54,7 +54,7 @@ function absolute(value: bigint): bigint {
 export function toDecimalType({ digits, scale }: Decimal, type: DecimalSqlType): bigint {
   const fitted = rescaleDecimal(digits, scale, type.scale);
   if (absolute(fitted) >= powerOfTen(type.precision)) {
-    throw new Error(
+    throw conditionError("numeric_value_out_of_range",
       `${formatDecimal(digits, scale)} has too many digits for DECIMAL(${type.precision}, ${type.scale}).`,
     );
   }

@@ -1,6 +1,7 @@
 /**
  * Splits JSON without parsing the values, so that numbers keep all their digits and objects the order of their fields.
  */
+import { conditionError } from "../parser/sql-state.ts";
 
 /** Returns the trimmed text if it is valid JSON, else undefined. */
 export function trimIfValidJson(text: string): string | undefined {
@@ -20,7 +21,7 @@ export function readFirstJsonValue(text: string): string | undefined {
   const trimmed = text.trim();
   if (trimmed === "") return undefined;
   const json = trimIfValidJson(trimmed) ?? trimIfValidJson(trimmed.slice(0, closingBracket(trimmed) + 1));
-  if (json === undefined) throw new Error(`'${text.slice(0, 100)}' is not valid JSON.`);
+  if (json === undefined) throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
   return json;
 }
 

@@ -1,4 +1,5 @@
 /** The values of the types that only the dialect `postgresql` has, as the texts of records and results. */
+import { conditionError } from "../parser/sql-state.ts";
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
 import { parseDecimal, toDecimalType } from "./decimals.ts";
 import { parseIntervalText } from "./interval-text.ts";
@@ -10,7 +11,7 @@ import type { SqlValue } from "./sql-value.ts";
 import { isTimeOfDay } from "./time-text.ts";
 
 export function invalidText(text: string, what: string): never {
-  throw new Error(`'${text.slice(0, 100)}' is not ${what}.`);
+  throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not ${what}.`);
 }
 
 export function uuidOfText(text: string): string {
@@ -25,7 +26,7 @@ export function uuidOfText(text: string): string {
 export function realOf(value: number): number {
   if (!Number.isFinite(value) || value === 0) return value;
   const real = Math.fround(value);
-  if (!Number.isFinite(real) || real === 0) throw new Error(`${value} is out of range for a real.`);
+  if (!Number.isFinite(real) || real === 0) throw conditionError("numeric_value_out_of_range", `${value} is out of range for a real.`);
   return shortestFloat32(real);
 }
 

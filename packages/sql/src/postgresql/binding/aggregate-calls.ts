@@ -84,7 +84,7 @@ export function bindAggregateCalls(calls: readonly FunctionCall[], binder: Expre
 export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): AggregateCall {
   const { name } = call.name;
   if (unsupported.has(name))
-    throw new StatementError(call, `${name} is not supported in standard SQL. Use ${unsupported.get(name)}.`);
+    throw new StatementError(call, `${name} is not supported in standard SQL. Use ${unsupported.get(name)}.`, "feature_not_supported");
   if (orderedSetFunctions.has(name) !== (call.withinGroup?.length === 1))
     throw new StatementError(
       call,
@@ -153,7 +153,7 @@ function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: b
     const format = isPostgresql(binder.context.plan) ? formatPostgresqlType : formatSqlType;
     const cast = `${name.toLowerCase()}(x::${/^(?:BOOL_|EVERY)/.test(name) ? "boolean" : "numeric"})`;
     const hint = value.type.kind === "VARCHAR" ? ` Cast the value, as in ${cast}.` : "";
-    throw new StatementError(call, `${name} does not take ${format(value.type)}.${hint}`);
+    throw new StatementError(call, `${name} does not take ${format(value.type)}.${hint}`, "undefined_function");
   }
   const { type, accumulator: fold } = typed;
   return {

@@ -78,7 +78,7 @@ export function bindValues(node: ValuesList, context: BindContext): BoundTable {
   const [first = []] = node.rows;
   const uneven = node.rows.find((row) => row.length !== first.length);
   if (uneven !== undefined)
-    throw new StatementError(uneven[0] ?? node, "All rows of VALUES must have the same length.");
+    throw new StatementError(uneven[0] ?? node, "All rows of VALUES must have the same length.", "syntax_error");
   const rows = node.rows.map((row) => row.map((value) => binder.bind(value)));
   const lists = first.map((_, index) =>
     unifyScalars(

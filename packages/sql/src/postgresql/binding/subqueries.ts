@@ -1,5 +1,6 @@
 /** A subquery in an expression becomes a join, and its value a column of that join. */
 
+import { conditionError } from "../../parser/sql-state.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { booleanType } from "../../values/sql-type.ts";
@@ -175,7 +176,7 @@ function scalarValue(node: SubqueryExpression, inner: BoundQuery, binder: Expres
 
 function onlyValue([first, second]: CountedValues): SqlValue {
   if (first === undefined) return null;
-  if (second !== undefined || first[1] > 1) throw new Error("The subquery returns more than one row.");
+  if (second !== undefined || first[1] > 1) throw conditionError("cardinality_violation", "The subquery returns more than one row.");
   return (first[0] as Row)[0] ?? null;
 }
 
@@ -186,8 +187,7 @@ function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
   if (relation.type !== "extend")
     throw new StatementError(
       node,
-      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.",
-    );
+      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.", "feature_not_supported");
   const row = emptyGroupRow(relation.input, node);
   const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
   try {

@@ -1,5 +1,6 @@
 /** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
 
+import { conditionError } from "../../parser/sql-state.ts";
 import { messageOf } from "@samsa/env";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
@@ -55,7 +56,7 @@ export function applyOperator(
     .filter((overload) => isPostgresql(context) || !overload.isPostgresql)
     .map(({ parameters }) => `(${parameters.join(", ")})`);
   const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
-  throw new Error(`${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`);
+  throw conditionError("undefined_function", `${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`);
 }
 
 export function compileStandardCall(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
@@ -84,9 +85,9 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   const system = compiler.context.findSystemFunction?.(name);
   if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
   if (isSetFunction(name, compiler.context)) throw new Error(`${name} returns several rows. Call it in FROM.`);
-  if (name === "ROW") throw new Error("A row is only supported in comparisons. Use STRUCT(a := …).");
+  if (name === "ROW") throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
-  throw new Error(`Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
+  throw conditionError("undefined_function", `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
 }
 
 function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {

@@ -1,4 +1,5 @@
 /** PostgreSQL's casts, where they differ from ksqlDB's: numbers are rounded, and what does not fit is an error. */
+import { conditionError } from "../../parser/sql-state.ts";
 import { normalizeInteger } from "@samsa/values";
 import type { BigintValue } from "../../values/bigints.ts";
 import {
@@ -97,19 +98,21 @@ function castToText(from: SqlType, to: SqlType): ValueConversion | undefined {
 
 export function checkedInt(value: BigintValue): number {
   if (value >= -0x8000_0000 && value <= 0x7fff_ffff) return Number(value) | 0;
-  throw new Error(`${value} is out of range for an integer.`);
+  throw conditionError("numeric_value_out_of_range", `${value} is out of range for an integer.`);
 }
 
 export function checkedBigint(value: BigintValue): BigintValue {
   if (Number.isSafeInteger(value)) return (value as number) + 0;
   if (value >= -(2 ** 63) && value < 2 ** 63) return normalizeInteger(BigInt(value));
-  throw new Error(`${value} is out of range for a bigint.`);
+  throw conditionError("numeric_value_out_of_range", `${value} is out of range for a bigint.`);
 }
 
 function rangeCheckOf(type: SqlType): (value: BigintValue) => BigintValue {
   if (variantOf(type) !== "int2") return type.kind === "INT" ? checkedInt : checkedBigint;
-  return (value) =>
-    value >= -0x8000 && value <= 0x7fff ? checkedInt(value) : invalidText(String(value), "a smallint");
+  return (value) => {
+ if (value >= -0x8000 && value <= 0x7fff) return checkedInt(value);
+ throw conditionError("numeric_value_out_of_range", `'${value}' is not a smallint.`);
+};
 }
 
 function castToInteger(from: SqlType, to: SqlType): ValueConversion | undefined {

@@ -1,4 +1,5 @@
 /** Stores and operators compare values without their types. A type with another order gives them a key for each value. */
+import { conditionError } from "../../parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../values/casts.ts";
 import { rescaleDecimal } from "../../values/decimals.ts";
 import type { Interval } from "../../values/intervals.ts";
@@ -32,7 +33,7 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
         `Values of the type ${type.name} are passed through, and cannot be compared, sorted or grouped. For their texts, use ::text.`,
       );
     case "json":
-      throw new Error("Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.");
+      throw conditionError("undefined_function", "Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.");
     case "jsonb":
       // PostgreSQL has an empty array before all scalars, but only at the top.
       return (json: string) => (json === "[]" ? [] : jsonbKey(json));

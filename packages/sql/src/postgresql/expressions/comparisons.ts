@@ -1,5 +1,6 @@
 /** Comparisons with three-valued logic: the result is NULL where a NULL leaves it open. */
 
+import { conditionError } from "../../parser/sql-state.ts";
 import { createCachedOperand } from "../../expressions/cached-operand.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
@@ -56,7 +57,7 @@ export function testOf(operator: Comparison, type: SqlType): Test {
   if (plainKinds.includes(type.kind) || (isEquality && type.kind === "VARCHAR")) return test as Test;
   if (isInterval(type)) return (one, other) => test((one as Interval)[0], (other as Interval)[0]);
   if (isEquality) return (one, other) => isSameValue(one, other) === (operator === "=");
-  if (typeName(type) === "json") throw new Error(`${operator} is not supported for JSON. Use ->> and a CAST.`);
+  if (typeName(type) === "json") throw conditionError("feature_not_supported", `${operator} is not supported for JSON. Use ->> and a CAST.`);
   return (one, other) => test(compareStandard(one, other), 0);
 }
 

@@ -1,5 +1,7 @@
 /** Converts compiled expressions to other types. Numbers and dates widen, and a constant text becomes what is needed. */
 
+import { conditionOf, withCondition } from "../../parser/sql-state.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../values/casts.ts";
@@ -30,7 +32,7 @@ export function cast(value: CompiledExpression, type: SqlType): CompiledExpressi
   value.infer?.(typeOfParameter(type), "certain");
   if (value.type === null || value.infer !== undefined) return compiledLiteral(type, null);
   const convert = findStandardCast(value.type, type);
-  if (convert === undefined) throw new Error(`The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
+  if (convert === undefined) throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
   if (convert === identityConversion) return { ...value, type };
   const constant = constantOf(value);
   return typeof constant === "string" ? compiledLiteral(type, convert(constant)) : strict(type, [value], convert);
@@ -66,7 +68,7 @@ export function withCollationOf(values: readonly CompiledExpression[], type: Sql
 }
 
 function mismatch(one: SqlType, other: SqlType): never {
-  throw new Error(`The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`);
+  throw conditionError("datatype_mismatch", `The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`);
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
@@ -111,7 +113,13 @@ export function sharedType(values: readonly CompiledExpression[]): SqlType {
 
 /** The type in which two values are compared. A real meets other numbers as a double, and a char a text as a text. */
 export function comparedType(values: readonly CompiledExpression[]): SqlType {
-  const type = sharedType(values);
+  let type: SqlType;
+  try {
+    type = sharedType(values);
+  } catch (error) {
+    // PostgreSQL finds no operator for them.
+    throw conditionOf(error) === "datatype_mismatch" ? withCondition("undefined_function", error as Error) : error;
+  }
   const variants = values.filter((value) => !isUntyped(value)).map((value) => value.type?.variant);
   if (type.variant === "float4" && variants.some((each) => each !== "float4")) return types.double;
   if (!variants.includes("char") || !isCharacterType(type)) return type;
@@ -159,7 +167,7 @@ function requiringLength(value: CompiledExpression, type: SqlType): CompiledExpr
     if (kind !== "VARCHAR" || modifier === undefined) return identityConversion;
     return (text) => {
       if ([...withoutPadding(text as string)].length <= modifier) return text;
-      throw new Error(`The value is too long for the type ${formatPostgresqlType(to)}.`);
+      throw conditionError("string_data_right_truncation", `The value is too long for the type ${formatPostgresqlType(to)}.`);
     };
   });
   return check === undefined || check === identityConversion

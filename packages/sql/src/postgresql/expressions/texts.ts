@@ -1,4 +1,5 @@
 /** Values as PostgreSQL writes them, as text and as JSON. */
+import { conditionError } from "../../parser/sql-state.ts";
 import { intervalText } from "../../values/intervals.ts";
 import { formatMapKey } from "../../values/json-text.ts";
 import { objectText } from "../../values/jsonb.ts";
@@ -59,7 +60,7 @@ export function itemsOfText(text: string): (string | null)[] {
   if (inner === "") return [];
   const matches = [...`${inner},`.matchAll(/\s*(?:"((?:[^"\\]|\\.)*)"\s*|([^\s{}",\\][^{}",\\]*)),/gsy)];
   if (inner === undefined || matches.reduce((length, [all]) => length + all.length, -1) !== inner.length)
-    throw new Error(`'${text}' is not an array. Expected for example '{a,b}'.`);
+    throw conditionError("invalid_text_representation", `'${text}' is not an array. Expected for example '{a,b}'.`);
   return matches.map(
     ([, quoted, bare = ""]) => quoted?.replaceAll(/\\(.)/gs, "$1") ?? (/^null\s*$/i.test(bare) ? null : bare.trim()),
   );

@@ -18,7 +18,7 @@ export function takePhrase(reader: TokenReader, phrase: string): boolean {
 export function refuseUnsupported(reader: TokenReader, phrases: readonly string[], detail = ""): void {
   const { start } = reader.next;
   const found = phrases.find((phrase) => takePhrase(reader, phrase));
-  if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start);
+  if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start, "feature_not_supported");
 }
 
 /** Skips `public.` or `pg_catalog.`, since all names are in one schema. */

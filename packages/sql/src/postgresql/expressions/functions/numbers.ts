@@ -1,4 +1,5 @@
 /** Arithmetic and the functions of numbers. Overflow and division by zero are errors. */
+import { conditionError } from "../../../parser/sql-state.ts";
 import { powerOfTen } from "@samsa/values";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import type { BigintValue } from "../../../values/bigints.ts";
@@ -16,7 +17,7 @@ import { numericDivision } from "../quotients.ts";
 import { decimalType, types } from "../types.ts";
 
 export function divisor<Value extends BigintValue>(value: Value): Value {
-  if (value === 0 || value === 0n) throw new Error("Division by zero.");
+  if (value === 0 || value === 0n) throw conditionError("division_by_zero", "Division by zero.");
   return value;
 }
 

@@ -1,4 +1,5 @@
 /** LIKE and regular expressions. RE2 runs them in linear time, without backreferences and lookaround. */
+import { conditionError } from "../../../parser/sql-state.ts";
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
@@ -70,7 +71,7 @@ function compilePattern(pattern: string, flags: string): RE2JS {
         (flags.includes("n") ? RE2JS.MULTILINE : RE2JS.DOTALL),
     );
   } catch (cause) {
-    throw new Error(`The regular expression is invalid or not supported: ${messageOf(cause)}`, { cause });
+    throw conditionError("invalid_regular_expression", `The regular expression is invalid or not supported: ${messageOf(cause)}`, { cause });
   }
 }
 

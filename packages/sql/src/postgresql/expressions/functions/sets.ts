@@ -1,5 +1,6 @@
 /** The functions that return rows. `SETOF name` returns them as an array, which the query then expands. */
 
+import { conditionError } from "../../../parser/sql-state.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import type { Interval } from "../../../values/intervals.ts";
 import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
@@ -16,9 +17,9 @@ const seriesLengthMax = 100_000;
 
 function series(first: number, last: number, next: (value: number) => number): number[] {
   if (![first, last].every((end) => Math.abs(Number(end)) <= Number.MAX_SAFE_INTEGER))
-    throw new Error("The series is out of range.");
+    throw conditionError("numeric_value_out_of_range", "The series is out of range.");
   const sign = Math.sign(next(first) - first);
-  if (sign === 0) throw new Error("The step of a series cannot be zero.");
+  if (sign === 0) throw conditionError("invalid_parameter_value", "The step of a series cannot be zero.");
   const values: number[] = [];
   for (let value = first; sign * (last - value) >= 0; value = next(value))
     if (values.push(value) > seriesLengthMax) throw new Error(`A series can have at most ${seriesLengthMax} rows.`);
@@ -29,7 +30,7 @@ function jsonElements(name: "json" | "jsonb"): Overload[] {
   const elements = (value: Argument): CompiledExpression =>
     strict({ kind: "ARRAY", items: types[name] }, [cast(value, types[name])], (json: string) => {
       const items = splitJsonArray(json);
-      if (items === undefined) throw new Error("The JSON is not an array.");
+      if (items === undefined) throw conditionError("invalid_parameter_value", "The JSON is not an array.");
       return items;
     });
   return [
@@ -46,7 +47,7 @@ function jsonEntries(name: "json" | "jsonb"): Overload[] {
     prepared(`SETOF ${name}_${suffix}`, "any", (value) =>
       strict({ kind: "ARRAY", items }, [cast(value, types[name])], (json: string) => {
         const fields = splitJsonObject(json);
-        if (fields === undefined) throw new Error("The JSON is not an object.");
+        if (fields === undefined) throw conditionError("invalid_parameter_value", "The JSON is not an object.");
         return [...fields].map(itemOf);
       }),
     );

@@ -1,4 +1,5 @@
 /** The functions of texts. Positions start at 1 and count code points. */
+import { conditionError } from "../../../parser/sql-state.ts";
 import { hash } from "node:crypto";
 import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
@@ -31,7 +32,7 @@ function upper(text: string): string {
 }
 
 function substring(text: string, first: number, count = Number.POSITIVE_INFINITY): string {
-  if (count < 0) throw new Error("The length of a substring cannot be negative.");
+  if (count < 0) throw conditionError("substring_error", "The length of a substring cannot be negative.");
   return slice(text, Math.max(0, first - 1), Math.max(0, first - 1 + count));
 }
 

@@ -1,4 +1,5 @@
 /** The fields of times and intervals, for `extract`, `date_trunc` and `to_char`. */
+import { conditionError } from "../../../parser/sql-state.ts";
 import { findTimeUnit } from "../../../values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../values/intervals.ts";
 import { microsOf } from "../../../values/microseconds.ts";
@@ -52,7 +53,7 @@ const intervalFields = new Map<string, (interval: Interval) => number>([
 ]);
 
 function unsupported(unit: string, type: string): never {
-  throw new Error(`The unit '${unit}' is not supported for the type ${type}.`);
+  throw conditionError("invalid_parameter_value", `The unit '${unit}' is not supported for the type ${type}.`);
 }
 
 export const typesWithFields = ["timestamp", "date", "time", "interval"] as const;
