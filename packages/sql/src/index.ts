@@ -20,9 +20,11 @@ export type {
 } from "./service/engine.ts";
 export type { CommandStatusEntity, Entity } from "./service/entities.ts";
 export { openSqlService } from "./service/open-service.ts";
+export { endSession, failTransaction, transactionStatusOf } from "./service/sessions/session-state.ts";
 export type { SqlService } from "./service/sql-service.ts";
 export { StatementFailed } from "./service/statement-failed.ts";
 export { terminateCluster } from "./service/terminate-cluster.ts";
+export { durationSettingMs, postgresqlSettingOf } from "./settings/postgresql-settings.ts";
 export { settingNameError } from "./settings/settings.ts";
 export { printStatement } from "./statements/print-statement.ts";
 export { parseStatements } from "./statements/read-statements.ts";

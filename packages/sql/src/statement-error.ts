@@ -2,8 +2,9 @@
  * Thrown for a statement that cannot be carried out, with the node that is at fault. Where the text is known, it
  * becomes an SqlError with line, column and caret.
  */
-import { conditionOf, type SqlCondition, withCondition } from "./parser/sql-state.ts";
+
 import { SqlError } from "./parser/sql-error.ts";
+import { conditionOf, type SqlCondition, withCondition } from "./parser/sql-state.ts";
 import type { SyntaxNode, TextRange } from "./parser/tree.ts";
 
 export class StatementError extends Error {
@@ -23,6 +24,6 @@ export function withSqlErrors<Result>(text: string, work: () => Result): Result 
     return work();
   } catch (error) {
     if (!(error instanceof StatementError)) throw error;
- throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
+    throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
   }
 }

@@ -22,6 +22,7 @@ const scriptDepthMax = 20;
 /** Statements that the session handles itself. */
 const ownStatement = /^(?:SET|UNSET|RESET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
 
+const writeAfterWith = /^WITH\b.*\)\s*(?:INSERT|UPDATE|DELETE)\s/is;
 /** Matches a pull query with a WHERE clause, and the name of its source. */
 const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
 
@@ -66,6 +67,8 @@ export class SqlSession {
     try {
       if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
       else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
+      else if (this.isPostgresql && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))
+        await this.#execute(margin + text, signal);
       else if (/^(?:(?:SELECT|WITH|VALUES)\b|\()/i.test(text)) await this.#select(margin + text, signal);
       else if (/^PRINT\b/i.test(text)) await this.#print(margin + text, signal);
       else await this.#execute(margin + text, signal);
@@ -120,11 +123,13 @@ export class SqlSession {
     const text = substituteVariables(written, variables, { dialect });
     const [statement] = parseStatements(text, { dialect });
     switch (statement?.type) {
-      case "without effect":
+      case "session control":
+        if (statement.command === "RESET ALL")
+          for (const name of this.#properties.keys()) if (name !== dialectSetting) this.#properties.delete(name);
         return this.#execute(written, signal);
       case "set": {
         const [name, value] = [statement.name.value, statement.value.value];
-        await this.#service.checkProperty(name, signal);
+        if (!this.isPostgresql) await this.#service.checkProperty(name, signal);
         // A server ignores an invalid value that comes with a statement, such as a dialect that it lacks.
         if (this.isPostgresql || (name === dialectSetting && /^p/i.test(value)))
           await this.#service.execute(written, this.state, signal);

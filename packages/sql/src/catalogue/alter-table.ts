@@ -26,7 +26,8 @@ export function alterTable(
   const old = findSource(name, catalogue);
   const message = `ALTER ${kind}`;
   if (changes.length === 0) return { catalogue, message };
-  if (old.isReadOnly) throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");
+  if (old.isReadOnly)
+    throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");
   if (old.declaration === undefined) {
     const addedColumns = changes.map((change) => {
       if (change.type === "add" && !change.column.isNotNull && !change.column.default) return change.column;

@@ -2,9 +2,11 @@
  * Applies a statement to the catalogue. This has no side effects: the caller creates topics and starts queries. Servers
  * that apply the same statements in the same order have the same catalogue.
  */
+
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
+import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
@@ -124,7 +126,10 @@ export function applyStatement(
   catalogue: Catalogue,
   options: ApplyStatementOptions,
 ): StatementOutcome {
-  const context = createPlanContext(catalogue, options.functions, options.version);
+  const context = {
+    ...createPlanContext(catalogue, options.functions, options.version),
+    timeZone: timeZoneOf(options.properties),
+  };
   switch (statement.type) {
     case "create source":
       return createSource(statement, catalogue, context, options);
@@ -203,7 +208,12 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
     throw new StatementError(name, message, "undefined_object");
   }
   const [user] = sourcesDeclaredWith(name, catalogue);
-  if (user !== undefined) throw new StatementError(name, `Type ${name.name} is used by ${user.name}. DROP that first.`, "dependent_objects_still_exist");
+  if (user !== undefined)
+    throw new StatementError(
+      name,
+      `Type ${name.name} is used by ${user.name}. DROP that first.`,
+      "dependent_objects_still_exist",
+    );
   return {
     catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
     message: `Dropped type '${name.name}'`,

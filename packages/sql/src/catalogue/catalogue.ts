@@ -50,7 +50,11 @@ export function findSource(name: Identifier, { sources }: Catalogue): DataSource
   }
   const hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
-  throw new StatementError(name, `Stream or table ${name.token ?? name.name} does not exist. ${hint}`, "undefined_table");
+  throw new StatementError(
+    name,
+    `Stream or table ${name.token ?? name.name} does not exist. ${hint}`,
+    "undefined_table",
+  );
 }
 
 /** Throws StatementError that suggests the closest id if there is no such query. */

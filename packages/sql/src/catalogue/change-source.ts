@@ -26,7 +26,11 @@ export function alterSource(
   const source = findSource(name, catalogue);
   checkKind(source, kind, { name });
   if (source.isReadOnly)
-    throw new StatementError(name, `${source.name} is read-only, because ${readOnlyReason(source)}.`);
+    throw new StatementError(
+      name,
+      `${source.name} is read-only, because ${readOnlyReason(source)}.`,
+      "wrong_object_type",
+    );
   if (queriesUsingSource(source, catalogue).writers.length > 0)
     throw new StatementError(
       name,
@@ -36,7 +40,7 @@ export function alterSource(
     const { name: column, role, dataType } = definition;
     if (role !== undefined) throw new StatementError(definition, "ADD COLUMN can only add value columns.");
     if (pseudoColumnNames.has(column.name) || source.columns.some((each) => each.name === column.name))
-      throw new StatementError(column, `${source.name} already has a column ${column.name}.`);
+      throw new StatementError(column, `${source.name} already has a column ${column.name}.`, "duplicate_column");
     return { name: column.name, type: context.resolveType(dataType), role: "value" };
   });
   const declaration = source.declaration && {
@@ -87,7 +91,11 @@ export function dropSource(
     const areViews = others.every(({ plan }) => "relation" in plan);
     const ids = others.map(({ id, into }) => (areViews ? into : id)).join(", ");
     const advice = areViews ? "DROP these views" : "TERMINATE these queries";
-    throw new StatementError(name, `${source.name} is used by ${ids}. ${advice} first.`);
+    throw new StatementError(
+      name,
+      `${source.name} is used by ${ids}. ${advice} first.`,
+      "dependent_objects_still_exist",
+    );
   }
   const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));
   const isShared = [...catalogue.sources.values()].some((each) => each !== source && each.topic === source.topic);
@@ -103,5 +111,9 @@ export function dropSource(
 
 function checkKind(source: DataSource, kind: DataSource["kind"], { name }: Pick<DropSource, "name">): void {
   if (source.kind !== kind)
-    throw new StatementError(name, `${source.name} is a ${source.kind.toLowerCase()}, not a ${kind.toLowerCase()}.`);
+    throw new StatementError(
+      name,
+      `${source.name} is a ${source.kind.toLowerCase()}, not a ${kind.toLowerCase()}.`,
+      "wrong_object_type",
+    );
 }

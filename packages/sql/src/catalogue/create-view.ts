@@ -37,7 +37,7 @@ export function createView(
   if (catalogue.sources.has(name.name)) {
     const message = `${name.name} already exists.`;
     if (create.ifNotExists) return { catalogue, message };
-    throw new StatementError(name, `${message} To change a view, DROP it and create it again.`);
+    throw new StatementError(name, `${message} To change a view, DROP it and create it again.`, "duplicate_table");
   }
   const other = create.properties.find((property) => !viewProperties.includes(property.name.name.toUpperCase()));
   if (other !== undefined)
@@ -149,7 +149,12 @@ function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultF
   for (const { written } of fields) {
     // Readers of JSON ignore case.
     const own = written.toUpperCase();
-    if (taken.has(own)) throw new StatementError(name, `The view has the column ${written} twice. Rename one with AS.`);
+    if (taken.has(own))
+      throw new StatementError(
+        name,
+        `The view has the column ${written} twice. Rename one with AS.`,
+        "duplicate_column",
+      );
     if (pseudoColumnNames.has(own) || own === generatedKeyName)
       throw new StatementError(name, `The name ${written} is reserved. Rename the column with AS.`);
     taken.add(own);

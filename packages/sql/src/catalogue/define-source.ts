@@ -222,7 +222,11 @@ function checkColumns(columns: readonly SourceColumn[], { kind, name, columns: d
   const names = new Set<string>();
   for (const [index, column] of columns.entries()) {
     if (names.has(column.name))
-      throw new StatementError(definitions[index] ?? name, `${name.name} has the column ${column.name} twice.`, "duplicate_column");
+      throw new StatementError(
+        definitions[index] ?? name,
+        `${name.name} has the column ${column.name} twice.`,
+        "duplicate_column",
+      );
     names.add(column.name);
   }
   if (kind === "TABLE" && !columns.some(({ role }) => role === "key"))

@@ -139,7 +139,11 @@ function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pic
 export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
   if (target.isReadOnly)
-    throw new StatementError(into, `${target.name} is read-only, because ${readOnlyReason(target)}.`, "wrong_object_type");
+    throw new StatementError(
+      into,
+      `${target.name} is read-only, because ${readOnlyReason(target)}.`,
+      "wrong_object_type",
+    );
   if (target.envelope !== undefined)
     throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
   if (target.kind === "TABLE")

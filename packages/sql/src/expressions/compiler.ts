@@ -20,6 +20,8 @@ export interface CompilerContext {
   /** Set for a prepared statement. */
   readonly parameters?: QueryParameters | undefined;
   readonly findSystemFunction?: (name: string) => Overload | undefined;
+  /** The session's TimeZone, unless it is UTC. */
+  readonly timeZone?: string | undefined;
   readonly version?: SqlSemanticsVersion;
 }
 

@@ -24,7 +24,7 @@ export class SqlError extends Error {
     this.line = line;
     this.column = column;
     this.reason = reason;
-withCondition("syntax_error", this);
+    withCondition("syntax_error", this);
   }
 }
 

@@ -2,7 +2,7 @@
  * Reads the tokens of a text, and records which alternatives the parser has tried at each. Errors list them as
  * expected, and suggest the one that a misspelt word was meant to be.
  */
-import { type SqlCondition, withCondition } from "./sql-state.ts";
+
 import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
 import { readTokens, type Token } from "./lexer.ts";
@@ -10,6 +10,7 @@ import { chainedOperatorsMax, nestingDepthMax, relationsMax } from "./limits.ts"
 import { foldName, printTextLiteral, reservedWords } from "./names.ts";
 import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
+import { type SqlCondition, withCondition } from "./sql-state.ts";
 import type { Identifier, TextRange } from "./tree.ts";
 
 /** Characters of an unexpected token that an error shows. */
@@ -32,7 +33,7 @@ export interface Reading<Result> {
 /** Ends a reading. An SqlError would count the lines of the whole text for each statement. */
 class ReadingRefused extends Error {
   offset = 0;
- condition: SqlCondition = "syntax_error";
+  condition: SqlCondition = "syntax_error";
 }
 
 export class TokenReader {
@@ -76,7 +77,12 @@ export class TokenReader {
       } catch (error) {
         if (!(error instanceof ReadingRefused)) throw error;
         if (reader.#position > furthest.position)
-          furthest = { position: reader.#position, offset: error.offset, reason: error.message, condition: error.condition };
+          furthest = {
+            position: reader.#position,
+            offset: error.offset,
+            reason: error.message,
+            condition: error.condition,
+          };
       }
     }
     return this.refuse(furthest.reason, furthest.offset, furthest.condition);
@@ -216,6 +222,7 @@ export class TokenReader {
   /** `[[AS] name]`. Without AS, the name may be a misspelt keyword, as in `SELECT id FORM orders`. */
   takeAlias(): Identifier | undefined {
     if (this.takeWord("AS")) return this.dialect === undefined ? this.readName() : this.readLabel();
+    if (this.isPostgresql && this.wordAhead(0) === "RETURNING") return undefined;
     return this.isName() ? this.readName(undefined, reservedWords) : undefined;
   }
 

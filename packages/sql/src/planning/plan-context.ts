@@ -30,6 +30,8 @@ export interface PlanContext {
     name: Identifier,
     schema: string | undefined,
   ) => { readonly columns: readonly StructField[]; readonly rows: readonly Row[] } | undefined;
+  /** The session's TimeZone, unless it is UTC. */
+  readonly timeZone?: string | undefined;
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];

@@ -140,8 +140,10 @@ export function evaluateForColumn(
 
 export function checkSourceWritable(source: DataSource, node: SyntaxNode): void {
   const { name, isReadOnly, columns, window, envelope } = source;
-  if (isReadOnly) throw new StatementError(node, `${name} is read-only, because ${readOnlyReason(source)}.`, "wrong_object_type");
-  if (envelope !== undefined) throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
+  if (isReadOnly)
+    throw new StatementError(node, `${name} is read-only, because ${readOnlyReason(source)}.`, "wrong_object_type");
+  if (envelope !== undefined)
+    throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
   if (window !== undefined)
     throw new StatementError(node, `${name} has windowed keys, so only queries can write to it.`);
   if (columns.some(({ role }) => role === "headers" || typeof role === "object"))
@@ -164,7 +166,11 @@ export function columnValuesToRecord(
   );
   const missing = values.find(({ name, isNotNull }) => isNotNull && (given.get(name) ?? null) === null);
   if (missing !== undefined)
-    throw new StatementError(node, `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`, "not_null_violation");
+    throw new StatementError(
+      node,
+      `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`,
+      "not_null_violation",
+    );
   const valuesOf = (columns: readonly SourceColumn[]): SqlValue[] => columns.map(({ name }) => given.get(name) ?? null);
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {

@@ -1,8 +1,8 @@
 /** One limit in bytes for everything that the pull and push queries of a server keep in memory. */
 // biome-ignore lint/style/noRestrictedImports: the size of the heap is no part of the World.
-import { withCondition } from "../parser/sql-state.ts";
 import { getHeapStatistics } from "node:v8";
 import { KafkaError } from "@samsa/client";
+import { withCondition } from "../parser/sql-state.ts";
 
 /** The rest is for persistent queries, for garbage, and for the errors of the estimates. */
 const heapShare = 1 / 3;
@@ -17,11 +17,13 @@ export interface MemoryAccount {
   close(): void;
 }
 
+export const defaultQueryBytesMax = (): number => heapShare * getHeapStatistics().heap_size_limit;
+
 export class QueryMemory {
   readonly #bytesMax: number;
   #bytes = 0;
 
-  constructor(bytesMax: number = heapShare * getHeapStatistics().heap_size_limit) {
+  constructor(bytesMax: number = defaultQueryBytesMax()) {
     this.#bytesMax = bytesMax;
   }
 
@@ -31,7 +33,8 @@ export class QueryMemory {
       add: (bytes) => {
         own += bytes;
         this.#bytes += bytes;
-        if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax) throw withCondition("out_of_memory", this.#refusal(own));
+        if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax)
+          throw withCondition("out_of_memory", this.#refusal(own));
       },
       close: () => {
         this.#bytes -= own;

@@ -84,8 +84,8 @@ export async function* readTopicRecords(
   const stop = (): void => wake();
   signal.addEventListener("abort", stop);
   const { clock } = kafka.cluster.world;
-  const open = ({ startOffset, endOffset, ...position }: PartitionRange): Partition => {
-    const state = reader.add({ ...position, offset: startOffset });
+  const open = ({ startOffset, endOffset, topic, partition }: PartitionRange): Partition => {
+    const state = reader.add({ topic, partition, offset: startOffset });
     state.isMerged = true;
     return { state, endOffset, head: undefined, isOver: false };
   };
@@ -180,6 +180,7 @@ function isAtEnd({ state, endOffset, head, isOver }: Partition): boolean {
 }
 
 export interface PartitionRange {
+  readonly topicId?: string | undefined;
   readonly topic: string;
   readonly partition: number;
   readonly startOffset: number;
@@ -189,12 +190,14 @@ export interface PartitionRange {
 export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<PartitionRange[]> {
   const admin = kafka.admin();
   const found = await admin.topics.describe([...topics.keys()]);
+  const ids = new Map<string, string>();
   const all = found.flatMap((topic) => {
     if (topic.error !== undefined) throw topic.error;
     const { cluster } = kafka;
     // The cached metadata may be that of a deleted topic with the same name.
     const known = cluster.metadata.topics.get(topic.name);
     if (known !== undefined && known.id !== topic.id) cluster.removed(topic.name);
+    ids.set(topic.name, topic.id);
     return topic.partitions.map((_, partition) => ({ topic: topic.name, partition }));
   });
   const ends = await admin.records.offsets(all, "latest", { isolation: "read_committed" });
@@ -211,7 +214,8 @@ export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): P
     const endOffset = Math.min(end.offset, range?.end ?? end.offset);
     const startOffset = Math.max(start.offset, range?.start ?? 0, endOffset - last);
     if (ranges !== undefined && (range === undefined || startOffset >= endOffset)) return [];
-    return [{ topic: end.topic, partition: end.partition, startOffset, endOffset }];
+    const topicId = ids.get(end.topic);
+    return [{ topic: end.topic, topicId, partition: end.partition, startOffset, endOffset }];
   });
 }
 

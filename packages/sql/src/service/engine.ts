@@ -12,6 +12,8 @@ export interface Session {
   readonly properties: Map<string, string>;
   /** The values of `${name}`. */
   readonly variables: Map<string, string>;
+  /** The properties that RESET restores, such as those with which a driver has connected. */
+  readonly defaults?: ReadonlyMap<string, string>;
 }
 
 export interface SqlEngine extends AsyncDisposable {

@@ -1,6 +1,6 @@
 /** Executes statements in order, and returns their results. */
 
-import { messageOf, silentLogger } from "@samsa/env";
+import { messageOf } from "@samsa/env";
 import {
   applyStatement,
   type CatalogueStatement,
@@ -11,18 +11,20 @@ import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
 import { guaranteeOf } from "../catalogue/view-tasks.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
+import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
-import { planWrite } from "../queries/postgresql/plan-write.ts";
-import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { isSettingEffective, settingValueError } from "../settings/settings.ts";
+import type { SelectContext } from "../queries/postgresql/plan-select.ts";
+import { type PlannedWrite, planWrite, resolveInsert } from "../queries/writes/plan-write.ts";
+import { dialectOf, isSettingEffective, settingValueError } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { InsertValues } from "../statements/insert.ts";
 import type { WriteRows } from "../statements/postgresql/write-rows.ts";
 import { printStatement } from "../statements/print-statement.ts";
-import { applySetting } from "../statements/settings.ts";
+import { applySetting, propertyNameOf } from "../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../statements/statement.ts";
+import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
@@ -32,12 +34,16 @@ import { executeIntrospection, isIntrospectionStatement } from "./introspection/
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 import { assertSchema } from "./schemas/assert-schema.ts";
 import type { ExecutedStatement } from "./service-state.ts";
+import { admitDefinition, controlSession } from "./sessions/control-session.ts";
+import { executeWrite, type WriteContext } from "./sessions/execute-write.ts";
+import { changeSetting, checkedSetting, showSetting } from "./sessions/session-settings.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
 import { findNewQueryWarnings, findStatementWarnings } from "./warnings.ts";
-import { executeWrite, type WriteContext } from "./write-rows.ts";
 
-export interface StatementContext extends IntrospectionContext, WriteContext {
+export interface StatementContext extends IntrospectionContext {
+  readonly producer: RecordProducer;
+  readonly writing: WriteContext;
   readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
@@ -49,18 +55,21 @@ export interface StatementContext extends IntrospectionContext, WriteContext {
 /** Throws StatementError for the first invalid statement, before any is executed. */
 export function validateStatements(
   statements: readonly Statement[],
-  { state, session: { properties }, functions, shown, defaultDialect }: StatementContext,
+  { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
 ): void {
   let { catalogue } = state;
   const session = new Map(properties);
-  for (const statement of statements) {
+  for (const given of statements) {
+    const statement = resolveInsert(given, catalogue);
     if (shown.terminatedBy(statement) !== undefined) continue;
     applySetting(statement, session, defaultDialect);
     if (isCatalogueStatement(statement))
       ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "write rows")
-      planWrite(statement, createPlanContext(catalogue, functions, postgresqlVersion));
+      planWithoutRows(statement, { text, catalogue, properties: session }, functions);
+    else if (statement.type === "set" && dialectOf(session) === "postgresql")
+      refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
     else if (statement.type === "set") {
       const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
@@ -78,7 +87,8 @@ function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: F
   }
 }
 
-export async function executeStatement(statement: Statement, context: StatementContext): Promise<Entity> {
+export async function executeStatement(given: Statement, context: StatementContext): Promise<Entity> {
+  const statement = resolveInsert(given, context.state.catalogue);
   const statementText = `${printStatement(statement)};`;
   try {
     const before = context.state.catalogue;
@@ -119,6 +129,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
         hasFailed,
       });
     const before = state.catalogue;
+    admitDefinition(session, () => applyStatement(statement, before, state.applyOptions(session.properties)));
     const done = await state.change(statement, session.properties).catch((error: unknown) => {
       notify(true);
       throw error;
@@ -136,8 +147,22 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       return writeRows(statement, context);
     case "without effect":
       return succeeded("statement/skip", "Skipped.");
+    case "session control": {
+      const losses: string[] = [];
+      return {
+        ...succeeded(
+          "session/execute",
+          await controlSession(statement, context.writing, (notice) => losses.push(notice)),
+        ),
+        losses,
+      };
+    }
+    case "show setting":
+      return { "@type": "variables", variables: [showSetting(statement, session)] };
     case "set":
-      applySetting(statement, session.properties);
+      if (statement.scope === "local")
+        changeSetting(propertyNameOf(statement), statement.value.value, { session, isLocal: true });
+      else applySetting(statement, session.properties);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
     case "unset":
       applySetting(statement, session.properties, context.defaultDialect);
@@ -178,19 +203,33 @@ async function insertValues(statement: InsertValues, { producer, state, function
   return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
 }
 
+function planWithoutRows(
+  statement: WriteRows,
+  context: Omit<SelectContext, "plan">,
+  functions: FunctionRegistry,
+): PlannedWrite {
+  const [returned] = statement.returning ?? [];
+  if (returned !== undefined)
+    throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");
+  return planWrite(statement, { ...context, plan: createPlanContext(context.catalogue, functions, postgresqlVersion) });
+}
+
 /** The message is PostgreSQL's command tag. */
-async function writeRows(statement: WriteRows, context: StatementContext): Promise<Body> {
-  const plan = planWrite(statement, createPlanContext(context.state.catalogue, context.functions, postgresqlVersion));
-  const problems = new QueryErrorLog("", { clock: context.world.clock, logger: silentLogger });
-  const records = await executeWrite(plan, context, problems.note);
-  const { command } = statement.action;
-  return {
-    ...succeeded(
-      `${command.toLowerCase()}/${plan.source.name}/execute`,
-      `${command === "INSERT" ? "INSERT 0" : command} ${records.length}`,
-    ),
-    losses: [...new Set(records.flatMap(({ losses }) => losses)), problems.summary ?? []].flat(),
-  };
+async function writeRows(
+  statement: WriteRows,
+  { written, state, session, functions, writing }: StatementContext,
+): Promise<Body> {
+  const plan = planWithoutRows(
+    statement,
+    { text: written, catalogue: state.catalogue, properties: session.properties },
+    functions,
+  );
+  const losses: string[] = [];
+  const { tag } = await executeWrite(statement, plan, writing, {
+    signal: new AbortController().signal,
+    onNotice: (notice) => losses.push(notice),
+  });
+  return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
 }
 
 function succeeded(commandId: string, message: string): CommandStatusEntity {

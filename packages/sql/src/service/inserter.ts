@@ -30,7 +30,7 @@ export function createRowInserter(
     functions,
   }: {
     readonly state: CatalogueAndQueries;
-    readonly producer: RecordProducer;
+    readonly producer: RecordProducer<unknown>;
     readonly log: ProcessingLog;
     readonly functions?: FunctionRegistry;
   },

@@ -10,6 +10,7 @@ import { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import { QueryMemory } from "../queries/query-memory.ts";
 import type { QueryEnvironment } from "../queries/running/running-query.ts";
 import { StatusTopic } from "../queries/status/status-topic.ts";
+import { TableWriter } from "../queries/writes/table-writer.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
 import { ExpiringTables } from "./expiring-tables.ts";
 import type { SqlOptions } from "./options.ts";
@@ -70,7 +71,7 @@ export async function openSqlService(
     return new SqlService({
       kafka,
       producer,
-      writes: new Map(),
+      writer: new TableWriter(kafka, prefix, state.epochs.log.sampling),
       expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),
       world,

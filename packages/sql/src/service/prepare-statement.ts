@@ -1,11 +1,12 @@
 /**
  * Checks and prepares a statement before it is written to the log: the user has the permissions, and its query can run.
  */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { conditionError } from "../parser/sql-state.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
 import { countTopicOffsets } from "../queries/topic-records.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -88,7 +89,10 @@ async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSour
 
 function refuse(error: unknown, topic: string, user: AuthenticatedUser | undefined): never {
   if (user === undefined || !KafkaError.is(error) || error.code !== "TOPIC_AUTHORIZATION_FAILED") throw error;
-  throw conditionError("insufficient_privilege", `${user.principal} has no permission to DESCRIBE and CREATE the topic ${topic}.`);
+  throw conditionError(
+    "insufficient_privilege",
+    `${user.principal} has no permission to DESCRIBE and CREATE the topic ${topic}.`,
+  );
 }
 
 /**

@@ -6,13 +6,15 @@ import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
+import { conditionError } from "../parser/sql-state.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { runStandardPull } from "../queries/postgresql/pull.ts";
 import { withScanReader } from "../queries/postgresql/scan-rows.ts";
 import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { QueryMemory } from "../queries/query-memory.ts";
-import type { ProcessingLog } from "../records/graph-context.ts";
+import type { TableWriter } from "../queries/writes/table-writer.ts";
+import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { isFreshRead, waitTimeoutOf } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
@@ -25,6 +27,9 @@ import type { Row } from "../values/sql-value.ts";
 import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "./engine.ts";
 import { findViewErrors } from "./query-problems.ts";
 import type { SqlServiceState } from "./service-state.ts";
+import { awaitOwnWrites, ownRowsReader } from "./sessions/own-writes.ts";
+import { requireUsableSession } from "./sessions/session-state.ts";
+import { createStatementLog } from "./sessions/statement-log.ts";
 import type { SelectOptions } from "./start-select.ts";
 
 export interface PreparedSelectContext {
@@ -35,6 +40,7 @@ export interface PreparedSelectContext {
   readonly forwardQuery: QueryForwarder | undefined;
   readonly user?: AuthenticatedUser;
   readonly session: Session;
+  readonly writer: TableWriter;
   /** What the statement was parsed from. */
   readonly text: string;
 }
@@ -44,6 +50,7 @@ interface Plan {
   readonly parameters: QueryParameters;
   /** The service's own, which is one object until it changes. */
   readonly catalogue: Catalogue;
+  readonly timeZone: string | undefined;
   readonly visible: CatalogueAndQueries;
   /** When the user's permissions were checked, by the monotonic clock. */
   checkedMs: number;
@@ -82,7 +89,8 @@ export class PreparedSelect implements PreparedStatement {
 
   /** Whether preparing the text again would have the same result. */
   get isCurrent(): boolean {
-    return this.#idle?.catalogue === this.#context.state.catalogue;
+    const { state, session } = this.#context;
+    return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
   }
 
   async *run(values: Row, { signal, onNotice }: StatementRunOptions): StatementRun {
@@ -93,6 +101,7 @@ export class PreparedSelect implements PreparedStatement {
       forwardQuery,
       session: { properties },
     } = this.#context;
+    requireUsableSession(this.#context.session);
     const { clock } = kafka.cluster.world;
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
     const { select, visible } = plan;
@@ -107,6 +116,7 @@ export class PreparedSelect implements PreparedStatement {
       log,
       forwardQuery,
       isForwarded: false,
+      readOwnRows: ownRowsReader(this.#context),
       queries: state.queries,
       epochs: state.epochs,
     };
@@ -116,6 +126,7 @@ export class PreparedSelect implements PreparedStatement {
         plan.checkedMs = clock.monotonicMs();
       }
       for (const error of findViewErrors(select.sources, visible)) log(error);
+      await awaitOwnWrites(select.sources, this.#context, options);
       if (isFreshRead(properties))
         await awaitFresh(select.sources, {
           ...options,
@@ -147,7 +158,10 @@ export class PreparedSelect implements PreparedStatement {
     const isSame = ({ name, type }: QueryResultColumn, index: number): boolean =>
       fields[index]?.written === name && isSameType(fields[index].type, type);
     if (fields.length === this.columns.length && this.columns.every(isSame)) return plan;
-    throw new Error("The columns of the prepared statement have changed. Prepare it again.");
+    throw conditionError(
+      "feature_not_supported",
+      "The columns of the prepared statement have changed. Prepare it again.",
+    );
   }
 }
 
@@ -159,7 +173,11 @@ async function createPlan(
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
   const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
-  const plan = { ...createPlanContext(visible.catalogue, functions, postgresqlVersion), parameters };
+  const plan = {
+    ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
+    parameters,
+    timeZone: timeZoneOf(properties),
+  };
   const select = withSqlErrors(text, () => {
     if (statement.emit !== undefined)
       throw new StatementError(
@@ -174,17 +192,5 @@ async function createPlan(
       principal: user?.principal,
     });
   });
-  return { select, parameters, catalogue, visible, checkedMs: Number.NEGATIVE_INFINITY };
-}
-
-/** An expression that fails ends the statement, as in PostgreSQL. Other problems give one notice for each operation. */
-function createStatementLog(onNotice: StatementRunOptions["onNotice"]): ProcessingLog {
-  const noticed: string[] = [];
-  return ({ doing, reason, cause, rows = 1 }) => {
-    if (rows < 0) return;
-    if (cause !== undefined) throw cause;
-    if (noticed.includes(doing)) return;
-    noticed.push(doing);
-    onNotice?.(`${doing}: ${reason}`);
-  };
+  return { select, parameters, catalogue, visible, timeZone: plan.timeZone, checkedMs: Number.NEGATIVE_INFINITY };
 }

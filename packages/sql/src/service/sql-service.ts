@@ -1,5 +1,6 @@
 /** A server of a service: executes statements and runs queries. */
 
+import type { Kafka } from "@samsa/client";
 import { Deadline, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
@@ -14,11 +15,14 @@ import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
-import { withAccount } from "../queries/query-memory.ts";
+import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import type { TableWriter } from "../queries/writes/table-writer.ts";
+import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { dialectOf, dialectSetting, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
+import { isTransactionEnd } from "../statements/postgresql/session-control.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { PrintStatement } from "../statements/print-topic.ts";
 import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
@@ -26,7 +30,7 @@ import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
-import { createUserProducer } from "../users/user-producer.ts";
+import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
@@ -49,12 +53,18 @@ import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
+import { withWholeTransactions } from "./sessions/control-session.ts";
+import { prepareCommand } from "./sessions/prepare-command.ts";
+import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { substituteVariables } from "./variables.ts";
-import type { WriteContext } from "./write-rows.ts";
 
-export interface SqlServiceDependencies extends WriteContext {
+export interface SqlServiceDependencies {
+  readonly kafka: Kafka;
+  readonly producer: RecordProducer;
+  readonly memory: QueryMemory;
+  readonly writer: TableWriter;
   readonly expiringTables: ExpiringTables;
   readonly world: World;
   readonly logger: Logger;
@@ -91,7 +101,20 @@ export class SqlService implements SqlEngine {
     return this.executeWritten(this.#parse(text, session), session, onChange);
   }
 
+  /** A transaction ends with the text, because the caller may never send another. */
   async executeWritten(
+    written: Written,
+    session: Session,
+    onChange?: StatementChangeListener,
+  ): Promise<readonly Entity[]> {
+    try {
+      return await this.#execute({ ...written, statements: withWholeTransactions(written) }, session, onChange);
+    } finally {
+      endSession(session);
+    }
+  }
+
+  async #execute(
     { text, tokens, statements: given }: Written,
     session: Session,
     onChange?: StatementChangeListener,
@@ -111,6 +134,7 @@ export class SqlService implements SqlEngine {
       tokens,
       entities,
       shown: this.#shown,
+      writing: { ...this.#parts, session },
       onChange,
     };
     withSqlErrors(text, () => validateStatements(statements, context));
@@ -132,9 +156,15 @@ export class SqlService implements SqlEngine {
     parameterTypes: readonly (SqlType | undefined)[] = [],
   ): Promise<PreparedStatement> {
     const [statement, second] = parseStatements(text, { dialect: "postgresql" });
-    if (statement?.type !== "standard select" || second !== undefined)
-      throw new SqlError(text, 0, "only one SELECT can be prepared");
-    return PreparedSelect.create(statement, parameterTypes, { ...this.#parts, session, text });
+    if (statement === undefined || second !== undefined)
+      throw new SqlError(text, 0, "exactly one statement can be prepared");
+    if (!isTransactionEnd(statement)) requireUsableSession(session);
+    const context = { ...this.#parts, session, text };
+    if (statement.type === "standard select") return PreparedSelect.create(statement, parameterTypes, context);
+    return prepareCommand(statement, parameterTypes, {
+      ...context,
+      execute: (onChange) => this.#execute({ text, statements: [statement] }, session, onChange),
+    });
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
@@ -154,7 +184,10 @@ export class SqlService implements SqlEngine {
         catalogue,
         principal: user?.principal,
         properties: session.properties,
-        plan: createPlanContext(catalogue, functions, versionOfSession(session.properties)),
+        plan: {
+          ...createPlanContext(catalogue, functions, versionOfSession(session.properties)),
+          timeZone: timeZoneOf(session.properties),
+        },
       };
       if (user !== undefined && statement.type === "select")
         await requirePermissions(user, { reads: topicsOf(statement, catalogue) });
@@ -253,6 +286,7 @@ export class SqlService implements SqlEngine {
     this.#shown.endAll();
     this.live.close();
     if (this.#parts.user !== undefined) return;
+    this.#parts.writer.tables.close();
     await this.#parts.state.close();
     await this.#parts.stateLock?.release();
     await this.#parts.kafka.close();

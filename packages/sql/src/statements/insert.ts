@@ -13,12 +13,15 @@ import { printExpressions } from "../parser/print-expression.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
+import type { WriteRows } from "./postgresql/write-rows.ts";
 
 export interface InsertSelect extends SyntaxNode {
   readonly type: "insert select";
   readonly into: Identifier;
   readonly properties: readonly WithClauseProperty[];
   readonly query: SelectStatement;
+  /** What it means for a table in the dialect `postgresql`. */
+  readonly asWrite?: WriteRows;
 }
 
 export interface InsertValues extends SyntaxNode {

@@ -33,6 +33,8 @@ const printers: Printers = {
   "alter table": ({ text }) => text,
   "alter type": ({ text }) => text,
   "import schema": ({ text }) => text,
+  "session control": ({ text }) => text,
+  "show setting": ({ name }) => `SHOW ${name.value}`,
   "write rows": ({ text }) => text,
   "without effect": ({ text }) => text,
   "drop source": printDropSource,

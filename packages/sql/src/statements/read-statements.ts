@@ -1,4 +1,5 @@
 /** Parses a text into statements. */
+
 import { scanTokens, type Token } from "../parser/lexer.ts";
 import { statementsPerTextMax } from "../parser/limits.ts";
 import { TokenReader } from "../parser/token-reader.ts";
@@ -17,8 +18,9 @@ import { readInsert } from "./insert.ts";
 import { readAlterTable } from "./postgresql/alter-table.ts";
 import { readImportSchema } from "./postgresql/import-schema.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
+import { tryReadSessionControl } from "./postgresql/session-control.ts";
 import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
-import { readWriteRows, startsWriteRows } from "./postgresql/write-rows.ts";
+import { readWrite, startsWriteRows } from "./postgresql/write-rows.ts";
 import { readPrintStatement } from "./print-topic.ts";
 import { readQueryControl } from "./running-queries.ts";
 import { readDefineVariable, readSetProperty, readSettingName } from "./settings.ts";
@@ -98,6 +100,7 @@ function startsQuery(reader: TokenReader): boolean {
 function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
   reader.expecting("a statement", firstWords);
+  if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
   if (startsQuery(reader)) return readTopLevelQuery(reader);
   if (reader.wordAhead(0) === "REFRESH")
     reader.refuse("REFRESH is not supported, since a view is always kept up to date");
@@ -111,7 +114,8 @@ function readStatement(reader: TokenReader): Statement {
 }
 
 function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<Statement> | undefined {
-  if (startsWriteRows(reader)) return inOwnDialect(reader, readWriteRows);
+  const control = tryReadSessionControl(reader);
+  if (control !== undefined) return control;
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };

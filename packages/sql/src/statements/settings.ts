@@ -2,25 +2,29 @@
  * Settings of the session and of the service, and the session's variables:
  *
  *     SET 'name' = 'value'          UNSET 'name'          ALTER SYSTEM 'name' = 'value'
- *     SET name = | TO value         RESET name            (in the dialect `postgresql`)
+ *     SET [LOCAL] name = | TO value RESET name            (in the dialect `postgresql`)
  *     DEFINE name = 'value'         UNDEFINE name
  */
+
 import { printIdentifier, printTextLiteral, readTextLiteral } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
-import { takePhrase } from "../postgresql/parser/words.ts";
+import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import type { Statement } from "./statement.ts";
 
 export interface SetProperty extends SyntaxNode {
   readonly type: "set";
-  readonly scope: "session" | "system";
+  /** SET LOCAL lasts until the end of the transaction. */
+  readonly scope: "session" | "system" | "local";
   readonly name: TextLiteral;
   readonly value: TextLiteral;
 }
 
 export interface UnsetProperty extends SyntaxNode {
   readonly type: "unset";
+  readonly scope?: "local";
   readonly name: TextLiteral;
 }
 
@@ -46,22 +50,34 @@ export function readSetProperty(
     reader.expectSymbol("=");
     return { type: "set", scope, name, value: readTextLiteral(reader) };
   }
-  takePhrase(reader, "SESSION");
-  if (reader.wordAhead(0).startsWith("TIME"))
-    reader.refuse("SET TIME ZONE is not supported, since it is always UTC. Use AT TIME ZONE");
+  const local = !takePhrase(reader, "SESSION") && takePhrase(reader, "LOCAL") && { scope: "local" as const };
+  refuseUnsupported(reader, ["ROLE", "AUTHORIZATION", "CONSTRAINTS"], " in SET");
+  const isPhrase = ["TIME", "NAMES", "SCHEMA"].includes(reader.wordAhead(0));
   const name = readSettingName(reader);
-  if (!reader.takeWord("TO")) reader.expectSymbol("=");
-  if (takePhrase(reader, "DEFAULT")) return { type: "unset", name };
+  if (!isPhrase && !reader.takeWord("TO")) reader.expectSymbol("=");
+  if (takePhrase(reader, "DEFAULT") || (isPhrase && takePhrase(reader, "LOCAL")))
+    return { type: "unset", name, ...local };
   const { start } = reader.next;
-  const given = reader.takeKind("text") ?? reader.takeKind("number");
-  const value = given ?? readLowerCase(reader).replace(/^on$/, "true").replace(/^off$/, "false");
-  return { type: "set", scope, name, value: { type: "text", value, at: reader.since(start) } };
+  const value = reader.list(() => readSettingValue(reader)).join(", ");
+  return { type: "set", scope, ...local, name, value: { type: "text", value, at: reader.since(start) } };
 }
+
+function readSettingValue(reader: TokenReader): string {
+  const given = reader.takeKind("text") ?? reader.takeKind("number");
+  return given ?? readLowerCase(reader).replace(/^on$/, "true").replace(/^off$/, "false");
+}
+
+const settingPhrases = Object.entries({
+  "TIME ZONE": "timezone",
+  "TRANSACTION ISOLATION LEVEL": "transaction_isolation",
+  NAMES: "client_encoding",
+  SCHEMA: "search_path",
+});
 
 export function readSettingName(reader: TokenReader): TextLiteral {
   const { kind, start } = reader.next;
   if (kind === "text" || (!reader.isPostgresql && reader.wordAhead(4) !== "DIALECT")) return readTextLiteral(reader);
-  let value = readLowerCase(reader);
+  let value = settingPhrases.find(([phrase]) => takePhrase(reader, phrase))?.[1] ?? readLowerCase(reader);
   while (reader.takeSymbol(".")) value += `.${readLowerCase(reader)}`;
   return { type: "text", value, at: reader.since(start) };
 }
@@ -88,11 +104,16 @@ export function printDefineVariable({ name, value }: DefineVariable): string {
 /** Does nothing unless the statement is SET or UNSET. `defaultDialect` is that of the server. */
 export function applySetting(statement: Statement, properties: Map<string, string>, defaultDialect?: string): void {
   if (statement.type !== "set" && statement.type !== "unset") return;
-  const name = statement.name.value;
+  const name = propertyNameOf(statement);
   const isDialect = isDialectSetting(name);
   // The parser follows the last SET, whichever prefix its name has.
   if (isDialect) for (const key of properties.keys()) if (isDialectSetting(key)) properties.delete(key);
   const value = statement.type === "set" ? statement.value.value : isDialect ? defaultDialect : undefined;
   if (value === undefined) properties.delete(name);
-  else properties.set(name, value);
+  else properties.set(name, postgresqlSettings.get(name)?.normalize?.(value) ?? value);
+}
+
+/** The names of PostgreSQL's settings can have any case. */
+export function propertyNameOf({ name: { value } }: Pick<SetProperty, "name">): string {
+  return postgresqlSettings.has(value.toLowerCase()) ? value.toLowerCase() : value;
 }

@@ -1,4 +1,5 @@
 /** The union of all statements. Each family has its nodes, its parser and its printer in one file of `statements/`. */
+
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import type { Identifier, SyntaxNode } from "../parser/tree.ts";
 import type { AssertSourceStatement, AssertValuesStatement } from "./assert-content.ts";
@@ -12,6 +13,7 @@ import type { RunScriptStatement, SpoolStatement } from "./files.ts";
 import type { InsertSelect, InsertValues } from "./insert.ts";
 import type { AlterTable } from "./postgresql/alter-table.ts";
 import type { ImportSchema } from "./postgresql/import-schema.ts";
+import type { SessionControl, ShowSetting } from "./postgresql/session-control.ts";
 import type { StatementWithoutEffect } from "./postgresql/without-effect.ts";
 import type { WriteRows } from "./postgresql/write-rows.ts";
 import type { PrintStatement } from "./print-topic.ts";
@@ -30,6 +32,8 @@ export type Statement =
   | AlterType
   | ImportSchema
   | WriteRows
+  | SessionControl
+  | ShowSetting
   | StatementWithoutEffect
   | DropSource
   | CreateType

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planWrite } from "../queries/postgresql/plan-write.ts";
 import { substituteVariables } from "../service/variables.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -119,6 +118,7 @@ test("a view follows ON CONFLICT, UPDATE and DELETE", async () => {
     ],
     ["UPDATE stock s SET n = s.n * 2 WHERE n > 1", 71],
     ["DELETE FROM stock WHERE id IN (2, 9)", 31],
+    ["INSERT INTO stock SELECT id + 10, n FROM stock", 62],
     ["TRUNCATE stock", ""],
   ] as const) {
     run(statement);
@@ -137,7 +137,7 @@ test("an invalid statement is refused with its cause, and writes none of its row
     ["INSERT INTO stock VALUES (3, 1) ON CONFLICT (n) DO NOTHING", /only supported for the PRIMARY KEY/],
     ["UPDATE stock SET n = 1 / (id - 2)", /zero/],
     ["UPDATE stock SET id = id + 5", /Changing the PRIMARY KEY/],
-    ["DELETE FROM stock RETURNING id", /RETURNING in DELETE is not supported/],
+    ["WITH d AS (DELETE FROM stock RETURNING id) SELECT 1", /DELETE inside a query is not supported/],
     ["DELETE FROM total", /materialized view/],
     ["ALTER TABLE stock DROP COLUMN n", /TOTAL use the columns/],
     ["CREATE TABLE t (a int DEFAULT 'x')", /x/],
@@ -150,16 +150,6 @@ test("an invalid statement is refused with its cause, and writes none of its row
   ] as const)
     assert.throws(() => run(statement), reason, statement);
   assert.equal(records("stock").length, 2);
-});
-
-test("a write keeps only the rows of its keys, and an INSERT into another producer's topic reads none", () => {
-  const { service } = open(`${stock} CREATE TABLE other (id int PRIMARY KEY) WITH (KAFKA_TOPIC = 'other')`);
-  const text =
-    "INSERT INTO stock VALUES (3, 1); DELETE FROM stock WHERE n > 0 AND id = 2; DELETE FROM stock WHERE id = 2 OR n = 1; INSERT INTO other VALUES (1)";
-  const reads = parseStatements(text, syntaxOf(service)).map(
-    (each) => each.type === "write rows" && planWrite(each, service.context).reads,
-  );
-  assert.deepEqual(reads, [[[3]], [[2]], "all", []]);
 });
 
 test("a table without a primary key keeps equal rows, and is empty after DROP and CREATE", async () => {

@@ -1,4 +1,5 @@
 /** Runs statements and their queries without a broker: when `write` returns, all queries have processed the record. */
+
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
 import {
@@ -13,10 +14,11 @@ import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { insertStatementToRecord, type RecordToInsert } from "../queries/insert-values.ts";
 import type { SampleRecord } from "../queries/newest-records.ts";
-import { planWrite } from "../queries/postgresql/plan-write.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
+import { planWrite, resolveInsert } from "../queries/writes/plan-write.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import { keyWithoutWindow } from "../records/row-reader.ts";
 import { SourceChangeDecoder } from "../records/source-changes.ts";
@@ -35,6 +37,7 @@ import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import type { Row } from "../values/sql-value.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
+import { runWrite } from "./run-write.ts";
 
 export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {
   readonly timestamp: number;
@@ -107,17 +110,23 @@ export class TestService {
   }
 
   /** Throws StatementError if the statement is invalid. */
-  run(statement: Statement): StatementOutcome | undefined {
+  run(given: Statement): StatementOutcome | undefined {
+    const statement = resolveInsert(given, this.catalogue);
     if (isCatalogueStatement(statement)) return this.#apply(statement);
     if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
       this.#insert(source, insertStatementToRecord(statement, source, this.context));
     } else if (statement.type === "write rows") {
-      const { source, reads, recordsFor } = planWrite(statement, this.context);
-      for (const record of recordsFor(reads === "all" || reads.length > 0 ? this.#rowsOf(source) : []))
-        this.#insert(source, record);
-    } else if (statement.type !== "without effect")
+      const { catalogue, properties, context } = this;
+      const text = " ".repeat(statement.at.start) + statement.text;
+      const plan = planWrite(statement, { text, catalogue, properties, plan: context });
+      for (const { record } of refusingAt(statement, () => runWrite(plan, (source) => this.#rowsOf(source))))
+        this.#insert(plan.source, record);
+    } else if (
+      statement.type !== "without effect" &&
+      !(statement.type === "session control" && ["BEGIN", "START TRANSACTION", "COMMIT"].includes(statement.command))
+    )
       throw new StatementError(statement, "This statement is not allowed in a test.");
     return undefined;
   }
@@ -154,9 +163,11 @@ export class TestService {
   #rowsOf(source: DataSource): Row[] {
     const decoder = new SourceChangeDecoder({ source }, () => {});
     const rows = new Map<string, Row | null>();
-    for (const record of this.records(source.topic)) {
-      const change = decoder.changeOf({ headers: [], ...record }, undefined);
-      if (typeof change === "object" && change.key) rows.set(keyWithoutWindow(change.key).join(), change.row);
+    for (const [offset, record] of this.records(source.topic).entries()) {
+      const change = decoder.changeOf({ headers: [], ...record }, { partition: 0, offset });
+      if (typeof change !== "object") continue;
+      if (source.kind === "STREAM") rows.set(String(offset), change.row);
+      else if (change.key) rows.set(keyWithoutWindow(change.key).join(), change.row);
     }
     return [...rows.values()].filter((row) => row !== null);
   }

@@ -1,8 +1,9 @@
 /** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { ownedNames, permittedTopics } from "@samsa/client/internals";
 import { defaultSchemasTopic, topicOfSubject } from "@samsa/registry/api";
 import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import { conditionError } from "../parser/sql-state.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 /**

@@ -1,6 +1,7 @@
 /** Checks a user's permissions for topics before a statement is carried out. */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { findMissingPermission } from "@samsa/client/internals";
+import { conditionError } from "../parser/sql-state.ts";
 import type { AuthenticatedUser, TopicAccess } from "./user.ts";
 
 export interface RequiredTopicAccess extends Partial<TopicAccess> {
@@ -19,7 +20,10 @@ export async function requirePermissions(
   ];
   const missing = await findMissingPermission(kafka, required);
   if (missing !== undefined)
-    throw conditionError("insufficient_privilege", `${principal} has no permission to ${missing.operation} the topic ${missing.name}.`);
+    throw conditionError(
+      "insufficient_privilege",
+      `${principal} has no permission to ${missing.operation} the topic ${missing.name}.`,
+    );
 }
 
 /** Whether the user has all permissions for the topics. In practice only super users do. */

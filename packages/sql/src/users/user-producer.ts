@@ -1,13 +1,14 @@
 /** Produces records with a user's credentials. An authorization error names the missing permission. */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { KafkaError, type RecordToSend } from "@samsa/client";
 import { topicSizeLimits } from "@samsa/client/internals";
+import { conditionError } from "../parser/sql-state.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 type Row = RecordToSend<Uint8Array | null, Uint8Array | null>;
 
-export interface RecordProducer {
-  send(topic: string, row: Row): Promise<unknown>;
+export interface RecordProducer<Result = { readonly partition: number; readonly offset: number }> {
+  send(topic: string, row: Row): Promise<Result>;
 }
 
 /**
@@ -23,7 +24,9 @@ export function createUserProducer({ principal, kafka }: AuthenticatedUser): Rec
         return await producer.send(topic, row);
       } catch (error) {
         if (!KafkaError.is(error) || !refusals.has(error.code)) throw error;
-        throw conditionError("insufficient_privilege", `${principal} has no permission to WRITE the topic ${topic}.`, { cause: error });
+        throw conditionError("insufficient_privilege", `${principal} has no permission to WRITE the topic ${topic}.`, {
+          cause: error,
+        });
       }
     },
   };

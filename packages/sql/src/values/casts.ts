@@ -1,7 +1,7 @@
 /** CAST between all supported pairs of types. Values are never NULL here. */
 
-import { conditionError } from "../parser/sql-state.ts";
 import { type Decimal, normalizeInteger } from "@samsa/values";
+import { conditionError } from "../parser/sql-state.ts";
 import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } from "./bigints.ts";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
 import { createSqlMap } from "./maps.ts";
@@ -134,15 +134,18 @@ export function decimalOfText(text: string): Decimal {
 function wholeNumber(text: string, bits: 32 | 64): BigintValue {
   const { digits, scale } = decimalOfText(text);
   const whole = rescaleDecimal(digits, scale, 0, "down");
-  if (rescaleDecimal(whole, 0, scale) !== digits) throw conditionError("invalid_text_representation", `'${text}' is not a whole number.`);
-  if (BigInt.asIntN(bits, whole) !== whole) throw conditionError("numeric_value_out_of_range", `'${text}' does not fit into ${bits} bits.`);
+  if (rescaleDecimal(whole, 0, scale) !== digits)
+    throw conditionError("invalid_text_representation", `'${text}' is not a whole number.`);
+  if (BigInt.asIntN(bits, whole) !== whole)
+    throw conditionError("numeric_value_out_of_range", `'${text}' does not fit into ${bits} bits.`);
   return normalizeInteger(whole);
 }
 
 function doubleOfText(text: string): number {
   const trimmed = text.trim();
   const number = trimmed === "" ? Number.NaN : Number(trimmed);
-  if (Number.isNaN(number) && trimmed !== "NaN") throw conditionError("invalid_text_representation", `'${text}' is not a number.`);
+  if (Number.isNaN(number) && trimmed !== "NaN")
+    throw conditionError("invalid_text_representation", `'${text}' is not a number.`);
   return number;
 }
 

@@ -1,5 +1,7 @@
 /** The arithmetic of DECIMAL values, which are all their digits as a bigint. Nothing is rounded unless requested. */
+
 import { type Decimal, formatDecimal, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
+import { conditionError } from "../parser/sql-state.ts";
 import { decimalPrecisionMax } from "./limits.ts";
 import type { DecimalSqlType } from "./sql-type.ts";
 import { reportValueLoss } from "./value-losses.ts";
@@ -54,7 +56,8 @@ function absolute(value: bigint): bigint {
 export function toDecimalType({ digits, scale }: Decimal, type: DecimalSqlType): bigint {
   const fitted = rescaleDecimal(digits, scale, type.scale);
   if (absolute(fitted) >= powerOfTen(type.precision)) {
-    throw conditionError("numeric_value_out_of_range",
+    throw conditionError(
+      "numeric_value_out_of_range",
       `${formatDecimal(digits, scale)} has too many digits for DECIMAL(${type.precision}, ${type.scale}).`,
     );
   }

@@ -11,7 +11,8 @@ export type Interval = readonly [totalMs: number, months: number, days: number];
 
 export function intervalOf({ months = 0, days = 0, ms = 0 }: Partial<IntervalParts>): Interval {
   const totalMs = addMs((months * 30 + days) * dayMs, ms);
-  if (!Number.isSafeInteger(Math.floor(totalMs))) throw conditionError("datetime_field_overflow", "The interval is out of range.");
+  if (!Number.isSafeInteger(Math.floor(totalMs)))
+    throw conditionError("datetime_field_overflow", "The interval is out of range.");
   return [totalMs + 0, months + 0, days + 0];
 }
 

@@ -21,7 +21,8 @@ export function readFirstJsonValue(text: string): string | undefined {
   const trimmed = text.trim();
   if (trimmed === "") return undefined;
   const json = trimIfValidJson(trimmed) ?? trimIfValidJson(trimmed.slice(0, closingBracket(trimmed) + 1));
-  if (json === undefined) throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
+  if (json === undefined)
+    throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
   return json;
 }
 

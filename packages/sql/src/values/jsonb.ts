@@ -1,6 +1,7 @@
 /** The texts of `json` and `jsonb`. */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { formatDecimal } from "@samsa/values";
+import { conditionError } from "../parser/sql-state.ts";
 import { parseDecimal } from "./decimals.ts";
 import { compactJson, splitJsonArray, splitJsonObject, trimIfValidJson } from "./json-parts.ts";
 
@@ -10,7 +11,8 @@ export function objectText(entries: readonly (readonly [string, string])[], colo
 
 export function checkedJson(text: string): string {
   const json = trimIfValidJson(text);
-  if (json === undefined) throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
+  if (json === undefined)
+    throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
   return json;
 }
 

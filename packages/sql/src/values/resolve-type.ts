@@ -52,7 +52,9 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       ]);
       throw new StatementError(
         dataType,
-        `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`, "undefined_object");
+        `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
+        "undefined_object",
+      );
     }
     default:
       return { kind: dataType.type };

@@ -1,6 +1,7 @@
 /** The values of the types that only the dialect `postgresql` has, as the texts of records and results. */
-import { conditionError } from "../parser/sql-state.ts";
+
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
+import { conditionError } from "../parser/sql-state.ts";
 import { parseDecimal, toDecimalType } from "./decimals.ts";
 import { parseIntervalText } from "./interval-text.ts";
 import { intervalOf, intervalText } from "./intervals.ts";
@@ -26,7 +27,8 @@ export function uuidOfText(text: string): string {
 export function realOf(value: number): number {
   if (!Number.isFinite(value) || value === 0) return value;
   const real = Math.fround(value);
-  if (!Number.isFinite(real) || real === 0) throw conditionError("numeric_value_out_of_range", `${value} is out of range for a real.`);
+  if (!Number.isFinite(real) || real === 0)
+    throw conditionError("numeric_value_out_of_range", `${value} is out of range for a real.`);
   return shortestFloat32(real);
 }
 

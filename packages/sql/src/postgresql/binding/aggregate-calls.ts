@@ -84,7 +84,11 @@ export function bindAggregateCalls(calls: readonly FunctionCall[], binder: Expre
 export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): AggregateCall {
   const { name } = call.name;
   if (unsupported.has(name))
-    throw new StatementError(call, `${name} is not supported in standard SQL. Use ${unsupported.get(name)}.`, "feature_not_supported");
+    throw new StatementError(
+      call,
+      `${name} is not supported in standard SQL. Use ${unsupported.get(name)}.`,
+      "feature_not_supported",
+    );
   if (orderedSetFunctions.has(name) !== (call.withinGroup?.length === 1))
     throw new StatementError(
       call,

@@ -120,7 +120,7 @@ export class ExpressionBinder {
     for (const node of condition === undefined ? [] : this.#conjunctsOf(this.resolveNames(condition))) {
       const scalar = node.type === "subquery" ? columnScalar(bindSubquery(node, this, "false")) : this.#bind(node);
       if (scalar.type.kind !== "BOOLEAN" && scalar.inputs.length > 0)
-        throw new StatementError(node, `${scalar.text} is not a condition.`);
+        throw new StatementError(node, `${scalar.text} is not a condition.`, "datatype_mismatch");
       const isNotNull = node.type === "prefix" && node.operand.type === "is null";
       const strictIn = isNotNull ? this.#bind(node.operand.value).strictIn : scalar.strictIn;
       yield {
@@ -141,10 +141,15 @@ export class ExpressionBinder {
     if (missing === undefined) return scalar;
     const field = this.fields.find(({ column }) => column === missing);
     if (field !== undefined)
-      throw new StatementError(node, `The column ${field.written} must be in GROUP BY or in an aggregate function.`);
+      throw new StatementError(
+        node,
+        `The column ${field.written} must be in GROUP BY or in an aggregate function.`,
+        "grouping_error",
+      );
     throw new StatementError(
       node,
       `A reference to the outer query, such as ${missing.name}, is only supported in the WHERE of a direct subquery.`,
+      "feature_not_supported",
     );
   }
 
@@ -238,21 +243,25 @@ export class ExpressionBinder {
       throw new StatementError(
         call,
         "A window function is only allowed in SELECT and ORDER BY. Filter its result in an outer query.",
+        "windowing_error",
       );
     if (isAggregateCall(call, plan) || isGroupingCall(call, this))
       throw new StatementError(
         call,
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
+        "grouping_error",
       );
     if (kind !== "pull" && call.name.name === "COLLATE" && isPostgresql(plan))
       throw new StatementError(
         call,
         "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
+        "feature_not_supported",
       );
     if (kind !== "pull" && isVolatile(call))
       throw new StatementError(
         call,
         `${textOf(call)} is not supported in a query that keeps running, because its value changes without new input. Use it in the SELECT that reads a view.`,
+        "feature_not_supported",
       );
   }
 

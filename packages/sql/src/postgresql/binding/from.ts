@@ -98,7 +98,9 @@ function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly F
     if (!canExpand)
       throw new StatementError(
         node.right,
-        "A function is not supported with USING, and in a LEFT JOIN only with ON TRUE.", "feature_not_supported");
+        "A function is not supported with USING, and in a LEFT JOIN only with ON TRUE.",
+        "feature_not_supported",
+      );
     const expanded = bindFunctionTable(node.right, new ExpressionBinder(left, lateralTo(preceding, context)), !isInner);
     return filteredBy(node, new ExpressionBinder(expanded, context));
   }
@@ -107,7 +109,11 @@ function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly F
     ({ table }) => table !== undefined && left.fields.some((field) => field.table === table),
   );
   if (twice !== undefined)
-    throw new StatementError(node.right, `FROM has ${twice.table} twice. Give one of them an alias.`, "duplicate_alias");
+    throw new StatementError(
+      node.right,
+      `FROM has ${twice.table} twice. Give one of them an alias.`,
+      "duplicate_alias",
+    );
   if (using !== undefined) return joinUsing(node, left, right);
   const fields = [...left.fields, ...right.fields];
   // PostgreSQL runs a LATERAL subquery for each left row in turn, and query builders rely on that order.
@@ -137,7 +143,9 @@ function outerJoin(node: JoinedTable, left: BoundTable, right: BoundTable, conte
   if (binder.relation !== cross)
     throw new StatementError(
       on ?? node,
-      `A subquery in the ON of ${isPostgresql(context.plan) ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`, "feature_not_supported");
+      `A subquery in the ON of ${isPostgresql(context.plan) ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`,
+      "feature_not_supported",
+    );
   return joinAs(node, left.relation, right.relation, conditions);
 }
 

@@ -1,8 +1,10 @@
 /** Expressions over one row of a source: computed columns, defaults, and the values and conditions of writes. */
+
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { defaultSpelling } from "../../parser/names.ts";
+import type { SyntaxNode } from "../../parser/tree.ts";
 import { replaceSubexpressions } from "../../parser/visit.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
@@ -12,6 +14,7 @@ import type { SqlType } from "../../values/sql-type.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
 import { cast, convertTo } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
+import { shiftedFor } from "../expressions/session-zone.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
 /** The columns of a row that is laid out as in `ReadStep`. */
@@ -54,8 +57,20 @@ export function compileAssignment(
   fields: readonly (Field | undefined)[],
   context: PlanContext,
 ): CompiledExpression {
-  const value = compileOverRow(expression, fields, context);
+  return asAssigned(expression, compileOverRow(expression, fields, context), type, context);
+}
+
+export function asAssigned(
+  node: SyntaxNode,
+  value: CompiledExpression,
+  type: SqlType,
+  { timeZone }: PlanContext,
+): CompiledExpression {
   // Any value can be assigned to a text.
   const isText = type.kind === "VARCHAR" && [undefined, "varchar", "char"].includes(type.variant);
-  return convertTo(expression, isText ? refusingAt(expression, () => cast(value, postgresqlTypes.text)) : value, type);
+  return convertTo(
+    node,
+    refusingAt(node, () => (isText ? cast(value, postgresqlTypes.text) : shiftedFor(value, type, timeZone))),
+    type,
+  );
 }

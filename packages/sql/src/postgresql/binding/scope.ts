@@ -94,7 +94,9 @@ export function findField(levels: readonly (readonly Field[])[], node: ColumnRef
     if (others.some(({ column }) => column !== field?.column))
       throw new StatementError(
         node,
-        `The column ${spelling(node.name).written} is ambiguous. Add the name of its table.`, "ambiguous_column");
+        `The column ${spelling(node.name).written} is ambiguous. Add the name of its table.`,
+        "ambiguous_column",
+      );
     if (field !== undefined || (node.source !== undefined && candidates.length > 0)) return field;
   }
   return undefined;
@@ -109,7 +111,11 @@ export function unknownColumnError(fields: readonly Field[], node: ColumnReferen
   );
   const hint =
     nearest === undefined ? "" : ` Did you mean ${candidates.find(({ name }) => name === nearest)?.written}?`;
-  return new StatementError(node, `The column ${spelling(node.name).written} does not exist.${hint}`, "undefined_column");
+  return new StatementError(
+    node,
+    `The column ${spelling(node.name).written} does not exist.${hint}`,
+    "undefined_column",
+  );
 }
 
 export function unknownTableError(table: Identifier): StatementError {
@@ -139,7 +145,11 @@ export function withAlias({ relation, fields, order = [] }: BoundTable, alias: T
 
 export function requireUncorrelated(bound: BoundQuery, node: SyntaxNode, where: string): BoundQuery {
   if (bound.correlation.conditions.length === 0) return bound;
-  throw new StatementError(node, `A reference to the outer query is not supported in ${where}.`, "feature_not_supported");
+  throw new StatementError(
+    node,
+    `A reference to the outer query is not supported in ${where}.`,
+    "feature_not_supported",
+  );
 }
 
 /** Returns the keys by which a step that works on several rows must be partitioned in a correlated subquery. */

@@ -119,7 +119,11 @@ export function bindSelect(
   const columns = fields.map(({ column }) => column);
   const hidden = orderBy[order.findIndex(({ column }) => !columns.includes(column))];
   if (hidden !== undefined)
-    throw new StatementError(hidden, "With SELECT DISTINCT, ORDER BY can only have columns of the result.", "invalid_column_reference");
+    throw new StatementError(
+      hidden,
+      "With SELECT DISTINCT, ORDER BY can only have columns of the result.",
+      "invalid_column_reference",
+    );
   binder.relation = aggregate(binder.relation, [...outerKeys, ...columns]);
   const distinctOrder = bindOrder();
   return { relation: binder.relation, fields, order: distinctOrder, correlation };
@@ -184,6 +188,10 @@ function itemValueOf(value: Expression, items: readonly Item[]): Value {
   if (value.type !== "number") return value;
   const item = items[Number(value.digits) - 1];
   if (item === undefined)
-    throw new StatementError(value, `The result has ${items.length} columns, so there is no column ${value.digits}.`, "invalid_column_reference");
+    throw new StatementError(
+      value,
+      `The result has ${items.length} columns, so there is no column ${value.digits}.`,
+      "invalid_column_reference",
+    );
   return item.value;
 }

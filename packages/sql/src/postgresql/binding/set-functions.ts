@@ -22,7 +22,9 @@ export function bindFunctionTable(
   if (!isSetFunction(name, binder.context.plan))
     throw new StatementError(
       call,
-      `${name}(…) is not supported in FROM. The functions there are TUMBLE, HOP, SESSION, unnest, jsonb_array_elements and generate_series.`, "feature_not_supported");
+      `${name}(…) is not supported in FROM. The functions there are TUMBLE, HOP, SESSION, unnest, jsonb_array_elements and generate_series.`,
+      "feature_not_supported",
+    );
   const { item, position } = expand(call, binder, isPadded, hasOrdinality);
   const own: Field = { ...spelling(alias?.name ?? { name, written: item.name }), column: item };
   const fields = [...fieldsOfItem(name, own, binder), ...(hasOrdinality ? [namedField("ordinality", position)] : [])];

@@ -176,7 +176,8 @@ function scalarValue(node: SubqueryExpression, inner: BoundQuery, binder: Expres
 
 function onlyValue([first, second]: CountedValues): SqlValue {
   if (first === undefined) return null;
-  if (second !== undefined || first[1] > 1) throw conditionError("cardinality_violation", "The subquery returns more than one row.");
+  if (second !== undefined || first[1] > 1)
+    throw conditionError("cardinality_violation", "The subquery returns more than one row.");
   return (first[0] as Row)[0] ?? null;
 }
 
@@ -187,7 +188,9 @@ function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
   if (relation.type !== "extend")
     throw new StatementError(
       node,
-      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.", "feature_not_supported");
+      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.",
+      "feature_not_supported",
+    );
   const row = emptyGroupRow(relation.input, node);
   const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
   try {

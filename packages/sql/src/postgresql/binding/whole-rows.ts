@@ -57,7 +57,11 @@ export function resolveRow(node: Expression, binder: ExpressionBinder): Expressi
         : undefined;
     case "cast":
       if (rowReference(node.value, binder) === undefined) return undefined;
-      throw new StatementError(node, "A cast of a whole row is not supported. Use to_json or to_jsonb.", "feature_not_supported");
+      throw new StatementError(
+        node,
+        "A cast of a whole row is not supported. Use to_json or to_jsonb.",
+        "feature_not_supported",
+      );
     default:
       return undefined;
   }

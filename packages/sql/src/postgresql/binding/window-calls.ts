@@ -216,7 +216,8 @@ function bindFrameFunction(call: OverCall, binder: ExpressionBinder): AggregateC
   // A frame is folded from its start, so nothing is retracted.
   if (isAggregateCall(call, binder.context.plan)) return bindAggregateCall(call, binder, true);
   const merge = edgeValues.get(call.name.name);
-  if (merge === undefined) throw new StatementError(call, `${call.name.name} is not supported as a window function.`, "feature_not_supported");
+  if (merge === undefined)
+    throw new StatementError(call, `${call.name.name} is not supported as a window function.`, "feature_not_supported");
   const value = binder.bind(argumentsOf(call, 1)[0] as Expression);
   return {
     column: { name: binder.context.textOf(call), type: withoutModifiers(value.type) },

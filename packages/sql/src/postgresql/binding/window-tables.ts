@@ -110,7 +110,11 @@ function withSessions(node: WindowTable, binder: ExpressionBinder): Relation {
   const time = binder.add(timeOf(node, binder));
   const partitionBy = distinctColumns(node.partitionBy.map((each) => binder.column(each)));
   if (outerColumnsOf(binder.relation).length > 0)
-    throw new StatementError(node, "A reference to the outer query is not supported inside SESSION(…).", "feature_not_supported");
+    throw new StatementError(
+      node,
+      "A reference to the outer query is not supported inside SESSION(…).",
+      "feature_not_supported",
+    );
   const hasTime = computedScalar(`${time.name} IS NOT NULL`, booleanType, [columnScalar(time)], (values) =>
     Number.isFinite(requireTime(values[0])),
   );

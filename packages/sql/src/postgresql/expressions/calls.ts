@@ -1,6 +1,5 @@
 /** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
 
-import { conditionError } from "../../parser/sql-state.ts";
 import { messageOf } from "@samsa/env";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
@@ -8,6 +7,7 @@ import { asPlainOperand, type CompiledExpression } from "../../expressions/compi
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
@@ -56,7 +56,10 @@ export function applyOperator(
     .filter((overload) => isPostgresql(context) || !overload.isPostgresql)
     .map(({ parameters }) => `(${parameters.join(", ")})`);
   const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
-  throw conditionError("undefined_function", `${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`);
+  throw conditionError(
+    "undefined_function",
+    `${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`,
+  );
 }
 
 export function compileStandardCall(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
@@ -85,9 +88,13 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   const system = compiler.context.findSystemFunction?.(name);
   if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
   if (isSetFunction(name, compiler.context)) throw new Error(`${name} returns several rows. Call it in FROM.`);
-  if (name === "ROW") throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
+  if (name === "ROW")
+    throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
-  throw conditionError("undefined_function", `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
+  throw conditionError(
+    "undefined_function",
+    `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
+  );
 }
 
 function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {

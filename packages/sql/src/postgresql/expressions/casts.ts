@@ -1,6 +1,7 @@
 /** PostgreSQL's casts, where they differ from ksqlDB's: numbers are rounded, and what does not fit is an error. */
-import { conditionError } from "../../parser/sql-state.ts";
+
 import { normalizeInteger } from "@samsa/values";
+import { conditionError } from "../../parser/sql-state.ts";
 import type { BigintValue } from "../../values/bigints.ts";
 import {
   decimalOfText,
@@ -110,9 +111,9 @@ export function checkedBigint(value: BigintValue): BigintValue {
 function rangeCheckOf(type: SqlType): (value: BigintValue) => BigintValue {
   if (variantOf(type) !== "int2") return type.kind === "INT" ? checkedInt : checkedBigint;
   return (value) => {
- if (value >= -0x8000 && value <= 0x7fff) return checkedInt(value);
- throw conditionError("numeric_value_out_of_range", `'${value}' is not a smallint.`);
-};
+    if (value >= -0x8000 && value <= 0x7fff) return checkedInt(value);
+    throw conditionError("numeric_value_out_of_range", `'${value}' is not a smallint.`);
+  };
 }
 
 function castToInteger(from: SqlType, to: SqlType): ValueConversion | undefined {

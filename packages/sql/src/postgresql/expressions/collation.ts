@@ -2,9 +2,10 @@
  * COLLATE with a language's order. ICU compares two texts, but gives JavaScript no sort keys. So a query numbers the
  * texts as they come, and such keys are only valid while it runs.
  */
-import { conditionError } from "../../parser/sql-state.ts";
+
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { compareStandard } from "./comparisons.ts";
 import { cast } from "./conversions.ts";
@@ -68,7 +69,10 @@ function localeOf(name: string): string {
   } catch {
     // It is not a language tag.
   }
-  throw conditionError("undefined_object", `The collation "${name}" does not exist. Use for example "en-x-icu" or "de_DE".`);
+  throw conditionError(
+    "undefined_object",
+    `The collation "${name}" does not exist. Use for example "en-x-icu" or "de_DE".`,
+  );
 }
 
 /** Each query has its own context. */

@@ -33,7 +33,10 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
         `Values of the type ${type.name} are passed through, and cannot be compared, sorted or grouped. For their texts, use ::text.`,
       );
     case "json":
-      throw conditionError("undefined_function", "Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.");
+      throw conditionError(
+        "undefined_function",
+        "Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.",
+      );
     case "jsonb":
       // PostgreSQL has an empty array before all scalars, but only at the top.
       return (json: string) => (json === "[]" ? [] : jsonbKey(json));

@@ -1,8 +1,8 @@
 /** Comparisons with three-valued logic: the result is NULL where a NULL leaves it open. */
 
-import { conditionError } from "../../parser/sql-state.ts";
 import { createCachedOperand } from "../../expressions/cached-operand.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
 import type { Interval } from "../../values/intervals.ts";
 import { booleanType, type SqlType } from "../../values/sql-type.ts";
@@ -57,7 +57,8 @@ export function testOf(operator: Comparison, type: SqlType): Test {
   if (plainKinds.includes(type.kind) || (isEquality && type.kind === "VARCHAR")) return test as Test;
   if (isInterval(type)) return (one, other) => test((one as Interval)[0], (other as Interval)[0]);
   if (isEquality) return (one, other) => isSameValue(one, other) === (operator === "=");
-  if (typeName(type) === "json") throw conditionError("feature_not_supported", `${operator} is not supported for JSON. Use ->> and a CAST.`);
+  if (typeName(type) === "json")
+    throw conditionError("feature_not_supported", `${operator} is not supported for JSON. Use ->> and a CAST.`);
   return (one, other) => test(compareStandard(one, other), 0);
 }
 

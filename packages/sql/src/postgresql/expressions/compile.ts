@@ -18,6 +18,7 @@ import type {
   PrefixExpression,
 } from "../../parser/expression-tree.ts";
 import type { NumberLiteral } from "../../parser/tree.ts";
+import { visitExpression } from "../../parser/visit.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { decimalOfText } from "../../values/casts.ts";
@@ -34,6 +35,7 @@ import { cast, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
+import { requireZoneIndependence, shiftedFor } from "./session-zone.ts";
 import { types, typesByName } from "./types.ts";
 
 export function compileStandardExpression(
@@ -98,9 +100,23 @@ class StandardCompiler implements ExpressionCompiler {
     for (const part of chain.reverse())
       this.#compiled.set(
         part,
-        refusingAt(part, () => this.#inDialect(this.#compileParts(part))),
+        refusingAt(part, () => this.#checkZone(part, this.#inDialect(this.#compileParts(part)))),
       );
     return this.#compiled.get(node) as CompiledExpression;
+  }
+
+  #checkZone(node: Expression, result: CompiledExpression): CompiledExpression {
+    const { timeZone } = this.context;
+    if (timeZone === undefined) return result;
+    const operands: CompiledExpression[] = [];
+    visitExpression(node, (part) => {
+      const operand = this.#compiled.get(part);
+      if (operand !== undefined) operands.push(operand);
+      return operand === undefined;
+    });
+    const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+    requireZoneIndependence(name, operands, result.type, timeZone);
+    return result;
   }
 
   #inDialect(value: CompiledExpression): CompiledExpression {
@@ -203,7 +219,7 @@ class StandardCompiler implements ExpressionCompiler {
     const value = this.compile(node.value);
     const type = this.#resolveType(node.to);
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
-    return cast(value, isPostgresql(this.context) ? exactType(type) : type);
+    return cast(shiftedFor(value, type, this.context.timeZone), isPostgresql(this.context) ? exactType(type) : type);
   }
 
   #resolveType(type: DataType): SqlType {

@@ -1,8 +1,7 @@
 /** Converts compiled expressions to other types. Numbers and dates widen, and a constant text becomes what is needed. */
 
-import { conditionOf, withCondition } from "../../parser/sql-state.ts";
-import { conditionError } from "../../parser/sql-state.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import { conditionError, conditionOf, withCondition } from "../../parser/sql-state.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
@@ -32,7 +31,8 @@ export function cast(value: CompiledExpression, type: SqlType): CompiledExpressi
   value.infer?.(typeOfParameter(type), "certain");
   if (value.type === null || value.infer !== undefined) return compiledLiteral(type, null);
   const convert = findStandardCast(value.type, type);
-  if (convert === undefined) throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
+  if (convert === undefined)
+    throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
   if (convert === identityConversion) return { ...value, type };
   const constant = constantOf(value);
   return typeof constant === "string" ? compiledLiteral(type, convert(constant)) : strict(type, [value], convert);
@@ -68,7 +68,10 @@ export function withCollationOf(values: readonly CompiledExpression[], type: Sql
 }
 
 function mismatch(one: SqlType, other: SqlType): never {
-  throw conditionError("datatype_mismatch", `The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`);
+  throw conditionError(
+    "datatype_mismatch",
+    `The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`,
+  );
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
@@ -167,7 +170,10 @@ function requiringLength(value: CompiledExpression, type: SqlType): CompiledExpr
     if (kind !== "VARCHAR" || modifier === undefined) return identityConversion;
     return (text) => {
       if ([...withoutPadding(text as string)].length <= modifier) return text;
-      throw conditionError("string_data_right_truncation", `The value is too long for the type ${formatPostgresqlType(to)}.`);
+      throw conditionError(
+        "string_data_right_truncation",
+        `The value is too long for the type ${formatPostgresqlType(to)}.`,
+      );
     };
   });
   return check === undefined || check === identityConversion

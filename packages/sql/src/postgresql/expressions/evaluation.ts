@@ -1,7 +1,8 @@
 /** Builds the closures of standard expressions. A constant is computed once, and then counts as a literal. */
-import { conditionOf } from "../../parser/sql-state.ts";
+
 import { messageOf } from "@samsa/env";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import { conditionOf } from "../../parser/sql-state.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { SqlType } from "../../values/sql-type.ts";
@@ -69,6 +70,8 @@ export function refusingAt<Result>(node: SyntaxNode, prepare: () => Result): Res
   try {
     return prepare();
   } catch (error) {
-    throw Error.isError(error) && error.name === "Error" ? new StatementError(node, messageOf(error), conditionOf(error)) : error;
+    throw Error.isError(error) && error.name === "Error"
+      ? new StatementError(node, messageOf(error), conditionOf(error))
+      : error;
   }
 }

@@ -1,8 +1,9 @@
 /** The calendar, time zones, and PostgreSQL's texts of times. All times are milliseconds. */
-import { conditionError } from "../../parser/sql-state.ts";
+
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { addMs, clockText, roundToMicros, type SecondDigits } from "../../values/microseconds.ts";
 import { utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
 import { parseTimestamp } from "../../values/time-text.ts";
@@ -16,7 +17,8 @@ export const dayOf = (ms: number): number => Math.floor(ms / dayMs);
 export const dateOf = (ms: number): CalendarDate => dateOfEpochDay(dayOf(ms));
 
 export function checkedTimestamp(ms: number): number {
-  if (!Number.isSafeInteger(Math.floor(ms))) throw conditionError("datetime_field_overflow", "The timestamp is out of range.");
+  if (!Number.isSafeInteger(Math.floor(ms)))
+    throw conditionError("datetime_field_overflow", "The timestamp is out of range.");
   return roundToMicros(ms) + 0;
 }
 
@@ -32,7 +34,8 @@ export function startOfMonth(months: number): number {
 
 export function makeDate(year: number, month: number, day: number): number {
   const days = epochDayOf(year, month, day);
-  if (days === undefined) throw conditionError("datetime_field_overflow", `The date ${year}-${month}-${day} does not exist.`);
+  if (days === undefined)
+    throw conditionError("datetime_field_overflow", `The date ${year}-${month}-${day} does not exist.`);
   return checkedTimestamp(days * dayMs) / dayMs;
 }
 
@@ -64,7 +67,10 @@ export function timestampOfText(text: string, zone: "applied" | "ignored", digit
   if (text === "epoch") return 0;
   const match = timestampPattern.exec(text.trim());
   if (match === null)
-    throw conditionError("invalid_datetime_format", `'${text}' is not a date or timestamp. Expected for example '2026-03-17 08:06:05'.`);
+    throw conditionError(
+      "invalid_datetime_format",
+      `'${text}' is not a date or timestamp. Expected for example '2026-03-17 08:06:05'.`,
+    );
   const [, year, month = match[4], day = match[5], , , time = "0:00", half = "", offset, name] = match;
   const local = addMs(makeDate(Number(year), Number(month), Number(day)) * dayMs, timeOfText(time + half, digits));
   const shift = offset === undefined ? 0 : parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`);
@@ -75,7 +81,8 @@ export function timestampOfText(text: string, zone: "applied" | "ignored", digit
 export function timeOfText(text: string, digits: SecondDigits): number {
   const [, hour, minute, second = "0", finer = "", half] =
     /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d{1,3})?)(\d{0,6}))? ?(?:([ap])m)?$/.exec(text.trim().toLowerCase()) ?? [];
-  if (hour === undefined) throw conditionError("invalid_datetime_format", `'${text}' is not a time. Expected for example '08:06:05'.`);
+  if (hour === undefined)
+    throw conditionError("invalid_datetime_format", `'${text}' is not a time. Expected for example '08:06:05'.`);
   return makeTime(
     half === undefined ? Number(hour) : hourOfHalfDay(Number(hour), half === "p"),
     Number(minute),
@@ -127,7 +134,8 @@ export const findZone: (name: string) => Zone = memoizeLast((name) => {
   const [, sign, hours, minutes = 0] = /^(?:utc|gmt)?([+-]?)(\d\d?)(?::(\d\d))?$/.exec(key) ?? [];
   if (hours !== undefined) return () => (Number(hours) * 60 + Number(minutes)) * (sign === "-" ? 60_000 : -60_000);
   const id = ZoneId.getAvailableZoneIds().find((each) => each.toLowerCase() === key);
-  if (id === undefined) throw conditionError("invalid_parameter_value", `Unknown time zone '${name}'. Use for example Europe/London.`);
+  if (id === undefined)
+    throw conditionError("invalid_parameter_value", `Unknown time zone '${name}'. Use for example Europe/London.`);
   const zone = regionZone(ZoneId.of(id));
   zones.set(key, zone);
   return zone;

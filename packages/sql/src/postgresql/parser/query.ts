@@ -14,8 +14,7 @@ import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 export function readQuery(reader: TokenReader): Query {
   return reader.nested(() => {
     const { start } = reader.next;
-    refuseUnsupported(reader, ["WITH RECURSIVE"]);
-    const tables = reader.takeWord("WITH") ? reader.list(() => readCommonTable(reader)) : [];
+    const tables = readCommonTables(reader);
     const body = readSetOperations(reader, ["UNION", "EXCEPT"], () =>
       readSetOperations(reader, ["INTERSECT"], () => readBody(reader)),
     );
@@ -54,6 +53,11 @@ export function isAtSubquery(reader: TokenReader): boolean {
   return open > 0;
 }
 
+export function readCommonTables(reader: TokenReader): CommonTable[] {
+  refuseUnsupported(reader, ["WITH RECURSIVE"]);
+  return reader.takeWord("WITH") ? reader.list(() => readCommonTable(reader)) : [];
+}
+
 function readCommonTable(reader: TokenReader): CommonTable {
   const alias = { name: reader.readName(), columns: readColumnNames(reader) };
   reader.expectWord("AS");
@@ -80,6 +84,7 @@ function readSetOperations(
 function readBody(reader: TokenReader): QueryBody {
   const { start } = reader.next;
   if (reader.takeWord("SELECT")) return readSelect(reader, start);
+  if (reader.isPostgresql) refuseUnsupported(reader, ["INSERT", "UPDATE", "DELETE"], " inside a query");
   if (!reader.takeWord("VALUES")) return readSubquery(reader);
   const rows = reader.list(() => reader.inParentheses(() => readExpressions(reader)));
   return { type: "values", rows, at: reader.since(start) };
@@ -113,7 +118,7 @@ function takeDistinct(reader: TokenReader): QuerySelect["distinct"] {
   return reader.takeWord("ON") ? reader.inParentheses(() => readExpressions(reader)) : "rows";
 }
 
-function readItem(reader: TokenReader): QueryItem {
+export function readItem(reader: TokenReader): QueryItem {
   const { start } = reader.next;
   if (reader.symbolAhead(3) === ".") takeSchema(reader);
   const source = reader.symbolAhead(1) === "." && reader.symbolAhead(2) === "*" ? reader.readName() : undefined;

@@ -1,10 +1,14 @@
 /** Brings all views that a SELECT reads to one epoch. */
+
 import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type ViewProgress } from "@samsa/client/internals";
 import { isPartOf } from "../../postgresql/epochs/cuts.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { RowBatches } from "../pull/execute-step.ts";
 import { forwardedStepOf } from "../pull/forward-query.ts";
+import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import { explainWait } from "./fresh-reads.ts";
@@ -14,6 +18,14 @@ import type { TrackedView } from "./tracked-view.ts";
 import type { ViewRead } from "./view-read.ts";
 
 export interface EpochReadOptions extends SourceRowsOptions {
+  /** Returns the rows of a stream or table if the session has its own way to them. */
+  readonly readOwnRows?:
+    | ((
+        source: DataSource,
+        keys: readonly LookupKey[] | undefined,
+        options: EpochReadOptions,
+      ) => RowBatches | undefined)
+    | undefined;
   readonly epochs: ServiceEpochs;
   readonly properties: ReadonlyMap<string, string>;
   readonly onPinned?: (steps: Steps) => void;

@@ -2,6 +2,7 @@
  * The epochs of a service, in a topic that any of its servers appends to. There is no leader: a record names the offset
  * that its writer has expected, and is valid only there. So each epoch was sampled after the one before it was written.
  */
+
 import type { Kafka, Producer } from "@samsa/client";
 import {
   coversEnds,
@@ -15,6 +16,7 @@ import {
 } from "@samsa/client/internals";
 import { type Epoch, isPartOf, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
+import { Turns } from "../turns.ts";
 import type { LogTail, LogTails } from "./log-tails.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
@@ -37,6 +39,8 @@ export class EpochLog {
   /** When the newest epoch arrived, by the monotonic clock. */
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
+  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
+  readonly sampling: Turns = new Turns();
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
   readonly #producer: Producer<string, string>;
@@ -67,8 +71,12 @@ export class EpochLog {
     const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
-    const deadline = new Deadline(clock, sampleTimeoutMs, signal);
-    const available = await fetchAvailableEnds(cluster, topics, { isReadCommitted: true, deadline });
+    const available = await this.sampling.run(() =>
+      fetchAvailableEnds(cluster, topics, {
+        isReadCommitted: true,
+        deadline: new Deadline(clock, sampleTimeoutMs, signal),
+      }),
+    );
     const ends = new Map<string, readonly number[]>(available);
     const completeMs = new Map<string, number>();
     for (const topic of topics) {

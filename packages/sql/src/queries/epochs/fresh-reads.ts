@@ -1,5 +1,5 @@
 /** `samsa.fresh`: waits until a SELECT's sources have everything that was committed before it began. */
-import { KafkaError } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import {
   coversEnds,
   type Deadline,
@@ -59,7 +59,7 @@ export async function awaitFresh(
     return epochs.commonSteps(views)?.every(isFresh) || undefined;
   };
   if (views.length === sources.length && areFresh()) return;
-  await awaitStable(needed, context);
+  await awaitStable(needed, epochs.kafka, deadline, "The fresh read");
   epochs.request(0);
   if (await epochs.until(areFresh, deadline, views)) return;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
@@ -95,16 +95,16 @@ export function explainWait(
 }
 
 /** A committed record can be behind another producer's open transaction. */
-async function awaitStable(needed: TopicEnds, { epochs, deadline }: FreshContext): Promise<void> {
+export async function awaitStable(needed: TopicEnds, kafka: Kafka, deadline: Deadline, subject: string): Promise<void> {
   const topics = [...needed.keys()];
   let reason = "is not available";
   for (let waitMs = pollMs.min; ; waitMs = Math.min(pollMs.max, 2 * waitMs)) {
-    const stable = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: true, deadline });
+    const stable = await fetchAvailableEnds(kafka.cluster, topics, { isReadCommitted: true, deadline });
     const open = topics.find((topic) => !coversEnds(stable.get(topic), needed.get(topic)));
     if (open === undefined) return;
     // The deadline can cut the last request short.
     if (stable.has(open)) reason = "has an open transaction";
     await deadline.sleep(waitMs);
-    deadline.throwIfEnded("The fresh read", new KafkaError("TIMED_OUT", `The topic ${open} ${reason}.`));
+    deadline.throwIfEnded(subject, new KafkaError("TIMED_OUT", `The topic ${open} ${reason}.`));
   }
 }

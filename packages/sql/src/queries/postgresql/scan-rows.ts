@@ -54,7 +54,10 @@ async function* runAtOneEpoch(
       type: "read",
       source: source.view?.isStored === false ? { ...source, kind: "STREAM" } : source,
     };
-    const rows = views.get(source)?.rows() ?? readSourceRows(step, needsOf(source, scans), options);
+    const rows =
+      views.get(source)?.rows() ??
+      options.readOwnRows?.(source, needsOf(source, scans).keys, options) ??
+      readSourceRows(step, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
   };
   try {

@@ -18,13 +18,10 @@ const reasons = Object.entries({
   "CREATE SCHEMA": "public is the only schema",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": "a serial column continues after its highest value",
   "COMMENT ON": "comments are not stored",
-  "BEGIN,START TRANSACTION,COMMIT": "each statement takes effect by itself",
-  "SET STATEMENT_TIMEOUT,SET LOCK_TIMEOUT,SET CLIENT_MIN_MESSAGES,SET APPLICATION_NAME,SET SEARCH_PATH":
-    "this setting does not exist here",
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
 
 const unsupported = [
-  ..."ROLLBACK,SAVEPOINT,GRANT,REVOKE,COPY,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
+  ..."LISTEN,NOTIFY,LOCK,DECLARE,GRANT,REVOKE,COPY,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
   ...["FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
     `CREATE ${kind}`,
     `CREATE OR REPLACE ${kind}`,

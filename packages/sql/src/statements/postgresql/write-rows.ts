@@ -1,24 +1,34 @@
 /**
  * Changes rows in the dialect `postgresql`:
  *
- *     INSERT INTO name [(column, …)] VALUES (value | DEFAULT, …), … | DEFAULT VALUES
+ *     INSERT INTO name [(column, …)] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
  *       [ON CONFLICT [(column, …)] DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
- *     UPDATE name SET column = value, … [WHERE condition]
- *     DELETE FROM name [WHERE condition]
+ *     UPDATE name SET column = value, … [FROM tables] [WHERE condition]
+ *     DELETE FROM name [USING tables] [WHERE condition]
+ *
+ * Each can begin with WITH, and end with RETURNING.
  */
+
 import type { Expression } from "../../parser/expression-tree.ts";
 import { readExpression } from "../../parser/expressions.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
-import type { Identifier, SyntaxNode, WithoutTextRange } from "../../parser/tree.ts";
-import { readColumnNames } from "../../postgresql/parser/from.ts";
+import type { Identifier, SyntaxNode } from "../../parser/tree.ts";
+import { present } from "../../parser/tree.ts";
+import { standardDialect } from "../../postgresql/parser/expressions.ts";
+import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
+import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
+import type { CommonTable, FromItem, Query, QueryItem } from "../../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
-import { readCatalogueName } from "./parts.ts";
+import { type InsertSelect, readInsert } from "../insert.ts";
+import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 
 export interface WriteRows extends SyntaxNode {
   readonly type: "write rows";
   readonly into: Identifier;
   readonly alias: Identifier;
   readonly action: InsertAction | UpdateAction | DeleteAction;
+  readonly with: readonly CommonTable[];
+  readonly returning: readonly QueryItem[] | undefined;
   readonly text: string;
 }
 
@@ -27,7 +37,7 @@ export type AssignedValue = Expression | "default";
 export interface InsertAction {
   readonly command: "INSERT";
   readonly columns: readonly Identifier[];
-  readonly rows: readonly (readonly AssignedValue[])[];
+  readonly rows: readonly (readonly AssignedValue[])[] | Query;
   /** DO NOTHING has no `update`. */
   readonly onConflict?: { readonly columns: readonly Identifier[]; readonly update?: UpdateAction };
 }
@@ -35,45 +45,85 @@ export interface InsertAction {
 export interface UpdateAction {
   readonly command: "UPDATE";
   readonly assignments: readonly { readonly name: Identifier; readonly value: AssignedValue }[];
+  readonly from: FromItem | undefined;
   readonly where: Expression | undefined;
 }
 
 export interface DeleteAction {
-  readonly command: "DELETE";
+  readonly command: "DELETE" | "TRUNCATE";
+  readonly from: FromItem | undefined;
   readonly where: Expression | undefined;
 }
 
-/** INSERT INTO … SELECT is ksqlDB's persistent query. */
+const commands = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
+
 export function startsWriteRows(reader: TokenReader): boolean {
-  if (reader.wordAhead(0) !== "INSERT") return ["UPDATE", "DELETE", "TRUNCATE"].includes(reader.wordAhead(0));
-  return !["SELECT", "WITH"].includes(reader.wordAhead(reader.symbolAhead(3) === "." ? 5 : 3));
+  if (reader.wordAhead(0) !== "WITH") return commands.includes(reader.wordAhead(0));
+  for (let ahead = 1, depth = 0; reader.peek(ahead).kind !== "end"; ahead++) {
+    if (reader.symbolAhead(ahead) === "(") depth++;
+    if (reader.symbolAhead(ahead) !== ")" || --depth > 0) continue;
+    if (!["AS", ","].includes(reader.peek(ahead + 1).value)) return commands.includes(reader.wordAhead(ahead + 1));
+  }
+  return false;
 }
 
-export function readWriteRows(reader: TokenReader): WithoutTextRange<WriteRows> {
+/** `INSERT INTO name SELECT` is ksqlDB's persistent query for a stream. Only the catalogue knows, so it gets both readings. */
+export function readWrite(reader: TokenReader): WriteRows | InsertSelect {
+  const { start } = reader.next;
+  const oneOff = { dialect: standardDialect, read: readWriteRows };
+  const afterName = reader.wordAhead(reader.symbolAhead(3) === "." ? 5 : 3);
+  if (reader.wordAhead(0) !== "INSERT" || !["SELECT", "WITH"].includes(afterName)) return reader.firstOf(oneOff);
+  let asWrite: WriteRows | undefined;
+  const remember = (own: TokenReader): never => {
+    const write = readWriteRows(own);
+    if (isAtStatementEnd(own)) asWrite = write;
+    return own.fail();
+  };
+  const readPersistent = (own: TokenReader): InsertSelect => {
+    own.advance();
+    const insert = readInsert(own) as InsertSelect;
+    return isAtStatementEnd(own) ? { ...insert, ...present("asWrite", asWrite), at: own.since(start) } : own.fail();
+  };
+  return reader.firstOf<WriteRows | InsertSelect>({ ...oneOff, read: remember }, { read: readPersistent }, oneOff);
+}
+
+function readWriteRows(reader: TokenReader): WriteRows {
+  const { start } = reader.next;
   const [parts, text] = reader.withText(() => {
-    const command = reader.readLabel().name;
+    const tables = readCommonTables(reader);
+    const command = reader.readLabel().name as WriteRows["action"]["command"];
     if (command === "TRUNCATE") takePhrase(reader, "TABLE");
     else if (command !== "UPDATE") reader.expectWord(command === "INSERT" ? "INTO" : "FROM");
+    takePhrase(reader, "ONLY");
     const into = readCatalogueName(reader);
-    const hasAlias = takePhrase(reader, "AS") || ["SET", "WHERE"].includes(reader.wordAhead(1));
+    const hasAlias = takePhrase(reader, "AS") || ["SET", "WHERE", "USING", "RETURNING"].includes(reader.wordAhead(1));
     const alias = hasAlias ? reader.readLabel() : into;
     const action =
-      command === "INSERT" ? readInsertAction(reader) : command === "UPDATE" ? readUpdate(reader) : readDelete(reader);
-    refuseUnsupported(reader, ["RETURNING", "USING", "FROM"], ` in ${command}`);
-    return { into, alias, action };
+      command === "INSERT"
+        ? readInsertAction(reader)
+        : command === "UPDATE"
+          ? readUpdate(reader)
+          : { command, ...readSelection(reader, "USING") };
+    refuseUnsupported(reader, ["RESTART IDENTITY", "CASCADE"]);
+    const returning = reader.takeWord("RETURNING") ? reader.list(() => readItem(reader)) : undefined;
+    return { with: tables, into, alias, action, returning };
   });
-  return { type: "write rows", ...parts, text };
+  return { type: "write rows", ...parts, text, at: reader.since(start) };
+}
+
+function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
+  takePhrase(reader, "OVERRIDING SYSTEM VALUE");
+  if (takePhrase(reader, "DEFAULT VALUES")) return [[]];
+  if (!reader.takeWord("VALUES")) return readQuery(reader);
+  return reader.list(() => reader.inParentheses(() => reader.list(() => readValue(reader))));
 }
 
 function readInsertAction(reader: TokenReader): InsertAction {
-  const columns = readColumnNames(reader);
-  refuseUnsupported(reader, ["SELECT"], " after the columns of INSERT");
-  const hasValues = !takePhrase(reader, "DEFAULT");
-  reader.expectWord("VALUES");
-  const rows = hasValues ? reader.list(() => reader.inParentheses(() => reader.list(() => readValue(reader)))) : [[]];
+  const columns = isAtSubquery(reader) ? [] : readColumnNames(reader);
+  const rows = readInsertedRows(reader);
   if (!reader.takeWord("ON", "CONFLICT")) return { command: "INSERT", columns, rows };
-  refuseUnsupported(reader, ["ON CONSTRAINT"]);
   const key = readColumnNames(reader);
+  refuseUnsupported(reader, ["ON CONSTRAINT", "WHERE"], " before DO");
   reader.expectWord("DO");
   const update = reader.takeWord("UPDATE") ? readUpdate(reader) : undefined;
   if (update === undefined) reader.expectWord("NOTHING");
@@ -83,15 +133,24 @@ function readInsertAction(reader: TokenReader): InsertAction {
 function readUpdate(reader: TokenReader): UpdateAction {
   reader.expectWord("SET");
   const assignments = reader.list(() => {
+    if (reader.symbolAhead(0) === "(")
+      reader.refuse(
+        "SET (a, b) = … is not supported. Assign each column by itself",
+        undefined,
+        "feature_not_supported",
+      );
     const name = reader.readLabel();
     reader.expectSymbol("=");
     return { name, value: readValue(reader) };
   });
-  return { ...readDelete(reader), command: "UPDATE", assignments };
+  return { ...readSelection(reader, "FROM"), command: "UPDATE", assignments };
 }
 
-function readDelete(reader: TokenReader): DeleteAction {
-  return { command: "DELETE", where: reader.takeWord("WHERE") ? readExpression(reader) : undefined };
+function readSelection(reader: TokenReader, word: "FROM" | "USING"): Omit<DeleteAction, "command"> {
+  return {
+    from: reader.takeWord(word) ? readFrom(reader) : undefined,
+    where: reader.takeWord("WHERE") ? readExpression(reader) : undefined,
+  };
 }
 
 function readValue(reader: TokenReader): AssignedValue {

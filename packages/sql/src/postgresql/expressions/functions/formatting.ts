@@ -1,7 +1,8 @@
 /** `to_char`, `to_timestamp` and `to_date`, with the usual parts of PostgreSQL's templates. The others are refused. */
-import { conditionError } from "../../../parser/sql-state.ts";
+
 import { formatDecimal } from "@samsa/values";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import { rescaleDecimal } from "../../../values/decimals.ts";
 import { addMs, padded, type SecondDigits } from "../../../values/microseconds.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
@@ -74,7 +75,10 @@ function readTemplate(template: string): (string | Keyword)[] {
     const key = written.toUpperCase();
     const field = fields[key];
     if (field === undefined || suffix !== undefined)
-      throw conditionError("feature_not_supported", `${all} is not supported in a template. Plain text needs double quotes.`);
+      throw conditionError(
+        "feature_not_supported",
+        `${all} is not supported in a template. Plain text needs double quotes.`,
+      );
     return { ...field, key, written, isBare: bare !== undefined };
   });
 }
@@ -119,7 +123,8 @@ function timeParser(template: string, secondDigits: SecondDigits): (text: string
   const steps = parts.map((part, index) => {
     if (typeof part === "string")
       return { key: "", pattern: /^\W$/.test(part) ? /\W?/y : new RegExp(`.{0,${part.length}}`, "y") };
-    if (!readableKeys.test(part.key)) throw conditionError("feature_not_supported", `${part.written} is only supported in to_char.`);
+    if (!readableKeys.test(part.key))
+      throw conditionError("feature_not_supported", `${part.written} is only supported in to_char.`);
     const digits = `\\d{1,${typeof parts[index + 1] === "object" ? part.width : 9}}`;
     return { key: part.key, pattern: new RegExp(`\\s*(${part.names?.join("|") ?? digits})`, "iy") };
   });
@@ -130,7 +135,11 @@ function timeParser(template: string, secondDigits: SecondDigits): (text: string
       if (at === text.length) break;
       pattern.lastIndex = at;
       const match = pattern.exec(text);
-      if (match === null) throw conditionError("invalid_datetime_format", `'${text}' has no valid ${key} for the template '${template}'.`);
+      if (match === null)
+        throw conditionError(
+          "invalid_datetime_format",
+          `'${text}' has no valid ${key} for the template '${template}'.`,
+        );
       found[key] = match[1]?.toUpperCase();
       at = pattern.lastIndex;
     }
@@ -171,7 +180,8 @@ function numberWriter(template: string, scale: number): (digits: bigint) => stri
     template.toUpperCase().replaceAll("G", ",").replace("D", "."),
   );
   if (match === null)
-    throw conditionError("feature_not_supported", 
+    throw conditionError(
+      "feature_not_supported",
       `The template '${template}' is not supported. Use FM, 9, 0, commas and a point, as in 'FM999,990.00'.`,
     );
   const [, bare, before, whole = "", fraction = "", after] = match;

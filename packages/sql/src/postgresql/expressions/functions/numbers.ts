@@ -1,7 +1,8 @@
 /** Arithmetic and the functions of numbers. Overflow and division by zero are errors. */
-import { conditionError } from "../../../parser/sql-state.ts";
+
 import { powerOfTen } from "@samsa/values";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import type { BigintValue } from "../../../values/bigints.ts";
 import { divideRounded, type RoundingMode, rescaleDecimal } from "../../../values/decimals.ts";
 import { decimalPrecisionMax } from "../../../values/limits.ts";

@@ -1,10 +1,11 @@
 /** LIKE and regular expressions. RE2 runs them in linear time, without backreferences and lookaround. */
-import { conditionError } from "../../../parser/sql-state.ts";
+
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { likeMatcher } from "../../../expressions/like.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { constantOf, strict } from "../evaluation.ts";
@@ -71,7 +72,11 @@ function compilePattern(pattern: string, flags: string): RE2JS {
         (flags.includes("n") ? RE2JS.MULTILINE : RE2JS.DOTALL),
     );
   } catch (cause) {
-    throw conditionError("invalid_regular_expression", `The regular expression is invalid or not supported: ${messageOf(cause)}`, { cause });
+    throw conditionError(
+      "invalid_regular_expression",
+      `The regular expression is invalid or not supported: ${messageOf(cause)}`,
+      { cause },
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 /** The functions that return rows. `SETOF name` returns them as an array, which the query then expands. */
 
-import { conditionError } from "../../../parser/sql-state.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import type { Interval } from "../../../values/intervals.ts";
 import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
 import type { SqlType } from "../../../values/sql-type.ts";

@@ -1,6 +1,7 @@
 /** The functions of texts. Positions start at 1 and count code points. */
-import { conditionError } from "../../../parser/sql-state.ts";
+
 import { hash } from "node:crypto";
+import { conditionError } from "../../../parser/sql-state.ts";
 import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";

@@ -1,0 +1,69 @@
+/**
+ * Sessions whose TimeZone is not UTC, as those of JDBC. Casts and assignments use the zone. Functions and implicit
+ * conversions compute in UTC, so those that depend on the zone are refused.
+ */
+
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { partsOf } from "../../values/intervals.ts";
+import { addMs } from "../../values/microseconds.ts";
+import { postgresqlTypes } from "../../values/postgresql-types.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
+import { cast } from "./conversions.ts";
+import { constantOf, strict } from "./evaluation.ts";
+import { findZone, instantOf } from "./times.ts";
+import { types } from "./types.ts";
+
+const isInstant = (type: SqlType | null): boolean =>
+  type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
+const isLocal = (type: SqlType | null): boolean =>
+  type?.variant === "local" || type?.kind === "DATE" || type?.kind === "TIME";
+const lacksZone = (text: SqlValue | undefined): boolean =>
+  typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
+
+/** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */
+export function shiftedFor(value: CompiledExpression, to: SqlType, zoneName: string | undefined): CompiledExpression {
+  if (zoneName === undefined || to.kind === "ARRAY") return value;
+  const zone = findZone(zoneName);
+  const { timestamp, timestamptz } = postgresqlTypes;
+  if (isInstant(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => addMs(ms, zone(ms)));
+  if (!isInstant(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
+  return strict(timestamptz, [cast(value, timestamptz), value], (ms: number, given: SqlValue) =>
+    typeof given === "string" && !lacksZone(given) ? ms : instantOf(ms, zone),
+  );
+}
+
+const localClocks = ["CURRENT_DATE", "CURRENT_TIME", "LOCALTIME", "LOCALTIMESTAMP"];
+const calendarFunctions = ["DATE_TRUNC", "EXTRACT", "DATE_PART", "TO_CHAR", "AGE", "DATE"];
+
+export function requireZoneIndependence(
+  name: string,
+  operands: readonly CompiledExpression[],
+  result: SqlType | null,
+  zone: string,
+): void {
+  if (!dependsOnZone(name, operands, result)) return;
+  throw conditionError(
+    "feature_not_supported",
+    `This depends on the session's TimeZone ${zone}, which is only supported in casts. Use AT TIME ZONE, or SET TIME ZONE 'UTC'.`,
+  );
+}
+
+function dependsOnZone(name: string, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
+  const hasInstant = operands.some(({ type }) => isInstant(type));
+  if (localClocks.includes(name)) return true;
+  if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;
+  if (name === "TIMEZONE") return false;
+  if (name === "TO_TIMESTAMP") return operands.length > 1;
+  if (operands.some((each) => isLocal(each.type) || lacksZone(constantOf(each)))) return true;
+  if (calendarFunctions.includes(name)) return operands.length < 3 && constantOf(operands[0]) !== "epoch";
+  if (!/^[+-]$|GENERATE_SERIES/.test(name) || !isInstant(result)) return false;
+  // A day has 23 or 25 hours when the clocks change.
+  return operands.some((each) => {
+    const interval = isInstant(each.type) ? null : constantOf(cast(each, types.interval));
+    return (
+      interval === undefined || (interval !== null && (partsOf(interval).days !== 0 || partsOf(interval).months !== 0))
+    );
+  });
+}

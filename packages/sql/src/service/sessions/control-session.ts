@@ -1,0 +1,156 @@
+/** Executes BEGIN, COMMIT, ROLLBACK, savepoints, RESET ALL and DISCARD. */
+
+import type { StatementOutcome } from "../../catalogue/apply-statement.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { SqlError } from "../../parser/sql-error.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { PendingWrites } from "../../queries/writes/pending-writes.ts";
+import { isDialectSetting } from "../../settings/settings.ts";
+import { isTransactionEnd, type SessionControl } from "../../statements/postgresql/session-control.ts";
+import type { Statement } from "../../statements/statement.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
+import { commitWrites, type WriteContext } from "./execute-write.ts";
+import { changeSetting, putProperty } from "./session-settings.ts";
+import { requireWritableSession, type Savepoint, type SessionTransaction, stateOfSession } from "./session-state.ts";
+
+type Notify = StatementRunOptions["onNotice"];
+
+const savepointsMax = 1000;
+
+/** Returns PostgreSQL's command tag. */
+export async function controlSession(
+  statement: SessionControl,
+  context: WriteContext,
+  notify: Notify,
+): Promise<string> {
+  const { command, savepoint, isReadOnly } = statement;
+  const { session, writer, memory } = context;
+  const state = stateOfSession(session);
+  if (savepoint !== undefined) return useSavepoint(statement, session, notify);
+  if (isTransactionEnd(statement))
+    return endTransaction(command === "COMMIT" || command === "END" ? "COMMIT" : "ROLLBACK", context, notify);
+  if (command === "BEGIN" || command === "START TRANSACTION") {
+    if (state.transaction !== undefined) notify?.("A transaction is already open.");
+    else {
+      state.transaction = {
+        status: "open",
+        pending: new PendingWrites(writer.locks, memory.openAccount()),
+        savepoints: [],
+        locals: new Map(),
+        definitions: 0,
+      };
+      addSavepoint(undefined, state.transaction, session);
+    }
+  }
+  if (isReadOnly !== undefined) {
+    const name = `${command === "SET SESSION CHARACTERISTICS" ? "default_" : ""}transaction_read_only`;
+    changeSetting(name, isReadOnly ? "on" : "off", { session, notify });
+  }
+  if (command === "DISCARD ALL" && state.transaction !== undefined)
+    throw conditionError("active_sql_transaction", "DISCARD ALL cannot run in a transaction.");
+  if (command === "DISCARD ALL" || command === "RESET ALL")
+    for (const name of session.properties.keys())
+      if (!isDialectSetting(name) && !name.startsWith("transaction_"))
+        changeSetting(name, undefined, { session, notify });
+  return /^(?:RE)?SET/.exec(command)?.[0] ?? command.replace("CLOSE", "CLOSE CURSOR");
+}
+
+async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteContext, notify: Notify): Promise<string> {
+  const { session } = context;
+  const state = stateOfSession(session);
+  const { transaction } = state;
+  if (transaction === undefined) {
+    notify?.("No transaction is open.");
+    return command;
+  }
+  state.transaction = undefined;
+  let tag = "ROLLBACK";
+  try {
+    if (command === "COMMIT" && transaction.status === "open") {
+      await commitWrites(transaction.pending, context);
+      tag = command;
+      for (const [name, value] of transaction.locals) putProperty(session, name, value);
+    }
+    return tag;
+  } finally {
+    transaction.pending.truncate();
+    if (tag === "ROLLBACK") rollBack(0, transaction, session, notify);
+  }
+}
+
+function useSavepoint({ command, savepoint: name = "" }: SessionControl, session: Session, notify: Notify): string {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined)
+    throw conditionError("no_active_sql_transaction", "A savepoint needs an open transaction.");
+  const index = transaction.savepoints.findLastIndex((each) => each.name === name);
+  if (command === "SAVEPOINT") addSavepoint(name, transaction, session);
+  else if (index === -1)
+    throw conditionError("invalid_savepoint_specification", `The savepoint ${defaultSpelling(name)} does not exist.`);
+  else if (command === "RELEASE") transaction.savepoints.length = index;
+  else rollBack(index, transaction, session, notify);
+  return command;
+}
+
+function addSavepoint(
+  name: string | undefined,
+  { savepoints, pending, locals, definitions }: SessionTransaction,
+  { properties }: Session,
+): void {
+  if (savepoints.length > savepointsMax)
+    throw conditionError("program_limit_exceeded", `A transaction can have at most ${savepointsMax} savepoints.`);
+  savepoints.push({ name, mark: pending.mark, properties: new Map(properties), locals: new Map(locals), definitions });
+}
+
+function rollBack(index: number, transaction: SessionTransaction, session: Session, notify: Notify): void {
+  const { mark, properties, locals, definitions } = transaction.savepoints[index] as Savepoint;
+  transaction.savepoints.length = index + 1;
+  transaction.pending.truncate(mark);
+  transaction.status = "open";
+  transaction.locals = new Map(locals);
+  session.properties.clear();
+  for (const [name, value] of properties) session.properties.set(name, value);
+  if (transaction.definitions > definitions) notify?.("The transaction's CREATE, ALTER and DROP stay in effect.");
+}
+
+/** A definition takes effect at once, so it must keep the open transaction's records valid. */
+export function admitDefinition(session: Session, outcomeOf: () => StatementOutcome): void {
+  requireWritableSession(session);
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return;
+  const { sources } = transaction.pending;
+  const { deletedTopic, emptyTopic } = sources.size > 0 ? outcomeOf() : {};
+  const table = sources.get(deletedTopic ?? emptyTopic ?? "");
+  if (table !== undefined)
+    throw conditionError(
+      "feature_not_supported",
+      `This change is not supported in a transaction that has written to ${defaultSpelling(table.name)}.`,
+    );
+  transaction.definitions++;
+}
+
+/** For callers without a connection: a BEGIN or COMMIT whose other half is not in the same text has no effect. */
+export function withWholeTransactions({
+  text,
+  statements,
+}: {
+  readonly text: string;
+  readonly statements: readonly Statement[];
+}): Statement[] {
+  const isEnd = (each: Statement): boolean => isTransactionEnd(each) && !("savepoint" in each);
+  const lastEnd = statements.findLastIndex(isEnd);
+  const reason = "a transaction must be in one request, or use PostgreSQL's protocol";
+  let isOpen = false;
+  return statements.map((statement, index) => {
+    if (statement.type !== "session control") return statement;
+    const { command, at } = statement;
+    const begins = command === "BEGIN" || command === "START TRANSACTION";
+    if (!begins && !isEnd(statement)) return statement;
+    if (begins ? index < lastEnd : isOpen) {
+      isOpen = begins;
+      return statement;
+    }
+    if (command === "ROLLBACK" || command === "ABORT")
+      throw new SqlError(text, at.start, `ROLLBACK is not supported here: ${reason}`);
+    return { type: "without effect", text: statement.text, notices: [`${command} has no effect: ${reason}.`], at };
+  });
+}

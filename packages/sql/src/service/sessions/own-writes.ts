@@ -1,0 +1,83 @@
+/** Lets the queries of a session see its writes: those of its open transaction, and through views its commits. */
+
+import { Deadline } from "@samsa/client/internals";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import type { EpochReadOptions } from "../../queries/epochs/common-epoch.ts";
+import { awaitFresh } from "../../queries/epochs/fresh-reads.ts";
+import { readCurrentRows } from "../../queries/writes/current-rows.ts";
+import type { TableWriter } from "../../queries/writes/table-writer.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { Session } from "../engine.ts";
+import type { SqlServiceState } from "../service-state.ts";
+import type { SelectOptions } from "../start-select.ts";
+import { stateOfSession } from "./session-state.ts";
+
+export interface OwnWritesContext {
+  readonly session: Session;
+  readonly writer: TableWriter;
+  /** The service's own, because a user may not see all that a view reads. */
+  readonly state: Pick<SqlServiceState, "catalogue">;
+}
+
+const freshSourcesMax = 1000;
+
+/** Throws if a source lacks the open transaction's writes. Returns a promise only if there is something to wait for. */
+export function awaitOwnWrites(
+  sources: readonly DataSource[],
+  { session, state }: OwnWritesContext,
+  options: SelectOptions,
+): Promise<void> | undefined {
+  const { transaction, written, freshSources } = stateOfSession(session);
+  const open = transaction?.pending.sources;
+  for (const source of open?.size ? sources : []) {
+    const [table] = upstreamTopics([source], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
+    if (table !== undefined)
+      throw conditionError(
+        "feature_not_supported",
+        `Reading ${defaultSpelling(source.name)} is not supported in a transaction that has written to ${defaultSpelling(table.name)}, because it follows only commits. Read it after COMMIT.`,
+      );
+  }
+  if (written.size === 0) return undefined;
+  // Views are read at a common epoch, so each combination counts.
+  const id = sources.map(({ topic }) => topic).join();
+  if (freshSources.has(id)) return undefined;
+  if (freshSources.size === freshSourcesMax) freshSources.clear();
+  const topics = [...sources.map(({ topic }) => topic), ...upstreamTopics(sources, state.catalogue)];
+  if (!topics.some((topic) => written.has(topic))) return undefined;
+  return awaitFresh(sources, { ...options, deadline: waitDeadlineOf(options) }).then(() => void freshSources.add(id));
+}
+
+/** Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. */
+export function ownRowsReader(
+  { session, writer }: OwnWritesContext,
+  target?: DataSource,
+): EpochReadOptions["readOwnRows"] {
+  return (source, lookups, options) => {
+    const pending = stateOfSession(session).transaction?.pending;
+    const keys = lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
+    if (source !== target && !pending?.sources.has(source.topic) && !(source.ownsTopic && keys)) return undefined;
+    return readCurrentRows(source, keys, {
+      ...options,
+      pending,
+      tables: writer.tables,
+      deadline: waitDeadlineOf(options),
+    });
+  };
+}
+
+export function waitDeadlineOf({ kafka, properties, signal }: EpochReadOptions): Deadline {
+  return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties), signal);
+}
+
+/** The topics from which queries compute the sources, directly or not. */
+function upstreamTopics(given: readonly DataSource[], { sources, queries }: Catalogue): string[] {
+  const own = new Set(given.map(({ topic }) => topic));
+  const all = new Set(own);
+  for (const topic of all)
+    for (const { into, reads } of queries.values())
+      if (sources.get(into)?.topic === topic) for (const name of reads) all.add(sources.get(name)?.topic ?? topic);
+  return [...all].slice(own.size);
+}

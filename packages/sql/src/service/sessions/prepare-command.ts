@@ -1,0 +1,154 @@
+/** Prepares any statement but SELECT for a driver. */
+
+import { createPlanContext } from "../../catalogue/apply-statement.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import { QueryParameters } from "../../expressions/parameters.ts";
+import { readTokens } from "../../parser/lexer.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { type PlannedWrite, planWrite, resolveInsert } from "../../queries/writes/plan-write.ts";
+import { isDialectSetting } from "../../settings/settings.ts";
+import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { withSqlErrors } from "../../statement-error.ts";
+import { isTransactionEnd } from "../../statements/postgresql/session-control.ts";
+import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
+import { propertyNameOf, type SetProperty, type UnsetProperty } from "../../statements/settings.ts";
+import type { Statement } from "../../statements/statement.ts";
+import { stateVisibleToUser } from "../../users/visible-state.ts";
+import { type SqlType, varcharType } from "../../values/sql-type.ts";
+import type { Row } from "../../values/sql-value.ts";
+import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions } from "../engine.ts";
+import type { Entity } from "../entities.ts";
+import { isIntrospectionStatement } from "../introspection/introspect.ts";
+import { controlSession } from "./control-session.ts";
+import { entityTableOf } from "./entity-rows.ts";
+import { executeWrite, type WriteContext } from "./execute-write.ts";
+import { changeSetting, showSetting } from "./session-settings.ts";
+import { requireUsableSession } from "./session-state.ts";
+
+interface CommandContext extends WriteContext {
+  /** What the statement was parsed from. */
+  readonly text: string;
+  readonly execute: (onChange: StatementRunOptions["onChange"]) => Promise<readonly Entity[]>;
+}
+
+interface Command extends Partial<Omit<PreparedStatement, "run">> {
+  readonly execute: (
+    options: StatementRunOptions,
+    values: Row,
+  ) => Promise<{ readonly tag: string; readonly rows?: readonly Row[] }>;
+}
+
+type GivenTypes = readonly (SqlType | undefined)[];
+
+export async function prepareCommand(
+  given: Statement,
+  types: GivenTypes,
+  context: CommandContext,
+): Promise<PreparedStatement> {
+  const statement = resolveInsert(given, context.state.catalogue);
+  const {
+    execute,
+    columns,
+    parameterTypes = new QueryParameters(types).types,
+  } = statement.type === "write rows" ? await prepareWrite(statement, types, context) : commandOf(statement, context);
+  return {
+    parameterTypes,
+    columns,
+    async *run(values, options) {
+      if (!isTransactionEnd(statement)) requireUsableSession(context.session);
+      const { tag, rows = [] } = await execute(options, values);
+      if (columns !== undefined && rows.length > 0) yield rows;
+      return tag;
+    },
+  };
+}
+
+async function prepareWrite(statement: WriteRows, types: GivenTypes, context: CommandContext): Promise<Command> {
+  const {
+    state,
+    user,
+    functions,
+    text,
+    session: { properties },
+  } = context;
+  const visible = async (): Promise<Catalogue> =>
+    (user === undefined ? state : await stateVisibleToUser(state, user)).catalogue;
+  const planWith = (parameters: QueryParameters, catalogue: Catalogue): PlannedWrite => {
+    const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
+    return withSqlErrors(text, () => planWrite(statement, { text, properties, catalogue, plan }));
+  };
+  const columnsOf = ({ columns }: PlannedWrite) => columns?.map(({ name, type }) => ({ name, type, isKey: false }));
+  const [inferring, catalogue] = [new QueryParameters(types), await visible()];
+  const first = planWith(inferring, catalogue);
+  const parameterTypes = inferring.types;
+  const columns = first.columns && columnsOf(planWith(new QueryParameters(parameterTypes), catalogue));
+  return {
+    parameterTypes,
+    columns,
+    // Planning again costs little beside the requests of a write.
+    async execute(options, values) {
+      const plan = planWith(new QueryParameters(parameterTypes, values), await visible());
+      if (JSON.stringify(columnsOf(plan)) === JSON.stringify(columns))
+        return executeWrite(statement, plan, context, options);
+      throw conditionError(
+        "feature_not_supported",
+        "The columns of the prepared statement have changed. Prepare it again.",
+      );
+    },
+  };
+}
+
+const textColumn = (name: string): QueryResultColumn => ({ name, type: varcharType, isKey: false });
+
+function commandOf(statement: Statement, context: CommandContext): Command {
+  const { session } = context;
+  switch (statement.type) {
+    case "session control":
+      return { execute: async ({ onNotice }) => ({ tag: await controlSession(statement, context, onNotice) }) };
+    case "show setting":
+      return {
+        columns: [textColumn(showSetting(statement, session).name)],
+        execute: async () => ({ tag: "SHOW", rows: [[showSetting(statement, session).value]] }),
+      };
+    case "set":
+    case "unset":
+      return { execute: async ({ onNotice }) => ({ tag: executeSet(statement, session, onNotice) }) };
+    case "print topic":
+      throw conditionError("feature_not_supported", "PRINT is not supported here. Use samsa psql.");
+  }
+  const table = isIntrospectionStatement(statement) ? entityTableOf(statement) : undefined;
+  return {
+    columns: table?.names.map(textColumn),
+    async execute({ onNotice, onChange }) {
+      const entities = await context.execute(onChange);
+      for (const entity of entities) {
+        if (entity["@type"] === "warning_entity") onNotice?.(entity.message);
+        for (const { message } of entity.warnings) onNotice?.(message);
+      }
+      return { tag: commandTagOf(context.text), rows: entities.flatMap((entity) => table?.rowsOf(entity) ?? []) };
+    },
+  };
+}
+
+function executeSet(
+  statement: SetProperty | UnsetProperty,
+  session: Session,
+  notify: StatementRunOptions["onNotice"],
+): string {
+  const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
+  if (!isDialectSetting(name)) changeSetting(name, value, { session, notify, isLocal: statement.scope === "local" });
+  else if (value !== undefined && value.toLowerCase() !== "postgresql")
+    throw conditionError("cant_change_runtime_param", "The session of a driver always has the dialect postgresql.");
+  return value === undefined ? "RESET" : "SET";
+}
+
+/** The verb, and for a definition the kind of its object. */
+function commandTagOf(text: string): string {
+  const words = readTokens(text, true).filter(
+    ({ kind, value }) => kind === "word" && !["OR", "REPLACE", "UNIQUE", "SOURCE", "SINK"].includes(value),
+  );
+  const [verb = "", kind, last] = words.map(({ value }) => value);
+  if (verb === "INSERT") return "INSERT 0 0";
+  if (!["CREATE", "ALTER", "DROP", "REFRESH", "IMPORT"].includes(verb)) return verb;
+  return kind === "MATERIALIZED" || kind === "FOREIGN" ? `${verb} ${kind} ${last}` : `${verb} ${kind}`;
+}

@@ -1,0 +1,68 @@
+/** SET, RESET and SHOW in the dialect `postgresql`. */
+
+import { conditionError } from "../../parser/sql-state.ts";
+import { findZone } from "../../postgresql/expressions/times.ts";
+import { postgresqlSettingOf, postgresqlSettings } from "../../settings/postgresql-settings.ts";
+import { settingNameError, settingValueError, settingValueOf } from "../../settings/settings.ts";
+import type { ShowSetting } from "../../statements/postgresql/session-control.ts";
+import { propertyNameOf } from "../../statements/settings.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
+import { stateOfSession } from "./session-state.ts";
+
+interface SettingChange {
+  readonly session: Session;
+  readonly isLocal?: boolean;
+  readonly notify?: StatementRunOptions["onNotice"];
+}
+
+/** Undefined resets the setting. Throws if the name or the value is refused. */
+export function changeSetting(
+  name: string,
+  given: string | undefined,
+  { session, isLocal, notify }: SettingChange,
+): void {
+  const value = given === undefined ? session.defaults?.get(name) : checkedSetting(name, given);
+  const locals = stateOfSession(session).transaction?.locals;
+  if (!isLocal && !name.startsWith("transaction_")) locals?.delete(name);
+  else if (locals === undefined) {
+    notify?.("This SET has no effect outside a transaction.");
+    return;
+  } else if (!locals.has(name)) locals.set(name, session.properties.get(name));
+  putProperty(session, name, value);
+}
+
+export function putProperty({ properties }: Session, name: string, value: string | undefined): void {
+  if (value === undefined) properties.delete(name);
+  else properties.set(name, value);
+}
+
+/** Returns the value as SHOW has it. */
+export function checkedSetting(name: string, value: string): string {
+  const setting = postgresqlSettings.get(name);
+  if (setting === undefined) {
+    const reason = settingValueError(name, value);
+    if (reason === undefined) return value;
+    throw conditionError(settingNameError(name) === undefined ? "invalid_parameter_value" : "undefined_object", reason);
+  }
+  if (setting.normalize === undefined)
+    throw conditionError("cant_change_runtime_param", `${setting.name} cannot be changed.`);
+  const normalized = setting.normalize(value.trim());
+  if (normalized === undefined)
+    throw conditionError("invalid_parameter_value", `${setting.name} supports ${setting.allowed}, not '${value}'.`);
+  if (name === "timezone") findZone(normalized);
+  return normalized;
+}
+
+export function showSetting(
+  statement: ShowSetting,
+  { properties }: Session,
+): { readonly name: string; readonly value: string } {
+  const name = propertyNameOf(statement);
+  const known = postgresqlSettings.get(name);
+  const reason = known === undefined ? settingNameError(name) : undefined;
+  if (reason !== undefined) throw conditionError("undefined_object", reason);
+  return {
+    name: known?.name ?? name,
+    value: postgresqlSettingOf(properties, name) ?? settingValueOf(properties, name) ?? "",
+  };
+}

@@ -1,0 +1,79 @@
+/** The transaction of a session, and what the session has written. */
+
+import { conditionError } from "../../parser/sql-state.ts";
+import type { PendingWrites, WriteMark } from "../../queries/writes/pending-writes.ts";
+import { postgresqlSettingOf } from "../../settings/postgresql-settings.ts";
+import type { Session } from "../engine.ts";
+
+export interface Savepoint {
+  /** Undefined for the beginning of the transaction. */
+  readonly name: string | undefined;
+  readonly mark: WriteMark;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly locals: SessionTransaction["locals"];
+  readonly definitions: number;
+}
+
+export interface SessionTransaction {
+  status: "open" | "failed";
+  readonly pending: PendingWrites;
+  /** The oldest comes first. */
+  readonly savepoints: Savepoint[];
+  /** The settings of SET LOCAL, with their values after the commit. */
+  locals: Map<string, string | undefined>;
+  /** The number of statements that have changed the catalogue. */
+  definitions: number;
+}
+
+interface SessionState {
+  transaction: SessionTransaction | undefined;
+  /** The topics of all its commits. */
+  readonly written: Set<string>;
+  /** The lists of sources that are known to include its last commit. */
+  readonly freshSources: Set<string>;
+}
+
+const states = new WeakMap<Session, SessionState>();
+
+export function stateOfSession(session: Session): SessionState {
+  let state = states.get(session);
+  if (state === undefined) {
+    state = { transaction: undefined, written: new Set(), freshSources: new Set() };
+    states.set(session, state);
+  }
+  return state;
+}
+
+/** As in PostgreSQL's ReadyForQuery: idle, in a transaction, or in a failed one. */
+export function transactionStatusOf(session: Session): "I" | "T" | "E" {
+  const status = states.get(session)?.transaction?.status;
+  return status === undefined ? "I" : status === "open" ? "T" : "E";
+}
+
+/** The caller of `prepare` calls this after any error. An open transaction then accepts only its rollback. */
+export function failTransaction(session: Session): void {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return;
+  transaction.status = "failed";
+  transaction.pending.truncate(transaction.savepoints.at(-1)?.mark);
+}
+
+/** Rolls an open transaction back, and so releases its locks. */
+export function endSession(session: Session): void {
+  const state = stateOfSession(session);
+  state.transaction?.pending.truncate();
+  state.transaction = undefined;
+}
+
+export function requireUsableSession(session: Session): void {
+  if (transactionStatusOf(session) === "E")
+    throw conditionError(
+      "in_failed_sql_transaction",
+      "The transaction has failed, so statements are refused until ROLLBACK.",
+    );
+}
+
+export function requireWritableSession({ properties }: Session): void {
+  if (postgresqlSettingOf(properties, "transaction_read_only") === "on")
+    throw conditionError("read_only_sql_transaction", "The transaction is read-only.");
+}

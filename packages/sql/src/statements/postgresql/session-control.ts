@@ -1,0 +1,97 @@
+/**
+ * The statements with which drivers control a session:
+ *
+ *     BEGIN | START TRANSACTION | SET TRANSACTION [ISOLATION LEVEL READ COMMITTED] [READ ONLY | READ WRITE]
+ *     COMMIT      ROLLBACK      SAVEPOINT name      RELEASE name      ROLLBACK TO name
+ *     RESET ALL      DISCARD ALL      SHOW name
+ */
+
+import type { TokenReader } from "../../parser/token-reader.ts";
+import { present, type SyntaxNode, type TextLiteral, type WithoutTextRange } from "../../parser/tree.ts";
+import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { postgresqlSettings } from "../../settings/postgresql-settings.ts";
+import { readSettingName } from "../settings.ts";
+import type { Statement } from "../statement.ts";
+import { inOwnDialect, isAtStatementEnd } from "./parts.ts";
+
+export interface SessionControl extends SyntaxNode {
+  readonly type: "session control";
+  readonly command: (typeof commands)[number];
+  readonly savepoint?: string;
+  readonly isReadOnly?: boolean;
+  readonly text: string;
+}
+
+export interface ShowSetting extends SyntaxNode {
+  readonly type: "show setting";
+  readonly name: TextLiteral;
+}
+
+const commandsWithModes = ["BEGIN", "START TRANSACTION", "SET TRANSACTION", "SET SESSION CHARACTERISTICS"] as const;
+const commands = [
+  ...commandsWithModes,
+  "COMMIT",
+  "END",
+  "ROLLBACK",
+  "ABORT",
+  "SAVEPOINT",
+  "RELEASE",
+  "RESET ALL",
+  "DISCARD ALL",
+  "DISCARD PLANS",
+  "DISCARD TEMP",
+  "DISCARD SEQUENCES",
+  "CLOSE ALL",
+  "UNLISTEN",
+] as const;
+
+export function tryReadSessionControl(reader: TokenReader): WithoutTextRange<SessionControl | ShowSetting> | undefined {
+  if (reader.wordAhead(0) === "SHOW" && isSettingAhead(reader) && reader.advance())
+    return { type: "show setting", name: readSettingName(reader) };
+  const [parts, text] = reader.withText(() => {
+    const command = commands.find((phrase) => takePhrase(reader, phrase));
+    return command && { command, ...readClauses(reader, command) };
+  });
+  return parts && { type: "session control", ...parts, text };
+}
+
+/** Any other word is one of the lists, such as TABLES, or is meant to be. */
+function isSettingAhead(reader: TokenReader): boolean {
+  const word = reader.peek(1).value.toLowerCase();
+  return postgresqlSettings.has(word) || /_|^time$|^transaction$/.test(word) || reader.symbolAhead(2) === ".";
+}
+
+function readClauses(
+  reader: TokenReader,
+  command: SessionControl["command"],
+): Pick<SessionControl, "savepoint" | "isReadOnly"> {
+  if (command === "UNLISTEN") reader.expectSymbol("*");
+  if (command !== "SAVEPOINT" && command !== "RELEASE") {
+    ["WORK", "TRANSACTION", "AS TRANSACTION"].some((phrase) => takePhrase(reader, phrase));
+    refuseUnsupported(reader, ["AND CHAIN", "PREPARED", "SNAPSHOT"]);
+    if (commandsWithModes.some((each) => each === command)) return present("isReadOnly", readModes(reader));
+    if (command !== "ROLLBACK" || !takePhrase(reader, "TO")) return {};
+  }
+  takePhrase(reader, "SAVEPOINT");
+  return { savepoint: inOwnDialect(reader, (own) => own.readLabel()).name };
+}
+
+/** Returns whether the transaction is read-only, if a mode says so. */
+function readModes(reader: TokenReader): boolean | undefined {
+  let isReadOnly: boolean | undefined;
+  for (; !isAtStatementEnd(reader); reader.takeSymbol(",")) {
+    refuseUnsupported(reader, ["ISOLATION LEVEL SERIALIZABLE", "ISOLATION LEVEL REPEATABLE READ"]);
+    if (reader.takeWord("ISOLATION", "LEVEL", "READ")) {
+      if (!takePhrase(reader, "UNCOMMITTED")) reader.expectWord("COMMITTED");
+    } else if (reader.takeWord("READ")) {
+      isReadOnly = reader.takeWord("ONLY");
+      if (!isReadOnly) reader.expectWord("WRITE");
+    } else if (!takePhrase(reader, "DEFERRABLE") && !takePhrase(reader, "NOT DEFERRABLE")) reader.expectSymbol(";");
+  }
+  return isReadOnly;
+}
+
+/** COMMIT or ROLLBACK, also to a savepoint. */
+export function isTransactionEnd(statement: Statement): boolean {
+  return statement.type === "session control" && ["COMMIT", "END", "ROLLBACK", "ABORT"].includes(statement.command);
+}
