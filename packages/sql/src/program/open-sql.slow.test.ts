@@ -24,3 +24,17 @@ test("changes tells a deletion from an insertion, with and without a key and in 
     await changes.return();
   }
 });
+
+test("a live query fails above its limit of rows, while EMIT CHANGES returns them all", async (t) => {
+  await using db = await openSql({ ...options, serviceId: "live", dialect: "postgresql" });
+  await db.run`CREATE TABLE sizes (id int PRIMARY KEY, size int); INSERT INTO sizes VALUES (1, 10001);
+    CREATE MATERIALIZED VIEW numbers AS SELECT n FROM sizes, generate_series(1, size) n;`;
+  const [all, last] = [db.live`SELECT n FROM numbers`, db.live`SELECT n FROM numbers ORDER BY n DESC LIMIT 1`];
+  const eventually = (check: () => void) => t.waitFor(check, { timeout: 60_000 });
+  for (const query of [all, last]) query.subscribe(() => {});
+  await eventually(() => assert.match(String(all.getSnapshot().error), /can have 10000 rows/));
+  assert.equal(new Set((await db.all`SELECT n FROM numbers EMIT CHANGES LIMIT 10001`).map(({ n }) => n)).size, 10_001);
+  await db.run`UPDATE sizes SET size = 2 WHERE id = 1`;
+  await eventually(() => assert.deepEqual(last.getSnapshot().rows, [{ n: 2 }]));
+  await eventually(() => assert.equal(all.getSnapshot().rows.length, 2));
+});

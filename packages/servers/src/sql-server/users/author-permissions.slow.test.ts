@@ -240,3 +240,31 @@ test("a query or view that keeps its late rows needs its author's permission to 
   await assert.rejects(dora.execute(view, keeping), /no permission to WRITE the topic v-late/);
   await dora.execute(table, keeping);
 });
+
+test("a live query and EMIT CHANGES need READ on their view, and lose it with the ACL", async (t) => {
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  t.after(() => dora[Symbol.asyncDispose]());
+  await server.execute(
+    `CREATE STREAM visits (id INT) WITH (KAFKA_TOPIC='visits', PARTITIONS=1, FORMAT='JSON');
+    CREATE MATERIALIZED VIEW visitors AS SELECT count(*) AS n FROM visits;`,
+    session,
+  );
+  await allow("User:dora", "WRITE", "visitors");
+  const query = { sql: ["SELECT n FROM visitors"], values: [] };
+  let last = "";
+  const becomes = (expected: string) => t.waitFor(() => assert.equal(last, expected), { timeout: 60_000 });
+  dora.live.follow(query, (update) => {
+    last = "error" in update ? update.error : update.rows.join();
+  });
+  await becomes("denied");
+  await assert.rejects(dora.live.read(query, false), { code: "denied" });
+  await allow("User:dora", "READ", "visitors");
+  await becomes('["0"]');
+  const pushed = await dora.query("SELECT n FROM visitors EMIT CHANGES;", session, t);
+  assert(pushed.type === "rows");
+  const rows = pushed.rows[Symbol.asyncIterator]();
+  await rows.next();
+  await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "visitors" }]);
+  await assert.rejects(rows.next(), /no permission to READ the topic visitors/);
+  await becomes("denied");
+});

@@ -37,7 +37,7 @@ export interface RowsListener<Item> {
 }
 
 export const liveRowsMax = 10_000;
-const authorizationIntervalMs = 10_000;
+const authorizationIntervalMs = 3000;
 
 /** Rejects when `signal` aborts, when the view is replaced, and after any failure. */
 export async function followView<Item extends SqlValue>(
