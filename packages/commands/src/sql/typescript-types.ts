@@ -40,6 +40,11 @@ export type Column<Select, Insert> = {
   readonly __update__: Insert;
 };
 
+/** A row as a query returns it, for clients other than Kysely. */
+export type Row<Name extends keyof Database> = {
+  [Key in keyof Database[Name]]: [Database[Name][Key]] extends [{ __select__: infer Value }] ? Value : Database[Name][Key];
+};
+
 export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 
 export type Interval = {
