@@ -45,6 +45,13 @@ test("runs of one statement have their own values, also at the same time", async
   assert.equal(await run(await prepare("SELECT id FROM t ORDER BY id LIMIT '2'")), "1 2");
 });
 
+test("set_config changes the session in each run, and not when it is prepared", async () => {
+  const current = await prepare("SELECT current_setting('Application_Name')");
+  const change = await prepare("SELECT set_config('application_name', 'shop', false)");
+  assert.deepEqual([await run(current), await run(change), await run(current)], ["", "shop", "shop"]);
+  await assert.rejects(run(await prepare("SELECT current_setting('nothing')")), /nothing/);
+});
+
 test("now() advances from run to run", async (t) => {
   const now = await prepare("SELECT now()");
   const first = await run(now);

@@ -28,6 +28,7 @@ import type { PreparedStatement, QueryResultColumn, Session, StatementRun, State
 import { findViewErrors } from "./query-problems.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { awaitOwnWrites, ownRowsReader } from "./sessions/own-writes.ts";
+import { changeSetting } from "./sessions/session-settings.ts";
 import { requireUsableSession } from "./sessions/session-state.ts";
 import { createStatementLog } from "./sessions/statement-log.ts";
 import type { SelectOptions } from "./start-select.ts";
@@ -168,7 +169,7 @@ export class PreparedSelect implements PreparedStatement {
 async function createPlan(
   statement: StandardSelect,
   parameters: QueryParameters,
-  { state, user, functions, text, session: { properties } }: PreparedSelectContext,
+  { state, user, functions, text, session, session: { properties } }: PreparedSelectContext,
   earlier?: Plan,
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
@@ -190,6 +191,7 @@ async function createPlan(
       plan,
       catalogue: visible.catalogue,
       principal: user?.principal,
+      changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
     });
   });
   return { select, parameters, catalogue, visible, timeZone: plan.timeZone, checkedMs: Number.NEGATIVE_INFINITY };

@@ -28,6 +28,7 @@ import type { PrintStatement } from "../statements/print-topic.ts";
 import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
 import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
+import { replaceTypeLookup } from "../system-catalog/type-lookup.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
@@ -151,10 +152,11 @@ export class SqlService implements SqlEngine {
   }
 
   async prepare(
-    text: string,
+    given: string,
     session: Session,
     parameterTypes: readonly (SqlType | undefined)[] = [],
   ): Promise<PreparedStatement> {
+    const text = replaceTypeLookup(given);
     const [statement, second] = parseStatements(text, { dialect: "postgresql" });
     if (statement === undefined || second !== undefined)
       throw new SqlError(text, 0, "exactly one statement can be prepared");

@@ -1,5 +1,6 @@
 /** The types `regclass`, `regtype` and `regnamespace`: the name of an object, which converts to and from its OID. */
 
+import { conditionError } from "../parser/sql-state.ts";
 import { postgresqlTypes } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { formatType, type SystemObjects, schemaOids } from "./system-objects.ts";
@@ -45,7 +46,11 @@ export function objectNamesOf(kind: NameKind, objects: SystemObjects): ObjectNam
   };
   const oidOf = (text: string): number => {
     const oid = /^\d{1,10}$/.test(text) ? Number(text) : find(text)?.oid;
-    if (oid === undefined) throw new Error(`${nouns[kind]} ${text} does not exist.`);
+    if (oid === undefined)
+      throw conditionError(
+        kind === "REGCLASS" ? "undefined_table" : "undefined_object",
+        `${nouns[kind]} ${text} does not exist.`,
+      );
     return oid;
   };
   const nameOf = (oid: number): string => all.find((each) => each.oid === oid)?.shown ?? String(oid);

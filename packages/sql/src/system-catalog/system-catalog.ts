@@ -18,12 +18,13 @@ const systemClasses = [...pgCatalog, ...informationSchema];
 export function withSystemCatalog(
   plan: PlanContext,
   catalogue: Catalogue,
-  { principal, properties }: Omit<SystemSession, "objects">,
+  { principal, properties, changeSetting }: Omit<SystemSession, "objects">,
 ): PlanContext {
   let objects: SystemObjects | undefined;
   const session: SystemSession = {
     principal,
     properties,
+    changeSetting,
     // Most queries never need them.
     get objects() {
       objects ??= new SystemObjects(catalogue, systemClasses, principal);
@@ -43,6 +44,7 @@ export function withSystemCatalog(
       throw new StatementError(
         name,
         `Stream or table ${schema}.${name.written} does not exist. Samsa has only a part of ${schema}.`,
+        "undefined_table",
       );
     },
     resolveType(type) {

@@ -1,8 +1,11 @@
 /** The functions that describe the session and the objects of `pg_catalog`. */
 
+import { conditionError } from "../parser/sql-state.ts";
 import { cast } from "../postgresql/expressions/conversions.ts";
 import { lenient, strict } from "../postgresql/expressions/evaluation.ts";
 import { type Overload, prepared } from "../postgresql/expressions/overloads.ts";
+import { postgresqlSettingOf } from "../settings/postgresql-settings.ts";
+import { settingNameError, settingValueOf } from "../settings/settings.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { SqlValue } from "../values/sql-value.ts";
@@ -23,6 +26,8 @@ import { quoteName } from "./type-names.ts";
 export interface SystemSession {
   readonly principal: string | undefined;
   readonly properties: ReadonlyMap<string, string>;
+  /** Only a driver's session outlasts its SELECT. */
+  readonly changeSetting?: ((name: string, value: string | undefined, isLocal: boolean) => void) | undefined;
   readonly objects: SystemObjects;
 }
 
@@ -76,7 +81,25 @@ function formatSize(bytes: number): string {
   return `${Math.round(size)} ${units[0]}`;
 }
 
+function currentSetting({ properties }: SystemSession, given: string, mayBeMissing = false): string | undefined {
+  const name = given.toLowerCase();
+  const value = postgresqlSettingOf(properties, name) ?? settingValueOf(properties, name);
+  if (value !== undefined || mayBeMissing) return value;
+  const reason = settingNameError(name);
+  if (reason === undefined) return "";
+  throw conditionError("undefined_object", reason);
+}
+
+function setConfig(session: SystemSession, name: string, value: string | null, isLocal: boolean): string | undefined {
+  if (session.changeSetting === undefined) throw new Error("set_config needs the PostgreSQL port. Use SET.");
+  session.changeSetting(name.toLowerCase(), value ?? undefined, isLocal);
+  return currentSetting(session, name);
+}
+
 const definitions: readonly Definition[] = [
+  define("version", "", "text", (session) => `PostgreSQL ${currentSetting(session, "server_version")} (Samsa)`),
+  define("current_setting", "text boolean?", "text", currentSetting),
+  define("set_config", "text text boolean", "text", setConfig),
   define("current_database,current_catalog", "", "text", () => databaseName),
   define("current_schema", "", "text", () => "public"),
   define("current_schemas", "boolean", "text[]", (_, all: boolean) => (all ? ["pg_catalog", "public"] : ["public"])),

@@ -16,6 +16,7 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { readAsStandardSelect, type StandardSelect } from "../../statements/views.ts";
 import { withSystemCatalog } from "../../system-catalog/system-catalog.ts";
+import type { SystemSession } from "../../system-catalog/system-functions.ts";
 
 export interface PlannedStandardSelect extends StandardPlan {
   readonly statement: StandardSelect;
@@ -34,6 +35,7 @@ export interface SelectContext {
   readonly catalogue: Catalogue;
   readonly plan: PlanContext;
   readonly principal?: string | undefined;
+  readonly changeSetting?: SystemSession["changeSetting"];
 }
 
 /** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */
@@ -72,11 +74,13 @@ function cameFurther(standard: StatementError, ksql: StatementError): boolean {
 
 export function planStandardSelect(
   statement: StandardSelect,
-  { text, plan: given, catalogue, properties, principal }: SelectContext,
+  { text, plan: given, catalogue, properties, principal, changeSetting }: SelectContext,
 ): PlannedStandardSelect {
   const kind = statement.emit === undefined ? "pull" : "push";
   const context =
-    kind === "pull" && isPostgresql(given) ? withSystemCatalog(given, catalogue, { properties, principal }) : given;
+    kind === "pull" && isPostgresql(given)
+      ? withSystemCatalog(given, catalogue, { properties, principal, changeSetting })
+      : given;
   const { limit, ...unlimited } = statement.query;
   // Without an order any rows will do, so reading can stop early.
   const takesAny =
